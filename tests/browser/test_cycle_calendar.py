@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, Route, expect
+from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, look, served, sign_in
 from tests.support.product import NESDC, Product
@@ -43,7 +43,8 @@ def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
 def take(page: Page, address: str, product: Product, office: str, element: str) -> None:
     sign_in(page, address, person=product.holder(office).actor.id)
     page.goto(f"{address}/tasks/{product.task(CYCLE, element).id}")
-    page.get_by_role("button", name="รับงาน").click()
+    with page.expect_navigation():  # until its scripts run: what is typed before would not be saved
+        page.get_by_role("button", name="รับงาน").click()
 
 
 def due(step: str, part: str) -> str:
@@ -106,23 +107,24 @@ def test_a_calendar_is_pasted_asked_about_sent_back_kept_and_approved(phone: Pag
 
 
 def test_lines_that_are_put_in_while_the_draft_is_saved_make_no_second_draft(desk: Page, product: Product) -> None:
+    saved, pressed = threading.Event(), threading.Event()
+    answer = product.app.wsgi_app
+
+    def hold_the_first_save(environ, start_response):
+        parts = answer(environ, start_response)
+        if environ["PATH_INFO"].endswith("/draft") and not saved.is_set():
+            saved.set()
+            pressed.wait(20)  # the server has the draft, the page does not know it yet
+        return parts
+
+    product.app.wsgi_app = hold_the_first_save
     with served(product.app) as address:
         take(desk, address, product, NESDC, "draft_criteria")
-        slow = threading.Event()
-
-        def save_slowly(route: Route) -> None:
-            answer = route.fetch()
-            slow.set()
-            desk.wait_for_timeout(700)  # the server has the draft, the page does not know it yet
-            route.fulfill(response=answer)
-
-        desk.route("**/draft", save_slowly)
         desk.get_by_text("วางจาก Excel หรือ Word").click()
-        box = desk.get_by_label("ข้อมูลจากตาราง")
-        box.fill("ยกร่างแผนจังหวัด\t9 ก.พ. 70")
-        while not slow.is_set():
-            desk.wait_for_timeout(20)
-        desk.get_by_role("button", name="ใส่ลงในช่อง").click()
+        desk.get_by_label("ข้อมูลจากตาราง").fill("ยกร่างแผนจังหวัด\t9 ก.พ. 70")
+        assert saved.wait(20)
+        desk.get_by_role("button", name="ใส่ลงในช่อง").click(no_wait_after=True)
+        pressed.set()
 
         expect(desk.locator(due("draft", "day"))).to_have_value("9")
         expect(desk.locator(".draft-state")).to_contain_text("บันทึกร่างแล้ว")
