@@ -91,8 +91,11 @@ class Story:
         values = dict(variables or {})
         values |= {"outcome": outcome} if outcome else {}
         values |= {"comment": comment} if comment else {}
-        actor = Actor(f"person of {task.candidate_groups[0]}", task.candidate_groups[0])
-        return self.engine.complete(task.id, values, actor, outcome=outcome, comment=comment)
+        return self.engine.complete(task.id, values, self.actor(task), outcome=outcome, comment=comment)
+
+    def actor(self, task: Task) -> Actor:
+        """Return who does a task."""
+        return Actor(f"person of {task.candidate_groups[0]}", task.candidate_groups[0])
 
     def upload(self, unit: str, *roles: FileRole) -> int:
         """Upload files to the working edition of a unit's plan, all of a package unless said; returns its number."""

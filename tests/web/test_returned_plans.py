@@ -46,6 +46,8 @@ def test_a_returned_plan_says_why_until_an_edition_is_sent_on(product: Product) 
     assert chosen(refused.text) == "1"
 
     upload(product, key, "ร่างที่สอง.pdf")
+    assert chosen(planner.get(f"/tasks/{task}").text) == "1"
+    planner.post(f"/tasks/{task}/draft", {"v:edition": "", "draft_version": "1"})
     assert chosen(planner.get(f"/tasks/{task}").text) == "2"
     assert planner.post(f"/tasks/{task}/complete", {"v:edition": "2"}).status_code == 303
     assert product.open(key) == ["committee_resolution"]

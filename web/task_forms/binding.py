@@ -14,6 +14,8 @@ from flask_babel import gettext as _
 from web.formatting import date_time, long_date
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, doubt_about, to_confirm
+from web.task_forms.decisions import asked_by
+from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
@@ -41,6 +43,7 @@ class _Reading:
     hidden: frozenset[str] = frozenset()
     lookups: dict[str, Lookup] = dataclasses.field(default_factory=dict)
     filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
+    options: dict[int, tuple[Option, ...]] = dataclasses.field(default_factory=dict)
     asked: frozenset[str] = frozenset()  # whose answers may be right
 
 
@@ -94,21 +97,26 @@ class TaskForm:
         reading = self._read(variables, typed)
         return BoundForm(self._schema, self._controls(reading, {}))
 
+    def answered(self, variables: Mapping[str, object]) -> BoundForm:
+        """Show the form as it was finished; the variables hold its answers."""
+        return BoundForm(self._schema, self._controls(self._read(variables, None, answered=True), {}))
+
     def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
         """Check what was typed; the result has errors, or the values of all visible fields."""
         kept = self.keep_declared(typed)
         reading = self._read(variables, kept)
-        sent, filled = fill_in(reading.tree, kept, lambda entry: self._options(entry, variables))
-        if filled:
+        sent, filled = fill_in(reading.tree, kept, lambda entry: self._options(entry, reading))
+        sent, for_all = set_for_all(reading.tree, sent, lambda entry: self._options(entry, reading))
+        if filled := filled | for_all:
             reading = self._read(variables, sent)
-            reading.filled = filled
+            reading.filled = {id_: told for id_, told in filled.items() if told.is_done}
             return self._with_errors(reading, {id_: told.message for id_, told in filled.items()})
         outcome = self._outcome(reading)
         wrong = {id_: message for id_, message in reading.wrong.items() if id_ not in reading.hidden}
         for node in reading.tree.walk():
             if node.id in reading.hidden or node.id in wrong or node.row or not node.field.has_value:
                 continue
-            if self._is_missing(node, reading.by_node.get(node.id), outcome) and not self._in_empty_row(node, reading):
+            if self._is_missing(node, reading, outcome) and not self._in_empty_row(node, reading):
                 wrong[node.id] = _missing_message(node.field)
         searched = {id_ for id_, lookup in reading.lookups.items() if lookup.searched} - reading.hidden
         if searched:
@@ -125,7 +133,7 @@ class TaskForm:
         return bound
 
     def _with_errors(self, reading: _Reading, wrong: Mapping[str, str], *, searched: bool = False) -> BoundForm:
-        bound = BoundForm(self._schema, self._controls(reading, wrong))
+        bound = BoundForm(self._schema, self._controls(reading, wrong), typed=reading.shown)
         bound.errors = tuple(
             FormError(control.first_input_id, told, searched, control.filled is not None, control.asked)
             for control, told in bound.said()
@@ -143,8 +151,8 @@ class TaskForm:
             if doubt is not None:
                 yield node.id, doubt
 
-    def _read(self, variables: Mapping[str, object], typed: Raw | None) -> _Reading:
-        tree = Tree(self._schema, evaluate=self._evaluate, variables=variables, typed=typed)
+    def _read(self, variables: Mapping[str, object], typed: Raw | None, *, answered: bool = False) -> _Reading:
+        tree = Tree(self._schema, evaluate=self._evaluate, variables=variables, typed=typed, answered=answered)
         reading = _Reading(tree, variables, tree.known() if typed is None else typed)
         for node in tree.nodes:
             self._read_node(node, reading, reading.values)
@@ -183,7 +191,7 @@ class TaskForm:
                 self._records[entry.search], entry.name, reading.shown, label=entry.label
             )
             return lookup.value
-        return read_value(entry, reading.shown, self._options(entry, reading.variables), self._today)
+        return read_value(entry, reading.shown, self._options(entry, reading), self._today)
 
     def _is_empty_row(self, row: Node, reading: _Reading) -> bool:
         """Tell whether nothing was typed into a row that can be dropped."""
@@ -195,7 +203,7 @@ class TaskForm:
     def _in_empty_row(self, node: Node, reading: _Reading) -> bool:
         if not node.field.scope:
             return False
-        row = _row_of(node, reading.tree)
+        row = reading.tree.row_of(node)
         return row is not None and self._is_empty_row(row, reading)
 
     def _visible_values(self, reading: _Reading) -> dict[str, object]:
@@ -209,7 +217,7 @@ class TaskForm:
         return {key: value for key, value in reading.values.items() if key not in gone}
 
     def _drop_from_row(self, node: Node, reading: _Reading) -> None:
-        parent = _row_of(node, reading.tree)
+        parent = reading.tree.row_of(node)
         row = reading.by_node[parent.id] if parent else None
         if isinstance(row, dict):
             row.pop(node.field.key, None)
@@ -245,19 +253,28 @@ class TaskForm:
         entry = self._schema.outcome
         if entry is None:
             return None
-        options = self._options(entry, reading.variables)
+        options = self._options(entry, reading)
         return next((option for option in options if option.value == reading.values.get(entry.key)), None)
 
-    def _is_missing(self, node: Node, value: object, outcome: Option | None) -> bool:
-        entry = node.field
+    def _is_missing(self, node: Node, reading: _Reading, outcome: Option | None) -> bool:
+        entry, value = node.field, reading.by_node.get(node.id)
         decides = self._schema.outcome
+        row = reading.tree.row_of(node)
+        answers = reading.by_node.get(row.id) if row else None
         needed = entry.required or entry.outcome
+        needed |= asked_by(entry, answers if isinstance(answers, dict) else {}, outcome.value if outcome else None)
         if decides and outcome and outcome.reason_required and entry.key == decides.reason_key and not entry.scope:
             needed = True
         empty = value is None or value == [] or (entry.type is FieldType.CHECKBOX and value is False)
         return needed and empty
 
-    def _options(self, entry: Field, variables: Mapping[str, object]) -> tuple[Option, ...]:
+    def _options(self, entry: Field, reading: _Reading) -> tuple[Option, ...]:
+        """Return the choices of a field; they are the same in every row, and are worked out once."""
+        if entry.index not in reading.options:
+            reading.options[entry.index] = self._find_options(entry, reading.variables)
+        return reading.options[entry.index]
+
+    def _find_options(self, entry: Field, variables: Mapping[str, object]) -> tuple[Option, ...]:
         if entry.reference:
             return tuple(self._references(entry.reference))
         found: object = None
@@ -277,12 +294,13 @@ class TaskForm:
         entry = node.field
         control = Control(
             entry,
-            options=self._options(entry, reading.variables),
+            options=self._options(entry, reading),
             shown=known if entry.readonly or entry.shown else reading.shown,
             text=self._text(entry.hint, reading.variables) if entry.type is FieldType.TEXT else "",
             hidden=node.id in reading.hidden,
             error="" if node.row else wrong.get(node.id, ""),
             row=node.row,
+            base=node.base,
             filled=reading.filled.get(node.id),
             asked=node.id in reading.asked,
             lookup=reading.lookups.get(node.id) or self._no_lookup(entry),
@@ -308,10 +326,6 @@ class TaskForm:
         if text.startswith("="):
             return _spoken(self._evaluate(text[1:], variables))
         return _PLACEHOLDER.sub(lambda match: _spoken(self._evaluate(match[1].strip(), variables)), clean_text(text))
-
-
-def _row_of(node: Node, tree: Tree) -> Node | None:
-    return next((row for row in tree.walk() if row.row and any(child is node for child in row.children)), None)
 
 
 def _label_of(control: Control, value: object) -> str:

@@ -6,9 +6,11 @@ import dataclasses
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from web.task_forms.decisions import DECISION, OBSERVATIONS, decides_many, is_decision
 from web.task_forms.pasting import Filled
 from web.task_forms.records import Lookup
-from web.task_forms.schema import Field, FieldType, FormSchema, Option
+from web.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
+from workflows.plans.states import ASKS_FOR
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +22,15 @@ class FormError:
     searched: bool = False  # no error yet: the page was sent to search, and now one can choose
     filled: bool = False  # no error either: what was pasted stands in its rows now
     asked: bool = False  # it may be right, which the person has to say
+
+
+@dataclass(frozen=True, slots=True)
+class ForAll:
+    """What can be chosen for all rows of a list at once; `usual` is told, and not chosen."""
+
+    options: tuple[Option, ...]
+    usual: str
+    with_observations: bool
 
 
 @dataclass(slots=True)
@@ -38,6 +49,8 @@ class Control:
     lookup: Lookup | None = None  # of a search
     filled: Filled | None = None  # of a list into which lines were just pasted
     asked: bool = False  # the error is a question: the answer may be right
+    base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
+    note: str = ""  # of a row: markup that tells what it is about
 
     def value(self, part: str = "") -> str:
         """Return what an input shows: the field's own, or a part of a date."""
@@ -48,6 +61,23 @@ class Control:
     def has(self, option: Option) -> bool:
         """Tell whether an option is chosen."""
         return option.code in self.shown.get(self.field.name, ())
+
+    @property
+    def chosen(self) -> Option | None:
+        """The option that is chosen; of an outcome, whose button was pressed last."""
+        code = self.value() or self.value(CHOSEN)
+        return next((option for option in self.options if option.code == code), None)
+
+    @property
+    def for_all(self) -> ForAll | None:
+        """Of a list that decides on several rows: what can be set for all of them."""
+        if self.row or not decides_many(self.field) or len(self.children) <= 1:
+            return None
+        first = self.children[0]
+        fields = {child.field.key: child for child in first.children}
+        options = tuple(option for option in fields[DECISION].options if ASKS_FOR.get(option.code) != "comment")
+        usual = next((option.label for option in options if option.value == first.base.get("usual")), "")
+        return ForAll(options, usual, OBSERVATIONS in fields)
 
     @property
     def unfolds(self) -> bool:
@@ -91,6 +121,7 @@ class BoundForm:
     values: Mapping[str, object] = dataclasses.field(default_factory=dict)
     outcome: Option | None = None
     to_confirm: str = ""  # what is sent to say that the answers which are asked about are right
+    typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # after a submission: all that stands
 
     def walk(self) -> Iterator[Control]:
         """Yield all controls."""
@@ -109,6 +140,12 @@ class BoundForm:
     def outcome_control(self) -> Control | None:
         """The control whose options are the buttons at the end."""
         return next((control for control in self.walk() if control.field.outcome), None)
+
+    @property
+    def words(self) -> dict[str, str]:
+        """What the outcomes that are chosen are called here, by their codes."""
+        deciding = (one for one in self.walk() if one.field.outcome or is_decision(one.field))
+        return {chosen.code: chosen.label for one in deciding if (chosen := one.chosen) is not None}
 
     @property
     def hidden_boxes(self) -> list[str]:

@@ -31,6 +31,7 @@ class Filled:
 
     message: str
     left: Sequence[str]
+    is_done: bool = True  # else something is wrong, and nothing was put anywhere
 
 
 def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:

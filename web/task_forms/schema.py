@@ -15,6 +15,7 @@ from web.task_forms.patterns import SafePattern, UnsafePattern
 
 MAX_FIELDS = 300
 MAX_DEPTH = 8
+CHOSEN = "chosen"  # part of the name under which a page keeps which button of an outcome was pressed last
 _APART = 1_000  # more than a form has fields
 
 
@@ -136,6 +137,8 @@ class Field:
             return (f"{self.name}:row",)
         if self.type is FieldType.SEARCH:
             return (self.name, f"{self.name}:text", f"{self.name}:find")
+        if self.outcome:
+            return (self.name, f"{self.name}:{CHOSEN}")
         if self.type is not FieldType.DATETIME:
             return (self.name,)
         date = tuple(f"{self.name}:{part}" for part in ("day", "month", "year"))

@@ -31,15 +31,12 @@ def told(bound: BoundForm) -> list[tuple[str, str]]:
     }
     read_only = {id(child) for control in bound.walk() if _only_shows(control) for child in control.walk()}
     for control in bound.walk():
-        if control.field.type in _SILENT or control.field.outcome or id(control) in read_only:
+        if control.field.type in _SILENT or id(control) in read_only:
             continue
         row = rows.get(id(control))
         if row is not None and control.field.shown and not all(child.field.shown for child in row.children):
             continue  # it names the others
-        names = (
-            control.field.names()[1:2] if control.lookup else control.field.names()
-        )  # of a choice, what it is called
-        texts = [text for name in names for text in control.shown.get(name, ()) if text]
+        texts = _texts(control)
         if texts:
             chosen = {option.code: option.label for option in control.options}
             words = _day(texts) if control.field.type is FieldType.DATETIME else ""
@@ -47,6 +44,13 @@ def told(bound: BoundForm) -> list[tuple[str, str]]:
             said = words or " ".join(chosen.get(text, text) for text in texts)
             lines.append((f"{row.row_name}: {label}" if row is not None else label, said))
     return lines
+
+
+def _texts(control: Control) -> list[str]:
+    if control.field.outcome:
+        return [control.chosen.code] if control.chosen else []
+    names = control.field.names()[1:2] if control.lookup else control.field.names()  # of a choice, what it is called
+    return [text for name in names for text in control.shown.get(name, ()) if text]
 
 
 def _day(parts: Sequence[str]) -> str:

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 
+from web.task_forms.decisions import is_decision
 from web.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
 from web.task_forms.values import Raw, show_value
 
@@ -41,17 +42,29 @@ class Tree:
     """All nodes of a form for these variables and, if something was typed, for the rows that were typed."""
 
     def __init__(
-        self, schema: FormSchema, *, evaluate: Evaluate, variables: Mapping[str, object], typed: Raw | None
+        self,
+        schema: FormSchema,
+        *,
+        evaluate: Evaluate,
+        variables: Mapping[str, object],
+        typed: Raw | None,
+        answered: bool = False,
     ) -> None:
+        self._answered = answered  # the variables hold what the form was finished with
         self._evaluate = evaluate
         self._variables = variables
         self._typed = typed
         self.nodes = self._layout(schema.fields)
+        self._rows_of = {child.id: row for row in self.walk() if row.row for child in row.children}
 
     def walk(self) -> Iterator[Node]:
         """Yield all nodes."""
         for node in self.nodes:
             yield from node.walk()
+
+    def row_of(self, node: Node) -> Node | None:
+        """Return the row in which a field stands, None outside of lists."""
+        return self._rows_of.get(node.id)
 
     def known(self) -> dict[str, list[str]]:
         """Return what the inputs show before anything is typed."""
@@ -91,7 +104,7 @@ class Tree:
         found: object = None
         if parent.source:
             found = self._evaluate(parent.source.removeprefix("="), self._variables)
-        if found is None and not parent.fixed_rows:
+        if (found is None and not parent.fixed_rows) or (self._answered and parent.key in self._variables):
             found = self._variables.get(parent.key)
         rows = found if isinstance(found, (list, tuple)) else []
         return [row if isinstance(row, Mapping) else {} for row in rows[:MAX_ROWS]]
@@ -101,11 +114,15 @@ class Tree:
         shown: dict[str, list[str]] = {}
         if entry.type is FieldType.LIST and not node.row:
             shown[f"{entry.name}:row"] = [child.row for child in node.children]
-        elif entry.type not in WITHOUT_VALUE and entry.type is not FieldType.LIST and not entry.outcome:
+        elif entry.type not in WITHOUT_VALUE and entry.type is not FieldType.LIST and self._begins_filled(entry):
             shown |= show_value(entry, self.first_value(entry, scope))
         for child in node.children:
             shown |= self._shown(child, node.base if node.row else scope)
         return shown
+
+    def _begins_filled(self, entry: Field) -> bool:
+        """Tell whether a field may show something before anything is typed: no outcome is chosen beforehand."""
+        return self._answered or not (entry.outcome or is_decision(entry))
 
     def first_value(self, entry: Field, scope: Mapping[str, object]) -> object:
         """Return what a field holds before anything is typed."""

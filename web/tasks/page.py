@@ -172,7 +172,7 @@ def _answers(read: Reading, task: Task) -> list[tuple[str, str]]:
     except FormSchemaError:
         log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
         return []
-    return describe_typed(form, {**task.variables, **given}, None) if form and isinstance(given, Mapping) else []
+    return told(form.answered({**task.variables, **given})) if form and isinstance(given, Mapping) else []
 
 
 def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:

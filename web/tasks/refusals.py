@@ -32,6 +32,14 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
                 field=reason_field(form),
             )
         ]
+    return _told_plainly(refused)
+
+
+def _told_plainly(refused: DomainError) -> list[str]:
+    if refused.code == "observation_required":
+        return [
+            _("An outcome “with observations” needs at least one observation. Write it, or choose another outcome.")
+        ]
     text = TEXTS[status_of(refused)]
     return [str(text.happened), str(text.todo)]
 

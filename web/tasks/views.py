@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any
 from urllib.parse import urlencode
@@ -166,12 +166,10 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         decides = bool(shown_by(read.session, task))
         form = read_form(read, task)
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
-        if bound and bound.errors:
-            page = build_page(read, current_user, task, back=_back_sent(), bound=bound)
-            page.draft_version = drafts.sent_version(request.form)
-            return _render_whole(read, page), 422
-        if "effects_leave" in request.form:
-            return _asked(read, task, bound)
+    if bound and bound.errors:
+        return _not_finished(task_id, bound), 422
+    if "effects_leave" in request.form:
+        return _not_finished(task_id, bound)
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
     comment = values.get("comment")
@@ -192,8 +190,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     try:
         transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
     except NotShown as unseen:
-        with reading() as read:
-            return _asked(read, task, bound, unseen.effects)
+        return _not_finished(task_id, bound, effects=unseen.effects)
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
         told = _lost(task_id, typed)
@@ -202,13 +199,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return told
     except DomainError as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        with reading() as read:
-            page = build_page(
-                read, current_user, visible_task(read, current_user, task_id), back=_back_sent(), bound=bound
-            )
-            page.draft_version = drafts.sent_version(request.form)
-            page.in_the_way = told_refusal(refused, bound)
-            return _render_whole(read, page), status_of(refused)
+        return _not_finished(task_id, bound, in_the_way=told_refusal(refused, bound)), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
@@ -227,12 +218,30 @@ def diagram(task_id: str) -> Response:
     return answer
 
 
-def _asked(read: Reading, task: Task, bound: BoundForm | None, effects: Effects | None = None) -> str:
-    """Show the form as it was sent, and what it would do to others, before it does; without that once it is left."""
-    page = build_page(read, current_user, visible_task(read, current_user, task.id), back=_back_sent(), bound=bound)
-    page.draft_version = drafts.sent_version(request.form)
-    page.effects = told_effects(read, effects) if effects is not None else None
-    return _render_whole(read, page)
+def _not_finished(
+    task_id: str, bound: BoundForm | None, *, effects: Effects | None = None, in_the_way: Sequence[str] = ()
+) -> str:
+    """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
+    version = drafts.sent_version(request.form)
+    if bound and bound.typed:
+        version = _keep(task_id, bound.typed, version)
+    with reading() as read:
+        page = build_page(read, current_user, visible_task(read, current_user, task_id), back=_back_sent(), bound=bound)
+        page.draft_version, page.in_the_way = version, in_the_way
+        page.effects = told_effects(read, effects) if effects is not None else None
+        return _render_whole(read, page)
+
+
+def _keep(task_id: str, typed: drafts.Typed, version: int) -> int:
+    """Keep what the holder of a task has sent; returns the version that the page knows from now on."""
+    # What another window has saved since is not written over unseen: the next save of this page shows both.
+    with suppress(drafts.StaleDraft, drafts.DraftTooLarge, NotAuthorized, StateConflict), unit_of_work() as uow:
+        task = uow.tasks.hold(task_id)
+        if task.assignee == current_user.person_id:
+            uow.tasks.check("save_draft", task)
+            by = {"person_id": current_user.person_id, "version": version, "force": False, "now": uow.now}
+            return drafts.save_draft(uow.session, task_id, typed, **by).version
+    return version
 
 
 def _pane(read: Reading, task_id: str, wish: Wish) -> TaskPageView | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
-from workflows.plans.errors import ProofRequired, ReasonRequired
+from workflows.plans.errors import ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
 from workflows.plans.states import (
     NEEDS_REASON,
@@ -34,6 +34,19 @@ class About:
     subject: Subject = Subject.PLAN
     document: Document | None = None
     edition: Edition | None = None
+
+
+def ensure_complete(outcome: str, said: Mapping[str, object]) -> None:
+    """Refuse an outcome that lacks what it asks for; where no observations are asked, the comment stands for them.
+
+    Raises:
+        ReasonRequired: The outcome asks for a reason and there is none.
+        ObservationRequired: It is "with observations" and there is none.
+    """
+    if outcome in NEEDS_REASON and not text(said, "comment"):
+        raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not lines(said.get("observations", said.get("comment"))):
+        raise ObservationRequired
 
 
 def record(session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime) -> Decision:

@@ -41,6 +41,12 @@ class ReasonRequired(DomainError):
     code = "reason_required"
 
 
+class ObservationRequired(DomainError):
+    """Expected an observation with an approval "with observations", but there is none."""
+
+    code = "observation_required"
+
+
 class ProofRequired(DomainError):
     """Expected the proof that an observation was answered, but there is none."""
 

@@ -218,9 +218,7 @@ def _item(session: Session, document: Document, usual: Outcome) -> dict[str, obj
         "unit": document.unit,
         "name": document.title,
         "edition": edition.number if edition is not None else None,
-        "decision": usual,
-        "observations": None,
-        "comment": None,
+        "usual": usual,
     }
 
 

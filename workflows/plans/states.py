@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Final
 
@@ -118,6 +119,11 @@ NEEDS_REASON: Final = frozenset(
         Outcome.END,
     }
 )
+ASKS_FOR: Final[Mapping[str, str]] = {
+    **dict.fromkeys(NEEDS_REASON, "comment"),
+    Outcome.APPROVE_WITH_OBSERVATIONS: "observations",
+}
+"""By outcome: the answer without which it is none."""
 
 
 class Subject(StrEnum):

@@ -9,13 +9,13 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.plans.cycles import find_cycle
-from workflows.plans.decisions import About, record
+from workflows.plans.decisions import About, ensure_complete, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
 from workflows.plans.enclosures import SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, NoticeTooShort, ReasonRequired
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
-from workflows.plans.states import NEEDS_REASON, Disposition, Outcome
+from workflows.plans.states import Disposition, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
 
@@ -34,12 +34,9 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
         return
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
-    if outcome in NEEDS_REASON and not text(values, "comment") and not (event.comment or "").strip():
-        raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
+    ensure_complete(outcome, {**values, "comment": text(values, "comment") or event.comment})
     for row in rows(values.get("outcomes")):
-        decided = code(Outcome, row.get("decision"))
-        if decided in NEEDS_REASON and not text(row, "comment"):
-            raise ReasonRequired(f"Expected a reason for {decided}, but there is none.", outcome=decided)
+        ensure_complete(code(Outcome, row.get("decision")), row)
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)

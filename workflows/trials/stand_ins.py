@@ -83,7 +83,7 @@ def _sent_to_cluster(variables: Variables) -> Mapping[str, object]:
 
 def _plan(variables: Variables) -> dict[str, object]:
     plan = {"plan_key": f"{text(variables, 'cycle')}/{PROVINCE}", "unit": PROVINCE, "name": "แผนพัฒนาจังหวัดตัวอย่าง"}
-    return {**plan, "edition": 1, "decision": "approve_with_observations", "observations": None, "comment": None}
+    return {**plan, "edition": 1, "usual": "approve_with_observations"}
 
 
 def _bundle(variables: Variables) -> Mapping[str, object]:

@@ -1,0 +1,63 @@
+"""No outcome is chosen beforehand; one for all is seen first; what was refused is all there when it is opened again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+import pytest
+
+from tests.support.bodies import MEETING, Bodies, fields_of
+from tests.support.product import Product
+from workflows.plans.errors import ObservationRequired
+
+FIRST, SECOND = "v:outcomes:s0", "v:outcomes:s1"
+
+
+@pytest.fixture(scope="module")
+def bodies(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Bodies]:
+    folder = tmp_path_factory.mktemp("product")
+    product = Product(f"sqlite:///{folder / 'test.db'}", folder)
+    bodies = Bodies(product, folder / "files")
+    bodies.open_cycle("TH-50", "TH-52")
+    for unit in ("TH-50", "TH-52"):
+        bodies.to_review(unit)
+    yield bodies
+    product.close()
+
+
+def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bodies: Bodies) -> None:
+    task = bodies.task("screen", plan="TH-52")
+
+    refused = bodies.send(task, {"v:outcome": "approve_with_observations", "v:comment": "ดูแล้ว"})
+
+    assert refused.status_code == 422
+    assert "ข้อสังเกต (บรรทัดละหนึ่งข้อ)</a>" in refused.text
+    again = bodies.page(task)
+    assert fields_of(again)["v:comment"] == "ดูแล้ว"
+    assert "ท่านเลือก “เห็นชอบโดยมีข้อสังเกต” ไว้" in again.text
+    bodies.post(task, "/draft", fields_of(again) | {"v:comment": "ดูอีกครั้ง"})
+    assert "ท่านเลือก “เห็นชอบโดยมีข้อสังเกต” ไว้" in bodies.page(task).text
+
+
+def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_chosen(bodies: Bodies) -> None:
+    for unit in ("TH-50", "TH-52"):
+        bodies.do("screen", {}, "approve", plan=unit)
+    task = bodies.task("regional_review")
+    fresh = fields_of(bodies.page(task))
+    assert fresh[f"{FIRST}:decision"] == fresh[f"{SECOND}:decision"] == fresh["v:outcomes:all"] == ""
+    with pytest.raises(ObservationRequired):
+        bodies.body("regional_review", "approve_with_observations")
+
+    for_all = {"v:outcomes:all": "approve_with_observations", "v:outcomes:all-observations": "เพิ่มค่าฐาน"}
+    seen = bodies.send(task, MEETING | for_all | {f"{SECOND}:decision": "return"})
+
+    assert "ให้ 1 จาก 2 แผนแล้ว" in seen.text
+    kept = fields_of(bodies.page(task))
+    assert [kept[f"{row}:decision"] for row in (FIRST, SECOND)] == ["approve_with_observations", "return"]
+    assert [kept[f"{row}:observations"] for row in (FIRST, SECOND)] == ["เพิ่มค่าฐาน", ""]
+
+    unreasoned = bodies.post(task, "/complete", kept)
+    assert unreasoned.status_code == 422
+    assert 'href="#field-10-s1"' in unreasoned.text
+    assert bodies.send(task, {f"{SECOND}:comment": "ปรับเป้าหมาย"}).status_code == 303
+    assert bodies.open("TH-52") == ["correct"]

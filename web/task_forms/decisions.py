@@ -1,0 +1,31 @@
+"""The fields in which a body decides: a form's outcome, or in the list `outcomes` the `decision` of each row."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from web.task_forms.schema import Field, FieldType
+from workflows.plans.states import ASKS_FOR
+
+LIST: Final = "outcomes"
+DECISION: Final = "decision"
+OBSERVATIONS: Final = "observations"
+
+
+def is_decision(entry: Field) -> bool:
+    """Tell whether a field holds what is decided on one row of many."""
+    return entry.key == DECISION and entry.scope.startswith(f"{LIST}:")
+
+
+def decides_many(entry: Field) -> bool:
+    """Tell whether a field is the list with an outcome for each of its rows."""
+    is_list = entry.type is FieldType.LIST and entry.key == LIST and entry.fixed_rows
+    return is_list and any(child.key == DECISION and child.has_value for child in entry.children)
+
+
+def asked_by(entry: Field, row: Mapping[str, object], outcome: object) -> bool:
+    """Tell whether what is decided needs this answer: of its own row, else of the form."""
+    if entry.scope:
+        return entry.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == entry.key
+    return ASKS_FOR.get(str(outcome)) == entry.key
