@@ -275,6 +275,18 @@ CHANNELS: dict[str, LazyString] = {
     "before": _l("in writing, before the meeting"),
     "meeting": _l("at the meeting"),
 }
+REMARK_STANDINGS: dict[str, LazyString] = {
+    "open": _l("not answered"),
+    "carried": _l("carried on"),
+    "answered": _l("answer given"),
+    "new": _l("for the next edition"),
+}
+CARRIED_BY: dict[str, LazyString] = {
+    "drafters": _l("Carried on by the unit"),
+    "no_change": _l("Carried on, as the plan was not revised"),
+    "end": _l("Carried on, as the plan ended without an announcement"),
+    "announcement": _l("Still open when the plan was announced"),
+}
 INPUT_STATES: dict[str, LazyString] = {
     "received": _l("received"),
     "addendum": _l("late, to be considered as an addendum"),

@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, TaskHandler
 from workflows.arrivals import sent_back
-from workflows.plans import bundles, consultations, cycles, decisions, documents, inputs, review
+from workflows.plans import bundles, consultations, cycles, decisions, documents, endings, inputs, review
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
@@ -151,6 +151,7 @@ class Handlers:
         _, document = _plan(context)
         signature = context.variables.get("signature")
         documents.keep_unchanged(context.session, document, signature, now=context.now)
+        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
     def note_outcome(self, context: HandlerContext) -> Answer:
@@ -159,6 +160,7 @@ class Handlers:
         review = mapping(context.variables.get("review"))
         answered = context.headers.get("rejection") == "answered"  # else the plan ends with it
         decisions.note_outcome(context.session, document, review, answered=answered)
+        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
         if review.get("outcome") == Outcome.RETURN or (answered and review.get("outcome") == Outcome.REJECT):
             sent_back(context, text(review, "comment"))
         return None
@@ -167,14 +169,14 @@ class Handlers:
         """Let a plan end that was not approved: its unit neither revises it nor objects."""
         _, document = _plan(context)
         documents.end(context.session, document)
+        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
         return None
 
     def announce(self, context: HandlerContext) -> Answer:
         """Publish the approved plan."""
         _, document = _plan(context)
         documents.announce(context.session, document, context.variables.get("announcement"))
-        if document.level == Level.CLUSTER:
-            inputs.carry_over_the_rest(context.session, document)
+        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
         return None
 
     # --- the cluster's inputs

@@ -43,6 +43,7 @@ from workflows.plans.authorship import wrote
 from workflows.plans.cycles import UnitOfCycle
 from workflows.plans.deciding import BodiesDecide
 from workflows.plans.due_dates import CycleDueDates
+from workflows.plans.endings import wind_up_stopped
 from workflows.plans.errors import CycleRefused
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.parties import Parties
@@ -177,7 +178,12 @@ def open_with(
         inverses=INVERSES,
         rules=definition_rules(roles=roles, handlers=handlers),
         messages=messages(),
-        listeners=(check_submission, Progress(working_days=working_days, stage_of=stage_of), *listeners),
+        listeners=(
+            check_submission,
+            wind_up_stopped,
+            Progress(working_days=working_days, stage_of=stage_of),
+            *listeners,
+        ),
         duties=duties,
     )
     return ProcessEngine.open(url, clock=clock, ports=ports, config=config(outbox, patience), migrate=migrate)

@@ -90,6 +90,8 @@ SELECT d.id, d.unit, 'cabinet', 'ข้อสังเกต', 'province_strateg
 FROM plan_document d, (SELECT min(started_at) AS started FROM bpm_process_instance) c,
   (SELECT 'open' AS state, NULL AS edition UNION ALL SELECT 'closed', 1) s
 WHERE d.unit = 'TH-52'"""
+_CARRYINGS = """INSERT INTO plan_carrying (observation_id, document_id, why, reason, actor, capacity, at)
+SELECT id, document_id, 'drafters', 'เหตุผล', 'system', '', raised_at FROM plan_observation"""
 _SENDINGS = """INSERT INTO plan_sending (document_id, edition_number, edition_hash, process_id, element_id, missing, reason, actor, capacity, at)
 SELECT d.id, 1, '', 'provincial-plan', '', '', 'เหตุผล', 'system', '', (SELECT min(started_at) FROM bpm_process_instance)
 FROM plan_document d WHERE d.unit = 'TH-52'"""
@@ -122,6 +124,7 @@ def app(tmp_path_factory: pytest.TempPathFactory, poison: Poison) -> Iterator[Fl
     engine.close()
     with database.begin() as connection:
         connection.execute(text(_REMARKS))
+        connection.execute(text(_CARRYINGS))
         connection.execute(text(_SENDINGS))
         poison.tables(connection)
         poison.files(connection)

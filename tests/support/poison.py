@@ -87,6 +87,7 @@ COLUMNS: Final = {
     "plan_invitation": ("name",),
     "plan_attendance": ("name",),
     "plan_observation": ("text", "proof"),
+    "plan_carrying": ("reason",),
     "plan_opinion": ("speaker", "on_what", "text", "reason"),
     "web_session": ("browser",),
     "web_worker": ("name",),

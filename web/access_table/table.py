@@ -231,6 +231,10 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "plans.files.remove", _l("Take a file out of a draft"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES), *_OF_A_PART,
         )),
+        Route("POST", "plans.observations.carry", _l("Carry a remark on with a reason"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
+            *_OF_A_PART,
+        )),
         Route("POST", "plans.observations.close", _l("Close a remark with the proof"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
             *_OF_A_PART,

@@ -6,7 +6,6 @@ from collections.abc import Callable, Collection, Mapping, Sequence
 
 from flask import g, url_for
 from flask_babel import gettext as _
-from flask_babel import ngettext
 from flask_login import current_user
 from sqlalchemy.orm import Session
 
@@ -15,6 +14,7 @@ from web.composition import Reading, composition
 from web.panels import Panel, Panels, Subject
 from web.plans.asked_offices import asked_panel
 from web.plans.page import PlanView, build_view, visible_document
+from web.plans.remarks_beside import remarks_panel
 from web.plans.uploads import Wanted
 from web.preferences import here
 from web.sight import sight
@@ -98,16 +98,6 @@ def documents_panel(read: Reading, task: Task) -> Panel | None:
         "back": here(),
     }
     return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)
-
-
-def remarks_panel(read: Reading, task: Task) -> Panel | None:
-    """The remarks that the next edition must answer, for those who write it."""
-    view = _view(read, task)
-    if view is None or not view.may_draft or not view.open_observations:
-        return None
-    count = len(view.open_observations)
-    title = ngettext("%(num)d remark to answer", "%(num)d remarks to answer", count)
-    return Panel("remarks", title, "plans/_panel_remarks.html", {"view": view}, open=True)
 
 
 def _view(read: Reading, task: Task) -> PlanView | None:

@@ -1,4 +1,4 @@
-"""The register of remarks: the owner closes one with the edition that answers it, and the proof."""
+"""The register of remarks: the owner closes one with edition and proof, or carries it on with a reason."""
 
 from __future__ import annotations
 
@@ -9,14 +9,14 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
 from web.access import signed_in
-from web.composition import reading, transact
+from web.composition import Reading, reading, transact
 from web.plans.page import Closing, build_view, may_draft, render_page, visible_document
 from web.plans.uploads import UploadProblem
 from web.task_forms.values import clean_text
 from workflows.plans import commands
 from workflows.plans.cycles import plan_key
-from workflows.plans.errors import ObservationClosed, PlanNotFound
-from workflows.plans.models import Observation
+from workflows.plans.errors import ObservationClosed, ObservationNotDue, PlanNotFound
+from workflows.plans.models import Document, Observation
 
 remarks = Blueprint("observations", __name__)
 LONGEST_PROOF = 5_000
@@ -31,12 +31,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         observation_id, request.form.get("edition", "")[:10], clean_text(request.form.get("proof", ""))[:LONGEST_PROOF]
     )
     with reading() as read:
-        document = visible_document(read, current_user, key)
-        if not may_draft(current_user, document):
-            raise NotAuthorized
-        observation = read.session.get(Observation, observation_id)
-        if observation is None or observation.unit != document.unit:
-            raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
+        document = _owned(read, key, observation_id)
         view = build_view(read, current_user, document)
         known = {str(edition.number) for edition in view.page.editions}
         problems = _problems(closing, known)
@@ -54,6 +49,44 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     else:
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+
+
+@remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/carry")
+@signed_in
+def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
+    """Carry a remark on to the next edition."""
+    key = plan_key(cycle, unit)
+    reason = clean_text(request.form.get("reason", ""))[:LONGEST_PROOF]
+    with reading() as read:
+        document = _owned(read, key, observation_id)
+        if not reason:
+            problems = [
+                UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
+            ]
+            view, typed = build_view(read, current_user, document), Closing(observation_id, carries=True)
+            page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
+            return make_response(page, 422)
+    try:
+        transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
+    except (ObservationClosed, ObservationNotDue):
+        flash(
+            _("This remark is no longer due here, so your reason was not recorded: %(reason)s", reason=reason[:300]),
+            "due",
+        )
+    else:
+        flash(_("The remark is carried on to the next edition; those who decide read your reason."), "done")
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+
+
+def _owned(read: Reading, key: str, observation_id: int) -> Document:
+    """Return the plan in which this person answers a remark."""
+    document = visible_document(read, current_user, key)
+    if not may_draft(current_user, document):
+        raise NotAuthorized
+    observation = read.session.get(Observation, observation_id)
+    if observation is None or observation.unit != document.unit:
+        raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
+    return document
 
 
 def _problems(closing: Closing, known: set[str]) -> list[UploadProblem]:

@@ -59,6 +59,7 @@ class Closing:
     observation: int
     edition: str = ""
     proof: str = ""
+    carries: bool = False  # it was to be carried on instead
 
 
 @dataclass(slots=True)
@@ -88,7 +89,7 @@ class PlanView:
     @property
     def closed_observations(self) -> list[ObservationView]:
         """The remarks that were answered."""
-        return [remark for remark in self.page.observations if remark.state != ObservationState.OPEN]
+        return [remark for remark in self.page.observations if remark.state == ObservationState.CLOSED]
 
     @property
     def next_edition(self) -> int:

@@ -277,6 +277,7 @@ INVENTORY: Final = (
         "plain:unit,body,owner,state,closed_capacity text:text,proof person:closed_by",
         _RECORD,
     ),
+    _table("plan_carrying", Way.REPLACED, "plain:why,capacity text:reason person:actor", _RECORD),
     _table(
         "plan_attendance",
         Way.REPLACED,

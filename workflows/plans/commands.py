@@ -12,10 +12,10 @@ from workflows.clocks import OrganizationPositions, keep_counts
 from workflows.files.store import StoredFile
 from workflows.organization.directory import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
-from workflows.plans import bundles, cycles, decisions, documents, files
+from workflows.plans import bundles, carrying, cycles, decisions, documents, files
 from workflows.plans.cycles import NewCycle, get_cycle
 from workflows.plans.errors import IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
-from workflows.plans.models import Cycle, CycleReissue, Observation
+from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
 from workflows.plans.reissues import following, moves
 from workflows.plans.review import documents_of
@@ -213,10 +213,7 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         ObservationClosed: Somebody has closed it already.
         ProofRequired: There is no proof.
     """
-    observation = uow.session.get(Observation, observation_id, with_for_update=True)
-    document = documents.get_document(uow.session, plan_key)
-    if observation is None or observation.unit != document.unit:
-        raise PlanNotFound(f"Expected an observation {observation_id} of this unit, but there is none.")
+    observation, document = _held_remark(uow, observation_id, plan_key)
     if observation.state != ObservationState.OPEN:
         raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
     documents.get_edition(uow.session, document, edition)
@@ -229,3 +226,24 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         actor=uow.actor,
         now=uow.now,
     )
+
+
+def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, reason: str) -> None:
+    """Leave a remark that is due in a plan to the next edition, with a reason.
+
+    Raises:
+        PlanNotFound: There is no such remark.
+        ObservationClosed: Somebody has closed it.
+        ObservationNotDue: It is not due in this plan, or no longer.
+        ReasonRequired: There is no reason.
+    """
+    observation, document = _held_remark(uow, observation_id, plan_key)
+    carrying.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
+
+
+def _held_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
+    observation = uow.session.get(Observation, observation_id, with_for_update=True)
+    document = documents.get_document(uow.session, plan_key)
+    if observation is None or observation.unit != document.unit:
+        raise PlanNotFound(f"Expected an observation {observation_id} of this unit, but there is none.")
+    return observation, document

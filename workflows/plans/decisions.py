@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.errors import ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
@@ -103,7 +104,7 @@ def observe(session: Session, about: About, remark: str, *, decision: Decision |
         text=remark,
         owner=drafters_of(document),
         raised_on=about.edition.number if about.edition is not None else None,
-        due_fiscal_year=about.cycle.fiscal_year + 1,
+        due_fiscal_year=due_year(about.cycle, decision),
         state=ObservationState.OPEN,
         raised_at=now,
         proof="",

@@ -59,6 +59,12 @@ class ObservationClosed(DomainError):
     code = "observation_closed"
 
 
+class ObservationNotDue(DomainError):
+    """Expected a remark that is due in a plan at work, but it is due in a later edition."""
+
+    code = "observation_not_due"
+
+
 class IntakeOpen(DomainError):
     """Expected a closed intake of a cycle under way, but plans are taken in already, or all are there."""
 

@@ -169,6 +169,15 @@ class ObservationState(StrEnum):
     CLOSED = "closed"
 
 
+class CarriedBy(StrEnum):
+    """Why a remark went on from a plan without an answer."""
+
+    DRAFTERS = "drafters"  # they gave a reason
+    NO_CHANGE = "no_change"
+    END = "end"  # the plan was not approved, or its run was ended
+    ANNOUNCEMENT = "announcement"
+
+
 class InputState(StrEnum):
     """What became of a province's input to the cluster plan."""
 

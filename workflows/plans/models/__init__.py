@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from workflows.plans.models.carrying import Carrying
 from workflows.plans.models.cluster import ClusterInput, DataReturn
 from workflows.plans.models.consultation import Attendance, Consultation, Invitation, Opinion
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleReissue, CycleUnit, Setting
@@ -13,6 +14,7 @@ from workflows.plans.models.step import Step
 
 __all__ = [
     "Attendance",
+    "Carrying",
     "ClusterInput",
     "Consultation",
     "Cycle",

@@ -64,7 +64,7 @@ class Observation(Base):
     text: Mapped[Txt]
     owner: Mapped[Txt]  # role@unit
     raised_on: Mapped[int | None]  # number of the edition
-    due_fiscal_year: Mapped[int]  # the revised edition in which it is due
+    due_fiscal_year: Mapped[int]  # it is due in the first edition from this year on
     state: Mapped[Txt]
     raised_at: Mapped[Moment]
     proof: Mapped[Txt]

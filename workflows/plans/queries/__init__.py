@@ -26,12 +26,11 @@ from workflows.plans.queries.registers import (
     EditionView,
     FileView,
     InputView,
-    ObservationView,
     OpinionView,
     OwedView,
     SectorCount,
-    observations,
 )
+from workflows.plans.queries.remarks import ObservationView, observations
 
 __all__ = [
     "ACTIVE",

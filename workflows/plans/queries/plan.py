@@ -20,7 +20,6 @@ from workflows.plans.queries.registers import (
     EditionView,
     FileView,
     InputView,
-    ObservationView,
     OwedView,
     ReturnView,
     SendingView,
@@ -29,11 +28,11 @@ from workflows.plans.queries.registers import (
     editions_of,
     files_of_plan,
     inputs_to,
-    observations,
     owed_to,
     returned_to,
     sendings_of,
 )
+from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.states import Level, StepState
 
 
@@ -73,6 +72,7 @@ class PlanPage:
     decisions: tuple[DecisionView, ...]
     left_out: tuple[LeftOutView, ...]
     observations: tuple[ObservationView, ...]
+    remarks: RemarksOfPlan  # those of them that concern this plan
     consultations: tuple[ConsultationView, ...]
     owed: tuple[OwedView, ...]
     inputs: tuple[InputView, ...]
@@ -131,6 +131,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         decisions=decisions_of(session, document),
         left_out=left_out,
         observations=observations(session, document.unit),
+        remarks=remarks_in(session, [plan_key])[0],
         consultations=consultations_of(session, document),
         owed=owed_to(session, document),
         inputs=inputs_to(session, document) if document.level == Level.CLUSTER else (),

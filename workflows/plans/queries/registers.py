@@ -1,4 +1,4 @@
-"""The registers of a plan as pages show them: editions with files, decisions, observations, consultations, inputs."""
+"""The registers of a plan as pages show them: editions with files, decisions, consultations, inputs."""
 
 from __future__ import annotations
 
@@ -21,7 +21,6 @@ from workflows.plans.models import (
     Document,
     Edition,
     Invitation,
-    Observation,
     Opinion,
     PlanFile,
     Sending,
@@ -29,7 +28,7 @@ from workflows.plans.models import (
 from workflows.plans.package import package_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import ObservationState, Presence, Sector
+from workflows.plans.states import Presence, Sector
 
 
 @dataclass(frozen=True, slots=True)
@@ -105,25 +104,6 @@ class SendingView:
     actor: str
     capacity: str
     at: dt.datetime
-
-
-@dataclass(frozen=True, slots=True)
-class ObservationView:
-    """One remark of a reviewing body."""
-
-    id: int
-    unit: str
-    body: str
-    text: str
-    owner: str
-    raised_on: int | None
-    raised_at: dt.datetime
-    due_fiscal_year: int
-    state: str
-    proof: str
-    closed_in: int | None
-    closed_at: dt.datetime | None
-    closed_by: str | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -269,21 +249,6 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
         return None
     remarks = tuple(remarks_of(session, found))
     return ReturnView(found.body, found.comment, found.edition_number, found.actor, found.capacity, found.at, remarks)
-
-
-def observations(session: Session, unit: str, *, only_open: bool = False) -> tuple[ObservationView, ...]:
-    """Return the remarks on a unit's plans over the years; open ones are what the next edition must answer."""
-    wanted = select(Observation).where(Observation.unit == unit)
-    if only_open:
-        wanted = wanted.where(Observation.state == ObservationState.OPEN)
-    found = session.scalars(wanted.order_by(Observation.state.desc(), Observation.due_fiscal_year, Observation.id))
-    return tuple(
-        ObservationView(
-            row.id, row.unit, row.body, row.text, row.owner, row.raised_on, row.raised_at, row.due_fiscal_year,
-            row.state, row.proof, row.closed_in, row.closed_at, row.closed_by,
-        )
-        for row in found
-    )  # fmt: skip
 
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:

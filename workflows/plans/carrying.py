@@ -1,0 +1,71 @@
+"""No remark lapses: in which edition one is due, and how it goes on where that edition does not answer it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
+from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
+from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState, Outcome
+
+_COMES_AGAIN: Final = frozenset({Outcome.RETURN, Outcome.REJECT})
+
+
+def due_year(cycle: Cycle, decision: Decision | None) -> int:
+    """Return the year of the edition in which a remark is due: the corrected one where a plan is sent back."""
+    return cycle.fiscal_year if decision is not None and decision.outcome in _COMES_AGAIN else cycle.fiscal_year + 1
+
+
+def carry_on(
+    session: Session, remark: Observation, document: Document, *, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    """Leave a remark that is due in a plan to the next edition, with the reason that those who decide will read.
+
+    Raises:
+        ObservationClosed: It is answered.
+        ObservationNotDue: It is due in a later edition, or the plan has come to its end.
+        ReasonRequired: There is no reason.
+    """
+    if remark.state != ObservationState.OPEN:
+        raise ObservationClosed(f"Expected an open remark, but {remark.id} was closed.")
+    if document.state in FINAL_STATES or remark.due_fiscal_year > _year_of(session, document):
+        raise ObservationNotDue(f"Expected a remark that is due in {document.plan_key}, but {remark.id} is not.")
+    if not reason.strip():
+        raise ReasonRequired("Expected a reason why a remark is carried on, but there is none.")
+    _carry(session, remark, document, CarriedBy.DRAFTERS, reason=reason.strip(), actor=actor, now=now)
+
+
+def carry_the_rest(
+    session: Session, document: Document, why: CarriedBy, *, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    """Carry on what is due in a plan that has come to its end; an announcement names all that stays open."""
+    left = Observation.due_fiscal_year <= _year_of(session, document)
+    if why is CarriedBy.ANNOUNCEMENT:
+        carried = select(Carrying.observation_id).where(Carrying.document_id == document.id)
+        left = or_(left, Observation.document_id == document.id, Observation.id.in_(carried))
+    wanted = select(Observation).where(Observation.unit == document.unit, Observation.state == ObservationState.OPEN)
+    for remark in session.scalars(wanted.where(left).order_by(Observation.id).with_for_update()).all():
+        _carry(session, remark, document, why, reason=reason, actor=actor, now=now)
+
+
+def _carry(
+    session: Session, remark: Observation, document: Document, why: CarriedBy, *, reason: str, actor: Actor,
+    now: dt.datetime,
+) -> None:  # fmt: skip
+    remark.due_fiscal_year = max(remark.due_fiscal_year, _year_of(session, document) + 1)
+    session.add(
+        Carrying(
+            observation_id=remark.id, document_id=document.id, why=why, reason=reason, actor=actor.id,
+            capacity=actor.capacity, at=now,
+        )
+    )  # fmt: skip
+    session.flush()
+
+
+def _year_of(session: Session, document: Document) -> int:
+    return session.get_one(Cycle, document.cycle_id).fiscal_year

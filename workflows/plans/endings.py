@@ -1,0 +1,47 @@
+"""What a plan leaves when it comes to its end, however it does: that goes on to the next edition."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.plans.carrying import carry_the_rest
+from workflows.plans.inputs import carry_over_the_rest
+from workflows.plans.models import Decision, Document
+from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState, Outcome
+
+_WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
+_ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED: Outcome.REJECT}
+
+
+def wind_up(session: Session, document: Document, *, actor: engine.Actor, now: dt.datetime) -> None:
+    """Hand on what a plan leaves that is announced, stays unchanged or was not approved; nothing while it goes on."""
+    if document.state in FINAL_STATES:
+        _hand_on(session, document, reason=_reason(session, document), actor=actor, now=now)
+
+
+def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
+    """Hand on what a plan leaves whose run an administrator ends (a listener of the engine)."""
+    if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
+        return
+    document = session.scalar(select(Document).where(Document.process_instance_id == int(event.instance_id)))
+    if document is not None and document.state not in FINAL_STATES:
+        _hand_on(session, document, reason="", actor=engine.Actor(event.actor, event.capacity), now=now)
+
+
+def _hand_on(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
+    why = _WHY.get(DocumentState(document.state), CarriedBy.END)
+    carry_the_rest(session, document, why, reason=reason, actor=actor, now=now)
+    carry_over_the_rest(session, document)
+
+
+def _reason(session: Session, document: Document) -> str:
+    """Return what the body said by whose decision there is no edition in this cycle."""
+    outcome = _ENDED_BY.get(DocumentState(document.state))
+    if outcome is None:
+        return ""
+    said = select(Decision.comment).where(Decision.document_id == document.id, Decision.outcome == outcome)
+    return session.scalar(said.order_by(Decision.id.desc()).limit(1)) or ""

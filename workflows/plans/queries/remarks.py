@@ -1,0 +1,199 @@
+"""The remarks on a unit's plans as pages show them: in which edition each is due, and how it stands in one plan."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.plans.models import Carrying, Cycle, Document, Observation
+from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
+
+MOST_OF_A_UNIT: Final = 500
+"""So many remarks are read for each unit, the open ones first."""
+
+
+class RemarkStanding(StrEnum):
+    """What a plan has done with a remark, in the order in which they are shown."""
+
+    OPEN = "open"  # it is due here, and nobody has said anything
+    CARRIED = "carried"
+    ANSWERED = "answered"
+    NEW = "new"  # made on this plan, for a later edition
+
+
+@dataclass(frozen=True, slots=True)
+class DueIn:
+    """An edition that is at work or can still come."""
+
+    fiscal_year: int
+    kind: CycleKind
+
+
+@dataclass(frozen=True, slots=True)
+class CarryingView:
+    """One time that a remark went on from a plan."""
+
+    document_id: int
+    fiscal_year: int
+    why: str
+    reason: str
+    at: dt.datetime
+
+
+@dataclass(frozen=True, slots=True)
+class ObservationView:
+    """One remark of a reviewing body."""
+
+    id: int
+    document_id: int
+    unit: str
+    body: str
+    text: str
+    owner: str
+    raised_on: int | None
+    raised_at: dt.datetime
+    due_fiscal_year: int  # from this year on
+    due_in: DueIn
+    state: str
+    proof: str
+    closed_in: int | None
+    closed_document_id: int | None
+    closed_at: dt.datetime | None
+    closed_by: str | None
+    carried: tuple[CarryingView, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class RemarkInPlan:
+    """A remark as it stands in one plan."""
+
+    remark: ObservationView
+    standing: RemarkStanding
+    is_named: bool  # the plan was announced while it was open
+
+
+@dataclass(frozen=True, slots=True)
+class RemarksOfPlan:
+    """The remarks that concern one plan."""
+
+    plan_key: str
+    title: str
+    remarks: tuple[RemarkInPlan, ...]
+
+    def that_are(self, *standings: str) -> list[ObservationView]:
+        """Return those that stand so."""
+        return [one.remark for one in self.remarks if one.standing in standings]
+
+    @property
+    def named(self) -> list[ObservationView]:
+        """Those that stayed open when the plan was announced."""
+        return [one.remark for one in self.remarks if one.is_named]
+
+
+def observations(session: Session, unit: str, *, only_open: bool = False) -> tuple[ObservationView, ...]:
+    """Return the remarks on a unit's plans over the years, the open ones first."""
+    which = [Observation.state == ObservationState.OPEN] if only_open else []
+    return tuple(_read(session, [unit], *which))
+
+
+def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
+    """Return what is due in some plans, was answered or carried on there, or was said of them; each plan that is."""
+    plans = session.execute(
+        select(Document, Cycle.fiscal_year)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.plan_key.in_(plan_keys))
+        .order_by(Document.level, Document.unit)
+    ).all()
+    ids = [document.id for document, _year in plans]
+    concerned = or_(
+        Observation.state == ObservationState.OPEN,
+        Observation.closed_document_id.in_(ids),
+        Observation.id.in_(select(Carrying.observation_id).where(Carrying.document_id.in_(ids))),
+    )
+    by_unit: dict[str, list[ObservationView]] = defaultdict(list)
+    for remark in _read(session, {document.unit for document, _year in plans}, concerned):
+        by_unit[remark.unit].append(remark)
+    return [_of_plan(document, year, by_unit[document.unit]) for document, year in plans]
+
+
+def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
+    found = []
+    for remark in remarks:
+        ways = {one.why for one in remark.carried if one.document_id == document.id}
+        standing = _standing(remark, document, year, ways)
+        if standing is not None:
+            found.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in ways))
+    order = list(RemarkStanding)
+    found.sort(key=lambda one: (order.index(one.standing), one.remark.id))
+    return RemarksOfPlan(document.plan_key, document.title, tuple(found))
+
+
+def _standing(remark: ObservationView, document: Document, year: int, ways: set[str]) -> RemarkStanding | None:
+    is_open = remark.state == ObservationState.OPEN
+    if remark.closed_document_id == document.id:
+        return RemarkStanding.ANSWERED
+    if ways - {CarriedBy.ANNOUNCEMENT}:
+        return RemarkStanding.CARRIED
+    if ways or (is_open and remark.due_fiscal_year <= year):
+        return RemarkStanding.OPEN
+    return RemarkStanding.NEW if is_open and remark.document_id == document.id else None
+
+
+def _read(session: Session, units: Collection[str], *which: ColumnElement[bool]) -> list[ObservationView]:
+    found = session.scalars(
+        select(Observation)
+        .where(Observation.unit.in_(units), *which)
+        .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
+        .limit(MOST_OF_A_UNIT * len(units))
+    ).all()
+    if not found:
+        return []
+    plans: dict[str, list[tuple[str, Cycle]]] = defaultdict(list)
+    for unit, state, cycle in session.execute(
+        select(Document.unit, Document.state, Cycle)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.unit.in_(units))
+        .order_by(Cycle.fiscal_year, Cycle.id)
+    ):
+        plans[unit].append((state, cycle))
+    carried = _carried(session, units)
+    return [
+        ObservationView(
+            row.id, row.document_id, row.unit, row.body, row.text, row.owner, row.raised_on, row.raised_at,
+            row.due_fiscal_year, _due_in(row.due_fiscal_year, plans[row.unit]), row.state, row.proof, row.closed_in,
+            row.closed_document_id, row.closed_at, row.closed_by, tuple(carried[row.id]),
+        )
+        for row in found
+    ]  # fmt: skip
+
+
+def _carried(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
+    found: dict[int, list[CarryingView]] = defaultdict(list)
+    for row, year in session.execute(
+        select(Carrying, Cycle.fiscal_year)
+        .join(Document, Document.id == Carrying.document_id)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.unit.in_(units))
+        .order_by(Carrying.id)
+    ):
+        found[row.observation_id].append(CarryingView(row.document_id, year, row.why, row.reason, row.at))
+    return found
+
+
+def _due_in(year: int, plans: Sequence[tuple[str, Cycle]]) -> DueIn:
+    """Return the first edition from a year on that is at work, else the next to come: in the end a new plan."""
+    for state, cycle in plans:
+        if cycle.fiscal_year >= year and state not in FINAL_STATES and cycle.state != CycleState.CLOSED:
+            return DueIn(cycle.fiscal_year, CycleKind(cycle.kind))
+    if not plans:
+        return DueIn(year, CycleKind.REVISION)
+    _state, last = plans[-1]
+    coming = max(year, last.fiscal_year + 1)
+    return DueIn(coming, CycleKind.NEW_PLAN if coming > last.plan_to else CycleKind.REVISION)
