@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final, Generic, TypeVar
 
-from sqlalchemy import Engine
+from sqlalchemy import Engine, RootTransaction
 from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from sqlalchemy.orm import Session
@@ -47,6 +47,10 @@ _AT_ONCE: Final = nullcontext()
 _FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
 _BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
 _READ_ONLY: Final = "Expected a database that can be written, but it is read-only."
+_UNCONFIRMED: Final = (
+    "Expected the database to confirm a change, but it does not answer: it may have been saved, so look before you"
+    " repeat it."
+)
 _SAID: Final = (
     ("disk is full", "disk_full", _FULL),
     ("No space left", "disk_full", _FULL),
@@ -194,7 +198,8 @@ def open_unit(
         keeps: Whether that stays; else all is rolled back on leaving.
 
     Raises:
-        DatabaseUnavailable: The database does not answer, is busy for too long, or its disk is full.
+        DatabaseUnavailable: The database does not answer, is busy for too long, or its disk is full. Nothing was
+            changed then, unless its fact `may_be_saved` says so.
         ConcurrentUpdate: Another transaction was faster in a way that only a new attempt can mend.
     """
     with database.turn():
@@ -218,7 +223,7 @@ def open_unit(
                     elif writes:
                         if tx.opened_session is not None:
                             tx.opened_session.commit()
-                        transaction.commit()
+                        _commit(transaction)
                 except BaseException:
                     database.models.drop(tx.deployed)
                     raise
@@ -234,6 +239,17 @@ def open_unit(
             if translated is None:
                 raise
             raise translated from error
+
+
+def _commit(transaction: RootTransaction) -> None:
+    """Commit; a server that falls silent over it may have done so, and only its answer is missing."""
+    try:
+        transaction.commit()
+    except DBAPIError as error:
+        translated = _translate(error)
+        if translated is None or translated.facts.get("reason") != "unreachable":
+            raise
+        raise DatabaseUnavailable(_UNCONFIRMED, reason="unreachable", may_be_saved=True) from error
 
 
 def _translate(error: DBAPIError | PoolTimeout) -> EngineError | None:

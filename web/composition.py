@@ -12,7 +12,7 @@ from flask import Flask, current_app, g
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
+from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.config import Settings
 from web.log_setup import note_instances
 from web.panels import Panels
@@ -25,6 +25,7 @@ from workflows.files.store import DirectoryStore
 
 EXTENSION = "saanphaen"
 _HANDED_ON = "saanphaen_reading"
+_SAVED = "saanphaen_saved"
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
 """Gets the transaction that has changed the addresses for mail of these people; answers what the page tells of it."""
@@ -88,6 +89,13 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
             yield uow
         finally:
             note_instances(uow.locked)
+    if actor != SYSTEM:
+        setattr(g, _SAVED, True)
+
+
+def has_saved() -> bool:
+    """Tell whether this request has committed something in a person's name: what fails afterwards undoes nothing."""
+    return bool(g.get(_SAVED))
 
 
 @contextmanager

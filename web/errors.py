@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from http import HTTPStatus
 
 import structlog
@@ -29,25 +28,15 @@ from engine import (
     StateConflict,
     StateUnreadable,
 )
+from web.composition import has_saved
 from web.formatting import file_size
+from web.sent_forms import find_sent_form
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
 MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
-_NOT_KEPT = frozenset(
-    {
-        "accounts",
-        "with_provider",
-        "beginning",
-        "forgotten",
-        "own_sessions",
-        "own_password",
-        "own_identities",
-        "own_factor",
-    }
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,7 +103,7 @@ TEXTS: dict[int, ErrorText] = {
     503: ErrorText(
         _l("The database does not answer at the moment."),
         _l("Your last step was not carried out; everything before it is kept."),
-        _l("Wait a moment and send again; what you typed stays in this window."),
+        _l("Wait a moment and try again."),
     ),
 }
 UNREADABLE_TEXT = ErrorText(
@@ -127,20 +116,16 @@ DATABASE_TEXTS: dict[str, ErrorText] = {
     "disk_full": ErrorText(
         _l("The disk on which the work is kept is full."),
         TEXTS[503].safe,
-        _l("Tell the administrator, then send again: what you typed stays in this window. Reading is still possible."),
+        _l("Tell the administrator, then try again. Reading is still possible."),
     ),
     "read_only": ErrorText(
         _l("The work can be read at the moment, but nothing can be written."),
         TEXTS[503].safe,
-        _l("Tell the administrator, then send again: what you typed stays in this window."),
+        _l("Tell the administrator, then try again."),
     ),
 }
-PROOF = "proof"
-"""The field of a password or code with which a form is sent again, see `web.accounts.confirming`."""
-SENT_FROM = "proof_from"
-"""The field with the page on which that form stood first."""
-CARRIED = frozenset({"csrf_token", PROOF, SENT_FROM})
-"""What a page that keeps a form for sending it again never keeps."""
+_MAY_BE_SAVED = _l("Your last step may have been saved, or not; everything before it is kept.")
+_LOOK_FIRST = _l("Wait a moment, then look in another window whether it was saved. Repeat it only if it was not.")
 CSRF_TEXT = ErrorText(
     _l("This page was open too long, or you signed in again in another window."),
     _l("Nothing was changed; drafts that were saved are kept."),
@@ -202,7 +187,8 @@ def _on_rejection(error: Exception) -> Response:
         log.warning("access_denied", endpoint=request.endpoint, **told)
     else:
         log.info("command_rejected", **told)
-    return error_page(status, UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason))
+    text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
+    return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
 
 
 def _on_database(error: DBAPIError) -> Response:
@@ -242,20 +228,10 @@ def _on_http(error: HTTPException) -> Response:
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        answer = error_page(401, kept=_kept())
+        answer = error_page(401)
         answer.headers[PROBLEM] = "session"
         return answer
     return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
-
-
-def _kept() -> list[tuple[str, str]] | None:
-    """Return what was typed into a form that came after its session had ended: the answer offers to send it again.
-
-    It is our own form, as its token says, which was compared before. Passwords and codes are not kept.
-    """
-    if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _NOT_KEPT:
-        return None
-    return [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED]
 
 
 def _too_large() -> ErrorText:
@@ -281,14 +257,16 @@ def _on_accident(error: Exception) -> Response:
     return error_page(500)
 
 
-def error_page(
-    status: int, text: ErrorText | None = None, *, kept: Sequence[tuple[str, str]] | None = None
-) -> Response:
+def error_page(status: int, text: ErrorText | None = None, *, may_be_saved: bool = False) -> Response:
     """Return the page of an error; it reads no database, since that may be what is gone.
 
-    `kept` are the entries of a form that can be sent again once its person has signed in.
+    A form that failed by no fault of its own is offered to be sent again. `may_be_saved`: its commit got no answer.
     """
     words = text or TEXTS.get(status, TEXTS[400 if status < HTTPStatus.INTERNAL_SERVER_ERROR else 500])
+    is_ours = status >= HTTPStatus.INTERNAL_SERVER_ERROR
+    may_be_saved = is_ours and (may_be_saved or has_saved())
+    if may_be_saved:
+        words = replace(words, safe=_MAY_BE_SAVED, todo=_LOOK_FIRST)
     reference = g.get("request_id", "-")
     if request.accept_mimetypes.best_match(["text/html", "application/json"]) == "application/json":
         problem = {"type": "about:blank", "status": status, "title": str(words.happened), "detail": str(words.todo)}
@@ -300,8 +278,8 @@ def error_page(
             words=words,
             status=status,
             reference=reference,
-            kept=kept,
-            files=len(request.files) if kept else 0,
+            kept=find_sent_form() if is_ours or status == HTTPStatus.UNAUTHORIZED else None,
+            may_be_saved=may_be_saved,
         )
         answer = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:

@@ -23,9 +23,9 @@ from web.accounts.security_log import note, warn
 from web.accounts.throttle import minutes_of
 from web.composition import composition, reading, transact
 from web.computing import computing
-from web.errors import CARRIED, PROOF, SENT_FROM
 from web.preferences import own_page
 from web.sealing import SealBroken, present_sealer
+from web.sent_forms import CARRIED, PROOF, SENT_FROM
 
 View = TypeVar("View", bound=Callable[..., Any])
 
