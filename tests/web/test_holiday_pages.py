@@ -267,3 +267,16 @@ def test_each_row_of_the_inbox_leads_to_the_sum_of_its_due_date(drafting: Produc
     assert "วันทำการ" in sum_.find("summary").text_content()
     assert "10 วันทำการ นับจาก" not in page.text  # it is fetched when it is opened
     assert "10 วันทำการ นับจาก" in browser.get(link).text
+
+
+def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafting: Product) -> None:
+    browser = as_(drafting, ADMIN)
+    text = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;งานประจำปี\n13 เม.ย. 2570;ปี๋ใหม่เมือง\n"
+    shown = browser.post("/holidays/import", {"text": text}).text
+    sent = {"text": text, "looked": "1", "looked_area": "TH", "take": "2027-03-03|TH|งานประจำปี", "area": "TH-55"}
+
+    again = browser.post("/holidays/import", sent | {"act": "confirm", "seen": seen(shown)})
+
+    assert again.status_code == 200
+    assert re.findall(r'name="take" value="([^"]+)"[^>]* checked', again.text) == ["2027-03-03|TH-55|งานประจำปี"]
+    assert "วันสงกรานต์" in again.text  # the nation has that day off already

@@ -119,7 +119,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
     for line in lines:
         day, at = line.holiday, f"{line.sheet}, line {line.number}".lstrip(", ")
         if day is None or line.trouble is not None:
-            unread += line.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED}
+            unread += line.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}
             say(f"{at}: {str(line.trouble).replace('_', ' ')}: {line.text}")
         elif (day.date, day.area, day.name) in known:
             say(f"{at}: known already: {day.date} {day.name}")

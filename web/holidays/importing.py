@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -21,9 +22,9 @@ from web.list_words import refusal_words
 from workflows.calendar import Change, SeedHoliday
 from workflows.calendar.errors import HolidayRefused
 from workflows.calendar.listing import holidays_of
-from workflows.calendar.reading import ReadLine, Trouble, decode, read_lines
+from workflows.calendar.reading import ReadLine, Trouble, decode, province_in_title, read_lines
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.organization.geography import NATION
+from workflows.organization.geography import NATION, areas_of_code
 from workflows.recounts.announcing import FIRST_DAY, LAST_DAY, LONGEST_NAME
 
 LARGEST = 1_000_000  # bytes
@@ -37,6 +38,11 @@ TROUBLES: Mapping[Trouble, LazyString] = {
     Trouble.WORKED: _l("The civil service works on this day. Choose it only if that has changed."),
     Trouble.REPEATED: _l("The same day off stands in the file before."),
     Trouble.CANCELLED: _l("The file says that this day off is cancelled."),
+    Trouble.OTHER_WEEKDAY: _l("The file names another day of the week for this date. One of the two is wrong."),
+    Trouble.SOME_HOURS: _l(
+        "It lasts some hours only, as a meeting does. Choose it only if offices are closed all day."
+    ),
+    Trouble.A_PERSON: _l("This looks like the name of a person, as in a roster, not like that of a day off."),
 }
 
 
@@ -83,7 +89,7 @@ def file_submit() -> str | tuple[str, int] | Response:
         if sheet.error:
             return _page(sheet), 422
         change = Change(add=sheet.chosen)
-        if request.form.get("act") != "confirm" or not sheet.chosen:
+        if request.form.get("act") != "confirm" or not sheet.chosen or _chosen(sheet.area) is None:
             return _page(sheet, look(read, change) if sheet.chosen else None)
     try:
         revision = carry_out(change, note=sheet.note or _("Days off from a file"))
@@ -103,14 +109,22 @@ def _read_sheet(read: Reading) -> Sheet:
     file = request.files.get("file")
     text = request.form.get("text", "")
     area, note = find_area(request.form.get("area", "")) or NATION, request.form.get("note", "")[:LONGEST_NOTE].strip()
-    chosen = set(request.form.getlist("take")) if "looked" in request.form else None
+    chosen = _chosen(area)
     try:
         if file is not None and file.filename:
             text, chosen = decode(_content_of(file)), None
+            area = (province_in_title(text, find_area) or area) if area == NATION else area
         lines = read_lines(text, area_of=find_area, area=area)
     except FileUnreadable as error:
         return Sheet(text, area, note, error=_why(error, file.filename if file is not None else None))
     return Sheet(text, area, note, _compare(read, lines, chosen))
+
+
+def _chosen(area: str) -> set[str] | None:
+    """Return the days that are ticked; None before the lines were shown for this area."""
+    if "looked" not in request.form or request.form.get("looked_area", area) != area:
+        return None
+    return set(request.form.getlist("take"))
 
 
 def _content_of(file: FileStorage) -> bytes:
@@ -145,13 +159,18 @@ def _compare(read: Reading, lines: Sequence[ReadLine], chosen: Collection[str] |
             continue
         key = f"{holiday.date}|{holiday.area}|{holiday.name}"
         is_known = (holiday.date, holiday.area, holiday.name) in exact
-        other = "" if is_known else known.get((holiday.date, holiday.area), "")
+        other = "" if is_known else _off_already(known, holiday)
         fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
         usual = line.trouble is None and not other
         wanted = usual if chosen is None else key in chosen
         may = fits and not is_known and line.trouble is not Trouble.REPEATED
         found.append(Line(line, key, is_known=is_known, other=other, chosen=may and wanted))
     return found
+
+
+def _off_already(known: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
+    """Return the name of a day off that holds there on that day: its own, of its region or of the nation."""
+    return next(filter(None, (known.get((holiday.date, area)) for area in areas_of_code(holiday.area)[::-1])), "")
 
 
 def _page(sheet: Sheet, moves: Moves | None = None, *, changed: bool = False) -> str:

@@ -22,6 +22,9 @@ if TYPE_CHECKING:
 KIND, AREA, ANNOUNCED_ON = "X-SAANPHAEN-KIND", "X-SAANPHAEN-AREA", "X-SAANPHAEN-ANNOUNCED-ON"
 """What our own files say beside the standard's properties, so that nothing is lost between two installations."""
 
+SHORTEST_DAY: Final = dt.timedelta(hours=6)
+"""What lasts less is an appointment, not a day off."""
+
 _FOLD: Final = re.compile(rb"\r?\n[ \t]")
 _WRITTEN: Final = re.compile(
     r"^(?P<head>(?P<name>[a-z-]+)(?:;[^:\r\n]*)?:)(?P<value>[^\r\n]*)(?:\r?\n(?![ \t])|\Z)",
@@ -47,6 +50,8 @@ class Entry:
     last: dt.date | None
     cancelled: bool
     worked: bool
+    short: bool
+    """It lasts some hours."""
     own: dict[str, str]
     """Kind, area, source and day of announcement, where the file is one of ours."""
 
@@ -77,9 +82,9 @@ def read_entries(text: str) -> Iterator[Entry]:
         try:
             first = _start(event, "DTSTART")
             stays = _last(event, first) - first if first else dt.timedelta()
-            days = list(_days(event, first)) if first else [None]
+            days, short = list(_days(event, first)) if first else [None], _is_short(event)
         except (ArithmeticError, AttributeError, TypeError, ValueError):  # the library raises each for what is broken
-            days, stays = [None], dt.timedelta()
+            days, stays, short = [None], dt.timedelta(), False
         for day in days:
             if "RECURRENCE-ID" not in event and (_says(event, "UID"), day) in replaced and day is not None:
                 continue  # another entry says where this one has gone
@@ -90,6 +95,7 @@ def read_entries(text: str) -> Iterator[Entry]:
                 last=day + stays if day else None,
                 cancelled=all_cancelled or _says(event, "STATUS").upper() == "CANCELLED",
                 worked=_says(event, "DESCRIPTION").lower().startswith(_OBSERVANCES),
+                short=short,
                 own=_own(event),
             )
 
@@ -146,14 +152,27 @@ def _day(moment: dt.date | dt.datetime) -> dt.date | None:
 
 def _last(event: Event, first: dt.date) -> dt.date:
     """Return the last day that an entry takes; its end is the first moment that it does not."""
-    end, lasts = _moment(event, "DTEND"), getattr(event.get("DURATION"), "dt", None)
-    if end is None and isinstance(lasts, dt.timedelta):
-        start = _moment(event, "DTSTART")
-        end = start + lasts if start is not None else None
+    end = _end(event)
     if end is None:
         return first
     day = _day(end - dt.timedelta(microseconds=1) if isinstance(end, dt.datetime) else end - _ONE)
     return max(first, day) if day else first
+
+
+def _end(event: Event) -> dt.date | dt.datetime | None:
+    end, lasts = _moment(event, "DTEND"), getattr(event.get("DURATION"), "dt", None)
+    if end is None and isinstance(lasts, dt.timedelta) and (start := _moment(event, "DTSTART")) is not None:
+        return start + lasts
+    return end
+
+
+def _is_short(event: Event) -> bool:
+    start, end = _moment(event, "DTSTART"), _end(event)
+    if not isinstance(start, dt.datetime) or not isinstance(end, dt.datetime):
+        return False
+    if start.tzinfo is None or end.tzinfo is None:
+        start, end = start.replace(tzinfo=None), end.replace(tzinfo=None)
+    return dt.timedelta() < end - start < SHORTEST_DAY
 
 
 def _days(event: Event, first: dt.date) -> Iterator[dt.date | None]:

@@ -9,13 +9,16 @@ from collections.abc import Iterator
 from typing import Final
 
 from workflows.calendar.written_dates import read_days
+from workflows.lists.dates import month_of
 from workflows.lists.merging import filled_down
 from workflows.lists.opening import open_sheets
 from workflows.lists.sheets import Sheet, shown
-from workflows.thai import tidy
+from workflows.thai import canonical, tidy
 
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
 """Stands above the lines of each sheet, where there are several."""
+_IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
+_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
 
 
@@ -26,7 +29,7 @@ def text_of_workbook(content: bytes) -> str:
         FileUnreadable: It is no workbook, broken, locked by a password, or too large.
     """
     sheets = [(sheet.name or "", _rows(sheet)) for sheet in open_sheets(content) if sheet.rows]
-    dated = [each for each in sheets if any(read_days(cell) for row in each[1] for cell in row)] or sheets
+    dated = [each for each in sheets if any(_may_be_dated(cell) for row in each[1] for cell in row)] or sheets
     written = io.StringIO()
     table = csv.writer(written, lineterminator="\n")
     for name, rows in dated:
@@ -45,6 +48,12 @@ def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
     ends = [head.start() for head in heads[1:]] + [len(text)]
     for head, end in zip(heads, ends, strict=True):
         yield head[1], text[head.end() : end]
+
+
+def _may_be_dated(cell: str) -> bool:
+    """Tell whether a cell names a day, also in a sentence or in a way that is not understood: its sheet is shown."""
+    text = canonical(cell)
+    return bool(read_days(text)) or _IN_NUMBERS.search(text) is not None or any(map(month_of, _AFTER_DAY.findall(text)))
 
 
 def _rows(sheet: Sheet) -> list[list[str]]:

@@ -102,12 +102,12 @@ def test_dates_are_read_as_offices_write_them(text: str, day: dt.date | None) ->
 def test_several_days_in_one_cell_are_all_of_them(
     text: str, first: tuple[int, int, int], last: tuple[int, int, int]
 ) -> None:
-    assert read_days(text) == (dt.date(*first), dt.date(*last))
+    assert read_days(text) == [(dt.date(*first), dt.date(*last))]
 
 
-@pytest.mark.parametrize("text", ["13, 15 เมษายน 2570", "5, 4 เมษายน 2570", "30, 31 กุมภาพันธ์ 2570", "13, 14"])
-def test_days_that_do_not_follow_each_other_are_not_taken_for_all_between(text: str) -> None:
-    assert read_days(text) is None
+@pytest.mark.parametrize("text", ["5, 4 เมษายน 2570", "0, 4 เมษายน 2570", "30, 31 กุมภาพันธ์ 2570", "13, 14"])
+def test_a_list_of_days_that_no_month_has_in_this_order_is_none(text: str) -> None:
+    assert read_days(text) == []
 
 
 def test_months_come_first_only_where_nothing_else_can_be_meant() -> None:
