@@ -187,7 +187,15 @@ def _where(asked: Question, proposal: Proposal) -> str:
 
 
 def _follows(one: KnownTerm, proposal: Proposal) -> str:
-    """Say what ends when somebody who is gone is ticked: the position, or the service."""
+    """Say what ends when somebody who is gone is ticked; where the register knows the last day, that needs no tick."""
+    if one.end is None:
+        return _ends_by_tick(one, proposal)
+    last = short_date(one.end - dt.timedelta(seconds=1))
+    stays = _("Without a tick the last day stays %(date)s.", date=last)
+    return f"{stays} · {_ends_by_tick(one, proposal)}"
+
+
+def _ends_by_tick(one: KnownTerm, proposal: Proposal) -> str:
     if one.person not in proposal.may_leave:
         if one.person in proposal.arrivals:
             last = short_date(max(proposal.arrivals[one.person], one.start) - dt.timedelta(days=1))
@@ -218,7 +226,7 @@ def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> 
         number=number,
         where=line.at.row,
         name=written_name(line),
-        said=" · ".join(filter(None, (line.position, line.unit))),
+        said=" · ".join(filter(None, (line.position, line.unit, line.email))),
         becomes=position_words(term.position, proposal) if term else why_words(number, proposal),
         notes=[*(_changes(term) if term else ()), *filter(None, told)],
         state=proposal.states[number],

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding
 from workflows.lists.opening import open_sheets
-from workflows.lists.staff_headings import by_content, field_of, is_enough
+from workflows.lists.staff_headings import by_content, field_of, is_enough, is_person
 from workflows.lists.staff_lines import StaffLine
 from workflows.lists.staff_pairs import pairs, repeated_sheets
 from workflows.lists.staff_people import PeopleReader
@@ -39,7 +39,7 @@ def read_staff(content: bytes, *, province: str, name: str = "") -> StaffList:
     lines: list[StaffLine] = []
     findings: list[Finding] = []
     for sheet in open_sheets(content):
-        tables = find_tables(sheet, field_of, is_enough)
+        tables = find_tables(sheet, field_of, is_enough, is_person)
         if not tables and (guessed := by_content(sheet)) is not None:
             tables = [guessed]
         for table in tables:

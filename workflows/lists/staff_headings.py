@@ -26,6 +26,24 @@ TOLD_AS: Final = {
     PERIOD: START,
 }
 """Of which field of a line findings about the other columns tell."""
+HEADINGS: Final = {
+    NAME: "ชื่อ - สกุล",
+    FIRST: "ชื่อตัว",
+    LAST: "นามสกุล",
+    TITLE: "คำนำหน้า",
+    NAME_POSITION: "ชื่อ - สกุล / ตำแหน่ง",
+    POSITION: "ตำแหน่ง",
+    LEVEL: "ระดับ",
+    POSITION_UNIT: "ตำแหน่ง / หน่วยงาน",
+    UNIT: "หน่วยงาน",
+    GROUP: "กลุ่มงาน",
+    EMAIL: "อีเมล",
+    START: "ตั้งแต่",
+    END: "ถึง",
+    PERIOD: "ระยะเวลา",
+    NUMBER: "ลำดับ",
+}
+"""For lines that are given back, where the heading of their file would not tell the field by itself."""
 _OTHER: Final = "other"
 
 _WORDS: Final = (  # the first that fits tells; headings come without spaces and signs
@@ -35,8 +53,8 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (EMAIL, r"อีเมล|อีเมล์|mail|ไปรษณีย์อิเล็ก|จดหมายอิเล็ก"),
     (NAME_POSITION, r"^ชื่อ.*สกุล.*(?:และ)?ตำแหน่ง|^name.*position"),
     (POSITION_UNIT, r"^ตำแหน่ง.*(?:สังกัด|หน่วยงาน|ส่วนราชการ)"),
-    (TITLE, r"^คำนำ(?:หน้า)?|^(?:ยศ|title|prefix)"),
-    (LAST, r"^(?:นามสกุล|สกุล|lastname|surname|familyname)$"),
+    (TITLE, r"^คำนำ(?:หน้า)?|^ชื่อ(?:นาม)?สกุลคำนำ|^(?:ยศ|title|prefix)"),
+    (LAST, r"^(?:(?:ชื่อ(?:นาม)?สกุล)?(?:นาม)?สกุล|lastname|surname|familyname)$"),
     (FIRST, r"^(?:ชื่อตัว|ชื่อจริง|firstname|givenname)$"),
     (PERIOD, r"^(?:ระยะเวลา|ช่วงเวลา|ช่วงวันที่|วาระ|period|term)|ดำรงตำแหน่งระหว่าง|ตั้งแต่.*ถึง"),
     (END, r"^(?:จน)?ถึง|^(?:วัน|วันที่)?(?:สิ้นสุด|พ้น|ครบวาระ|หมดวาระ)|^(?:to|until|end(?:date)?)$"),
@@ -50,6 +68,7 @@ _WORDS: Final = (  # the first that fits tells; headings come without spaces and
     (UNIT, r"^(?:unit|office|department|agency|organi[sz]ation|division)"),
 )
 _KNOWN: Final = tuple((field, re.compile(words)) for field, words in _WORDS)
+_TWO_NAMES: Final = re.compile(r"[ก-๙a-z]+\s+[ก-๙a-z]", re.IGNORECASE)
 _TRIED: Final = 200  # rows by which columns without headings are known
 _MOST_OF: Final = 0.5
 
@@ -63,6 +82,15 @@ def field_of(heading: str) -> str | None:
 def is_enough(fields: Collection[str]) -> bool:
     """Tell whether headings are those of a list of staff: they name people, and something of them."""
     return bool({NAME, NAME_POSITION, FIRST} & set(fields)) and len(set(fields)) > 1
+
+
+def is_person(row: Row) -> bool:
+    """Tell whether a row is somebody's, though `ผู้ประสานงาน` and `สำนักงาน…` in it read like headings."""
+    texts = [text for value in row.values if (text := shown(value).strip())]
+    names = (name for title, name in map(split_title, texts) if title)
+    if any(_TWO_NAMES.match(name) for name in names) or any(map(find_addresses, texts)):
+        return True
+    return len(texts) > 1 and texts[0].rstrip(".").isdecimal() and any(map(str.isalpha, texts[1]))
 
 
 def by_field(table: Table) -> dict[str, Sequence[int]]:

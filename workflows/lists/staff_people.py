@@ -21,8 +21,8 @@ from workflows.lists.personal_numbers import find_number, without_number
 from workflows.lists.sheets import Row, Value, letters, shown
 from workflows.lists.staff_lines import StaffLine
 from workflows.lists.staff_rows import group_heading, is_note, is_signature, is_total
-from workflows.lists.tables import Table
-from workflows.lists.titles import full_title
+from workflows.lists.tables import Table, plain_heading
+from workflows.lists.titles import full_title, is_title
 from workflows.thai import tidy
 
 _DITTO: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,", "เช่นเดียวกัน"})
@@ -46,6 +46,9 @@ class PeopleReader:
         self._fields = heads.by_field(table)
         self._names = {at for field in (heads.NAME, heads.FIRST, heads.NAME_POSITION) for at in self._at(field)}
         self._headings = {column.at: column.heading for column in table.columns}
+        for field, columns in self._fields.items():
+            mute = (at for at in columns if heads.field_of(plain_heading(self._headings.get(at, ""))) != field)
+            self._headings |= dict.fromkeys(mute, heads.HEADINGS[field])
         self._filled = filled_down(table.sheet)
         self._above: dict[int, Value] = {}  # for ditto marks
         self._office = self._office_of_all()
@@ -75,7 +78,7 @@ class PeopleReader:
                     self._office = heading_office(heading) or self._office
                 continue
             lines.extend(self._lines_of(row, self._said(row), lines))
-        return self._with_offices(lines)
+        return [self._standing_alone(line) for line in self._with_offices(lines)]
 
     def _at(self, field: str) -> Sequence[int]:
         return self._fields.get(field, ())
@@ -92,11 +95,7 @@ class PeopleReader:
         said: dict[str, Value] = {}
         for field, columns in self._fields.items():
             for at in columns:
-                value = self._own(row, at)
-                if value is None:
-                    value = self._filled.get((row.number, at))
-                elif isinstance(value, str) and value.strip() in _DITTO:
-                    value = self._above.get(at)
+                value = self._meant(row, at)
                 if isinstance(value, str) and value in _ERRORS:
                     if field == heads.NUMBER:
                         continue  # of the line: nobody needs it
@@ -110,12 +109,21 @@ class PeopleReader:
                         said.setdefault(field, value)
         return said
 
+    def _meant(self, row: Row, at: int) -> Value:
+        value = self._own(row, at)
+        if value is None:
+            return self._filled.get((row.number, at))
+        return self._above.get(at) if isinstance(value, str) and value.strip() in _DITTO else value
+
     def _lines_of(self, row: Row, said: Said, before: Sequence[StaffLine]) -> Iterator[StaffLine]:
         """Yield the people of a row: mostly one, and none where a position is vacant."""
         at = Place(self._sheet.name, row.number)
         name = " ".join(shown(said[field]) for field in (heads.NAME, heads.FIRST, heads.LAST) if said.get(field))
         name = name or shown(said.get(heads.NAME_POSITION))
-        if name and not is_vacant(name):
+        if is_title(name):
+            self.findings.append(Finding(code=Code.MISSING, at=at, field="name"))
+            yield self._line(row, at, "", said)
+        elif name and not is_vacant(name):
             people = people_in(name)
             for number, person in enumerate(people):
                 yield self._line(row, at, person, _of_person(said, number, len(people)))
@@ -188,12 +196,29 @@ class PeopleReader:
 
     def _cells(self, row: Row) -> Mapping[str, str]:
         cells: dict[str, str] = {}
+        of_fields = {at for columns in self._fields.values() for at in columns}
         for at in range(max(len(row.values), *(at + 1 for at in self._headings))):
             value = row.values[at] if at < len(row.values) else None
+            if at in of_fields:
+                value = self._meant(row, at)
             if at not in self._left_out and (at in self._headings or value is not None):
                 heading = self._headings.get(at) or letters(at)
                 cells[f"{heading} ({letters(at)})" if heading in cells else heading] = shown(value)
         return cells
+
+    def _standing_alone(self, line: StaffLine) -> StaffLine:
+        """Write into the cells of a line what it has from rows above it: given back, it has none."""
+        cells = dict(line.cells)
+        name = f"{line.title or ''}{line.name}" if line.name else ""
+        for fields, text in (
+            ((heads.UNIT, heads.GROUP, heads.POSITION_UNIT), line.unit),
+            ((heads.NAME, heads.FIRST, heads.NAME_POSITION), name),
+            ((heads.EMAIL,), line.email),
+        ):
+            headings = [self._headings[at] for field in fields for at in self._at(field)]
+            if text and not any(cells.get(heading) for heading in headings):
+                cells[next(iter(headings), heads.HEADINGS[fields[0]])] = text
+        return replace(line, cells=cells) if cells != line.cells else line
 
     def _with_offices(self, lines: Sequence[StaffLine]) -> list[StaffLine]:
         """Return the lines with offices that stand once, above several people, also where nothing is merged."""

@@ -16,6 +16,8 @@ from workflows.thai import canonical, tidy
 FieldOf = Callable[[str], str | None]
 """Finds the field that a heading means; it gets the letters and digits alone, small ones (see `plain_heading`)."""
 
+IsLine = Callable[[Row], bool]
+
 _HIGHEST: Final = 4  # rows of headings
 _LONGEST: Final = 120  # letters of one
 _SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
@@ -53,15 +55,18 @@ def plain_heading(text: str) -> str:
     return _SIGNS.sub("", canonical(text).lower())
 
 
-def find_tables(sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool]) -> list[Table]:
+def find_tables(
+    sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], is_line: IsLine = lambda _row: False
+) -> list[Table]:
     """Return the lists of a sheet, from top to bottom.
 
     Args:
         sheet: Where they may be.
         field_of: Knows the headings.
         is_enough: Whether headings of these fields are those of such a list.
+        is_line: Knows a line of the list, which is no heading, whatever words it has.
     """
-    heads = list(_Finder(sheet, field_of, is_enough).heads())
+    heads = list(_Finder(sheet, field_of, is_enough, is_line).heads())
     if not heads:
         return []
     titles = [text for row in sheet.rows[: heads[0].first] for text in _texts(row)]
@@ -112,7 +117,10 @@ class _Head:
 
 
 class _Finder:
-    def __init__(self, sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool]) -> None:
+    def __init__(
+        self, sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], is_line: IsLine
+    ) -> None:
+        self._is_line = is_line
         self._sheet, self._is_enough = sheet, is_enough
         self._across, self._down = across(sheet), down(sheet)
         self._field_of = cache(lambda text: field_of(plain_heading(text)) if text else None)
@@ -136,14 +144,17 @@ class _Finder:
 
     def _head_from(self, index: int) -> _Head | None:
         """Return the headings that begin in a row or little below it: those that tell most in fewest rows."""
+        rows = self._sheet.rows
+        lines = {at for at in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[at])}
         found = [
             self._head(first, last)
             for first in range(index, min(index + _HIGHEST, len(self._sheet.rows)))
             for last in range(first, min(first + _HIGHEST, len(self._sheet.rows)))
-            if not any(self._is_filled_in(first, row) for row in range(first + 1, last + 1))
+            if lines.isdisjoint(range(first, last + 1))
+            and not any(self._is_filled_in(first, row) for row in range(first + 1, last + 1))
         ]
-        best = max(found, key=lambda head: (len(head.fields), head.first - head.last, -head.first))
-        if not self._is_enough(best.fields):
+        best = max(found, key=lambda head: (len(head.fields), head.first - head.last, -head.first), default=None)
+        if best is None or not self._is_enough(best.fields):
             return None
         return self._with_all_below(best)
 

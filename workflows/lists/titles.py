@@ -72,6 +72,11 @@ def full_title(text: str) -> str | None:
     return text.strip() or None
 
 
+def is_title(text: str) -> bool:
+    """Tell whether a text is a title and nothing else."""
+    return _key(text) in _full()
+
+
 def _key(form: str) -> str:
     return "".join(char for char in form.lower() if char not in ". ")
 

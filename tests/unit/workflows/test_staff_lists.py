@@ -345,3 +345,14 @@ def test_the_workbook_of_what_was_not_taken_is_read_as_the_list_was():
     (again,) = read(book).lines
 
     assert (again.name, again.position, again.unit) == ("ก้อง สมมติ", "หัวหน้าฝ่าย", "ฝ่ายอำนวยการ")
+
+
+@pytest.mark.parametrize("position", ["ผู้ประสานงาน", "ผู้แทนหอการค้า"])
+@pytest.mark.parametrize("title", ["นาย", ""])
+def test_a_person_whose_position_reads_like_a_heading_is_none(position, title):
+    names = ["มานพ คำมูล", "สมชาย ใจดี", "วิชัย แสงทอง"]
+    rows = [(at, f"{title}{name}", position, "สำนักงานเกษตรจังหวัด") for at, name in enumerate(names, 1)]
+
+    found = read(workbook((*SHORT, "หน่วยงาน"), *rows))
+
+    assert [(line.name, line.position) for line in found.lines] == [(name, position) for name in names]
