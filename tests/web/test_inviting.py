@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, update
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Base
@@ -340,3 +340,23 @@ def test_people_are_listed_by_name_as_in_a_dictionary_not_by_title_or_number(sta
     third = staffed.account("wipa")
     assert third is not None
     assert listed(f"/users?after={third.login}") == names[3:]
+
+
+def test_a_lost_invitation_is_taken_care_of_by_the_next_one(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    admin.post("/users/invite", {"person": "kanda", "who": "ticked", "way": "mail"})
+    with staffed.engine.unit_of_work() as uow:
+        uow.session.execute(update(Delivery).values(state="dead", enclosed=None))
+
+    admin.post("/users/invite", {"person": "kanda", "who": "ticked", "way": "mail", "show": "invited"})
+
+    assert [state for state, *_ in deliveries(staffed)] == ["repeated", "waiting"]
+
+
+def test_an_account_is_found_by_its_number_as_it_is_printed(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    slip = admin.post("/users/invite", {"person": "prasert", "who": "ticked", "way": "paper"}).text
+    (printed,) = set(re.findall(r">(\d{3} \d{3})<", slip))
+
+    for typed in (printed, printed.translate(str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙"))):
+        assert "นายประเสริฐ บุญมา" in admin.get(f"/users?q={typed}").text

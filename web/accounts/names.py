@@ -18,12 +18,11 @@ from sqlalchemy import ColumnElement, and_, func, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from web.accounts.models import Account, are_open
-from web.accounts.service import clean_login
+from web.accounts.service import AS_NUMBER, clean_login
 from workflows.organization.models import Person
 
 _FEWEST, _MOST = 100_000, 999_999  # no zero in front, which spreadsheets take away
 _NUMBER: Final = re.compile(r"[0-9]{6}")
-_TO_ASCII: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789", " ")
 
 
 def find_account(session: Session, typed: str, *, now: dt.datetime) -> Account | None:
@@ -41,7 +40,7 @@ def find_accounts(session: Session, typed: str, *, now: dt.datetime, limit: int)
     Case, blanks and Thai digits do not matter.
     """
     as_stored = clean_login(typed)
-    squeezed = as_stored.translate(_TO_ASCII)
+    squeezed = as_stored.translate(AS_NUMBER)
     number = squeezed.replace("-", "")
     named = [as_stored, squeezed, number if _NUMBER.fullmatch(number) else squeezed]
     by_name = select(Account.id).where(Account.login.in_(named))

@@ -18,6 +18,8 @@ from workflows.organization.models import Person, Words
 from workflows.organization.words import typed_words
 
 _LONGEST_LOGIN = 100
+AS_NUMBER = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789", " ")
+"""Makes the number of an account, as it is printed or spoken, what is stored."""
 
 
 def clean_login(text: str) -> str:
@@ -102,7 +104,8 @@ def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -
     if login := clean_login(text):
         words = typed_words(text)
         has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), kept_with(words)))
-        named = and_(Account.login >= login, Account.login < login + "\U0010ffff")
+        begins = (login, login.translate(AS_NUMBER))
+        named = or_(*(and_(Account.login >= each, Account.login < each + "\U0010ffff") for each in sorted(set(begins))))
         query = query.where(or_(named, has_words) if words else named)
     return session.scalars(query).all()
 

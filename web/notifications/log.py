@@ -186,6 +186,7 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
     subjects = composition().panels.subjects(read, sorted({str(each.get("business_key")) for each in facts.values()}))
     return render_template(
         "notifications/log.html",
+        has_mail=bool(composition().settings.smtp_url),
         lines=[
             Line(
                 row=row,

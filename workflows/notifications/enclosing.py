@@ -74,6 +74,9 @@ def send_enclosed(session: Session, letters: Sequence[Enclosed], *, now: dt.date
         for letter in letters
     ]
     session.execute(insert(Delivery), leaving)
+    again = (_D.person_id.in_({each.person_id for each in letters}), _D.kind.in_({str(each.kind) for each in letters}))
+    lost = update(Delivery).where(_D.state == str(DeliveryState.DEAD), *again)
+    session.execute(lost.values(state=str(DeliveryState.REPEATED)))
 
 
 def take_back_enclosed(session: Session, persons: Collection[str], kind: MessageKind) -> None:
