@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import delete, select
 
 from engine import SYSTEM
 from tests.support.bpmn import process
 from tests.support.product import NESDC, Product
+from web.accounts.models import Account
 from web.task_forms import TaskForm, parse_form
 from workflows.definitions import bundle
 from workflows.organization.appointments import end_holding
@@ -47,6 +49,30 @@ def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -
     product.engine.run_due()
     assert "close_intake" in product.open(cycle)
     assert "เปิดรับแผนอยู่แล้ว" in desk.post(f"/cycles/{cycle}/intake", follow_redirects=True).text
+
+
+def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url: str, tmp_path) -> None:
+    product = Product(sqlite_url, tmp_path)
+    plan = f"{product.open_cycle(['TH-52'])}/TH-52"
+    product.act(plan, "work_plan", {})
+    admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
+    assert "ไม่มีสิ่งใดติดขัด" in admin.get("/operations").text
+    *_, vacant, uninvited = (task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data"))
+    with product.engine.unit_of_work() as uow:
+        for held in uow.session.scalars(select(Holding).where(Holding.position == vacant)):
+            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        holders = select(Holding.person_id).where(Holding.position == uninvited)
+        uow.session.execute(delete(Account).where(Account.person_id.in_(holders)))
+
+    page = admin.get("/operations").text
+
+    assert "งานที่ไม่ถึงผู้ใด 2 งาน" in page
+    assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == 1
+    remedies = re.findall(
+        r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
+    )
+    assert [admin.get(address).status_code for address in remedies] == [200, 200]
+    product.close()
 
 
 def test_a_plan_that_waits_for_a_vacant_position_is_stuck(product: Product) -> None:

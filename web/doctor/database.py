@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from engine import (
     DatabaseUnavailable,
     ProcessEngine,
+    UnitOfWork,
     current_revision,
     head_revision,
     knows_revision,
@@ -32,11 +33,14 @@ from web.doctor.letter import addresses_of_administrators
 from web.doctor.providers import emergency_account
 from web.operations.life_signs import LATE_AFTER
 from web.operations.models import WorkerSign
+from web.operations.unattended import unattended
 from web.operations.words import NOBODY_IS_TOLD, START_ONE
 from web.service_account import own_account
 from workflows.notifications.delivery_log import count_dead, waiting_since
+from workflows.organization.directory import filled
 from workflows.organization.last_administrator import administrators
 from workflows.organization.second_person import lowered
+from workflows.plans.movers import movers
 
 _FEW_SECONDS: Final = 120
 _SLOW: Final = 0.5  # seconds for an answer to nothing
@@ -115,7 +119,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
         with engine.reading() as read:
             yield _heartbeat(read.session, read.now)
             yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
-            yield _stuck(read.incidents.count())
+            yield _stuck(read)
             yield _messages(read.session, read.now)
             if settings.smtp_url:
                 yield _who_is_told(read.session, read.now)
@@ -217,12 +221,16 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
     return good("oldest_job", _l("No job waits longer than it should."), **facts)
 
 
-def _stuck(count: int) -> Finding:
-    if count:
-        return warning(
-            "stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), incidents=count
-        )
-    return good("stuck", _l("Nothing is stuck."), incidents=0)
+def _stuck(read: UnitOfWork) -> Finding:
+    incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_stuck]
+    tasks = len(unattended(read, besides=plans))
+    facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
+    if count := incidents + len(plans):
+        return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), **facts)
+    if tasks:
+        words = _l("Every plan can go on. Tasks that reach nobody: %(count)s. See the page “Stuck”.", count=tasks)
+        return good("stuck", words, **facts)
+    return good("stuck", _l("Nothing is stuck."), **facts)
 
 
 def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Finding:

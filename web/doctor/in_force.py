@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from flask_babel import lazy_gettext as _l
 
+from engine import SystemClock
 from web.config import Settings
 from web.doctor.findings import Finding, good, warning
 from web.running import running
 from web.service_files import SYSTEMD_RUNS
+from web.timetable import DOCTOR, State, plan_of
 
 
 def settings_in_force(settings: Settings) -> Finding:
@@ -16,7 +18,12 @@ def settings_in_force(settings: Settings) -> Finding:
     if not older:
         return good("settings_in_force", _l("Whatever runs here has the present settings."))
     numbers = " ".join(map(str, older))
-    if SYSTEMD_RUNS.is_dir():
+    if plan_of(DOCTOR, SystemClock().now()).state is State.MISSING:  # no services were written
+        words = _l(
+            "Pages or workers still run with other settings: end them by `kill %(processes)s`, and start them again.",
+            processes=numbers,
+        )
+    elif SYSTEMD_RUNS.is_dir():
         words = _l(
             "Pages or workers still run with other settings. As root: `systemctl restart saanphaen-web"
             " 'saanphaen-worker@*'`"

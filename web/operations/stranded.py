@@ -1,4 +1,4 @@
-"""Plans that nobody can move on, in words: why, and what mends it."""
+"""Plans that nobody can move on, and tasks that reach nobody, in words: why, and what mends it."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from web.composition import Reading, directory
+from web.operations.unattended import Unattended, unattended
 from workflows.organization.directory import filled
 from workflows.organization.roles import split_group
 from workflows.plans.movers import By, Mover, movers
@@ -34,19 +35,41 @@ class StrandedLine:
 
 
 @dataclass(frozen=True, slots=True)
+class UnattendedLine:
+    """One task that reaches nobody, while its plan can go on."""
+
+    task: Unattended
+    whose: str
+    remedy_url: str
+
+
+@dataclass(frozen=True, slots=True)
 class Stranded:
     """All of them, with those that are shown."""
 
     total: int
     lines: Sequence[StrandedLine]
+    unattended_total: int
+    unattended: Sequence[UnattendedLine]
 
 
 def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
     found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
-    shown = found[:SHOWN]
-    titles = directory().group_titles(read.session, {group for one in shown for group in one.groups})
-    return Stranded(len(found), [_line(one, [titles[group] for group in one.groups]) for one in shown])
+    tasks = unattended(read, besides={one.task_id for one in found})
+    groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
+    titles = directory().group_titles(read.session, groups)
+    return Stranded(
+        len(found),
+        [_line(one, [titles[group] for group in one.groups]) for one in found[:SHOWN]],
+        len(tasks),
+        [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), _remedy(one)) for one in tasks[:SHOWN]],
+    )
+
+
+def _remedy(task: Unattended) -> str:
+    unit = split_group(task.groups[0])[1]
+    return url_for("staffing.office", unit=unit) if task.is_vacant else url_for("inviting.show", area=unit)
 
 
 def _line(mover: Mover, titles: Sequence[str]) -> StrandedLine:
