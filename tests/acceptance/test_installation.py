@@ -135,10 +135,10 @@ def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
 
 
 def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
-    """Play the four commands for a new machine, the first of which puts the settings back; returns where the backup is."""
+    """Play the commands for a new machine, the first of which puts the settings back; returns where the backup is."""
     text = (ROOT / "docs" / "operations.md").read_text("utf-8")
     (block,) = re.findall(r"^## A new machine\n.*?```console\n(.*?)```", text, re.MULTILINE | re.DOTALL)
-    copy, restore, begin, start = block.splitlines()
+    copy, restore, begin, start, first_backup = block.splitlines()
     media = site.folder.with_name("media")
     (media / "saanphaen").mkdir(parents=True)
     for path in (site.settings, site.folder / "anchors.pem"):
@@ -159,6 +159,7 @@ def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
     assert "/begin#" not in told  # the administrator has a password already
     with site:
         site.start(start)
+        site.run(first_backup)
         site.browser("phaen@lampang.example").sign_in(NEXT_PASSWORD)
         site.run("saanphaen backup")
         _is_well(site)
