@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cache
 
 from flask import has_request_context
 from flask_babel import gettext as _
@@ -15,7 +16,7 @@ from web.formatting import long_date
 from web.identity import Capacity
 from web.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
 from web.texts import language
-from workflows.calendar import WorkingDaysBetween, day_of, read_calendar
+from workflows.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from workflows.cast import people
 from workflows.organization import directory, finding
 from workflows.organization.acting import ActingKind
@@ -75,11 +76,14 @@ class OrganizationDirectory(Directory):
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
-        days_off = read_calendar(session, areas_or_nation(_present_unit())).days_off
-        today = day_of(now)
+        today, own = day_of(now), _present_unit()
 
-        def count(due: dt.datetime | None) -> int | None:
-            return abs(days_off.between(today, day_of(due))) if due is not None else None
+        @cache
+        def days_off(unit: str) -> DaysOff:
+            return read_calendar(session, areas_or_nation(unit)).days_off
+
+        def count(due: dt.datetime | None, unit: str = "") -> int | None:
+            return abs(days_off(unit or own).between(today, day_of(due))) if due is not None else None
 
         return count
 

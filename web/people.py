@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Protocol
 
@@ -12,7 +12,15 @@ from sqlalchemy.orm import Session
 from web.identity import Capacity
 from workflows.organization.finding import Among
 
-DayCounter = Callable[[dt.datetime | None], int | None]
+
+class DayCounter(Protocol):
+    """Counts working days between today and a due date."""
+
+    def __call__(self, due: dt.datetime | None, unit: str = "") -> int | None:
+        """Count by the calendar of the unit that owes the work; without one, by the reader's."""
+        ...
+
+
 """Answers the working days between today and a due moment, both ways positive; None without a due moment."""
 
 

@@ -119,7 +119,7 @@ def _page(read: Reading, task: Task, clock: ClockView | None, bound: BoundForm |
         subject=subject,
         state=STATES[clock.state] if clock else "",
         now=read.now,
-        working_days=directory().day_counter(read.session, read.now)(clock.due) if clock else None,
+        working_days=directory().day_counter(read.session, read.now)(clock.due, clock.unit) if clock else None,
         history=say_history(read, clock) if clock else [],
         ahead=[(when_words(step.days), at) for step, at in plan_ahead(read.session, clock, areas_of)] if clock else [],
         form=bound,

@@ -65,7 +65,7 @@ def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> 
                 unit=unit_name(named, language=select_locale()) if named is not None else item.home,
                 owner=names.get(item.assignee, item.assignee) if item.assignee else "",
                 office=office,
-                last_act=_act_words(last.get(item.instance_id), names),
+                last_act=_last_act(item, last.get(item.instance_id), names),
                 cause=labels.label(labels.DELAY_CAUSES, item.cause) if item.cause else "",
                 reminded=short_date(item.reminded_at) if item.reminded_at is not None else "",
                 outlook=outlooks.get(item.clock_id),
@@ -75,9 +75,15 @@ def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> 
     return lines
 
 
-def _act_words(act: HistoryEntry | None, names: dict[str, str]) -> str:
+def _last_act(item: WorkItem, act: HistoryEntry | None, names: dict[str, str]) -> str:
+    """Say what was done last in the run of a task, and whether it was done to another task."""
     if act is None:
         return ""
+    words = _act_words(act, names)
+    return words if act.details.get("task") == item.task_id else str(_("At another task: %(act)s", act=words))
+
+
+def _act_words(act: HistoryEntry, names: dict[str, str]) -> str:
     kind = (
         str(_("a step was finished")) if act.kind == "task_completed" else labels.label(labels.HISTORY_KINDS, act.kind)
     )

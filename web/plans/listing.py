@@ -5,12 +5,12 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from functools import cache
 
 from web.areas import areas_asked, cluster_name, is_within, region_name
 from web.composition import Reading, directory
 from web.sight import sight
 from web.task_forms.values import clean_text
+from workflows.organization.roles import unit_of
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import BOARD_STAGES
@@ -102,7 +102,7 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
     found = list_plans(session, seen, wish.as_filter(), now=read.now, page=wish.page)
     groups = {group for row in found.rows if row.waiting for group in row.waiting.groups}
     titles = people.group_titles(session, groups) if groups else {}
-    count_days = cache(people.day_counter(session, read.now))
+    count_days = people.day_counter(session, read.now)
     lines = []
     for row in found.rows:
         waiting = row.waiting
@@ -111,7 +111,7 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
                 row=row,
                 stage=_STAGES.get(waiting.stage, "") if waiting else "",
                 whom=", ".join(titles[group] for group in waiting.groups) if waiting else "",
-                working_days=count_days(waiting.due) if waiting else None,
+                working_days=count_days(waiting.due, unit_of(waiting.groups)) if waiting else None,
             )
         )
     known = choices(session, seen)

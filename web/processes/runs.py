@@ -48,6 +48,7 @@ from web.run_words import (
     stuck_elements,
 )
 from web.typed_repairs import reason_problem
+from workflows.organization.roles import unit_of
 from workflows.repairs import needs_second
 
 LINES_OF_PAGE: Final = 50
@@ -235,4 +236,4 @@ def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | 
     count_days = directory().day_counter(read.session, read.now)
     found = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MOST_SHOWN)
     holders = holders_of(read, found)
-    return [(task, holders[task.id], count_days(task.due_at)) for task in found]
+    return [(task, holders[task.id], count_days(task.due_at, unit_of(task.candidate_groups))) for task in found]

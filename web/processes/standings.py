@@ -21,6 +21,7 @@ from web.holders import holders_of
 from web.processes.blueprint import blueprint
 from web.processes.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.run_words import element_names
+from workflows.organization.roles import unit_of
 
 ONLY: Final[dict[str, LazyString]] = {"": _l("All"), "late": _l("Late"), "stuck": _l("Stuck")}
 """Which of the plans at a step are listed."""
@@ -170,8 +171,8 @@ def _lines(read: Reading, runs: Sequence[Instance], element_id: str) -> list[Pla
     found = []
     for line in run_lines(read, runs):
         task = tasks[line.instance.id]
-        due_at = task.due_at if task else None
-        found.append(PlanAtStep(line, holders[task.id] if task else "", due_at, count_days(due_at)))
+        due_at, unit = (task.due_at, unit_of(task.candidate_groups)) if task else (None, "")
+        found.append(PlanAtStep(line, holders[task.id] if task else "", due_at, count_days(due_at, unit)))
     return found
 
 

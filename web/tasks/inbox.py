@@ -14,6 +14,7 @@ from web.panels import Panels, Subject
 from web.people import DayCounter
 from web.sight import task_filter
 from workflows.calendar import BANGKOK
+from workflows.organization.roles import unit_of
 
 PAGE = 50
 SHORTEST_SEARCH = 2
@@ -117,7 +118,12 @@ def read_inbox(
     subjects = panels.subjects(read, keys, linked=False)
     held = holders(page.items) if wish.tab is TaskList.WAITING else {}
     rows = [
-        Row(task, subjects.get(task.business_key or ""), count_days(task.due_at), held.get(task.id, ""))
+        Row(
+            task,
+            subjects.get(task.business_key or ""),
+            count_days(task.due_at, unit_of(task.candidate_groups)),
+            held.get(task.id, ""),
+        )
         for task in page.items
     ]
     if wish.tab is TaskList.DONE:

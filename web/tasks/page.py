@@ -30,6 +30,7 @@ from web.tasks.history import read_history
 from workflows.clocks import is_paused
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import holders_of_any
+from workflows.organization.roles import unit_of
 from workflows.plans.showing import Shown, shown_by, write_shown
 
 log = structlog.get_logger("web.tasks")
@@ -134,7 +135,7 @@ def build_page(
         subject=composition().panels.subjects(read, [task.business_key]).get(task.business_key)
         if task.business_key
         else None,
-        working_days=directory().day_counter(read.session, read.now)(task.due_at),
+        working_days=directory().day_counter(read.session, read.now)(task.due_at, unit_of(task.candidate_groups)),
         holder=holders_of(read, [task], reader=user)[task.id],
         completed_by=names.get(task.completed_by or "", ""),
         is_open=is_open,
