@@ -14,6 +14,7 @@ _SAME: Final = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _HALF: Final = re.compile("[\ud800-\udfff]")
 _SPLIT_AM: Final = re.compile("\u0e4d([\u0e48-\u0e4b]?)\u0e32")
+_LOST_AM: Final = re.compile("(?<=[ก-ฮ])([\u0e48-\u0e4b]?) ([\u0e48-\u0e4b]?)\u0e32")  # no word begins with า
 _TONE_AFTER_NIKHAHIT: Final = re.compile("\u0e4d([\u0e48-\u0e4b]+)")
 # Fonts keep marks that are moved aside, and letters without their feet, as private characters; PDFs give them away.
 _WINDOWS: Final = "ฐิีึื่้๊๋์่้๊๋์ญัํ็่้๊๋์ฺุู"  # from U+F700
@@ -24,16 +25,18 @@ _AS_SEEN: Final = {
     **dict(enumerate(_MAC, 0xF884)),
     0xF89E: "ฐ",
 }
-_ODD: Final = re.compile("เเ|[\u0e4d\u00ad\u200b-\u200f\u2060\ufeff\uf700-\uf71a\uf884-\uf89e]")
+_ODD: Final = re.compile("เเ| [\u0e48-\u0e4b]?\u0e32|[\u0e4d\u00ad\u200b-\u200f\u2060\ufeff\uf700-\uf71a\uf884-\uf89e]")
 
 
 def mended(text: str) -> str:
     """Return a text written as it looks: nothing that people see changes, and what looks alike is the same.
 
     Private characters out of PDFs are the ordinary ones, ำ and แ are one letter each, nothing is invisible.
+    PDFs of Word give a blank for the ring of ำ: `ส านักงาน` is `สำนักงาน`.
     """
     if _ODD.search(text):
         text = _SPLIT_AM.sub("\\1\u0e33", text.translate(_AS_SEEN)).replace("เเ", "แ")
+        text = _LOST_AM.sub("\\1\\2\u0e33", text)
     return unicodedata.normalize("NFC", text)
 
 

@@ -54,3 +54,11 @@ def test_a_phrase_has_no_operators(text: str) -> None:
         found = database.execute("SELECT 1 FROM w WHERE w MATCH ?", (phrase(words),)).fetchone()
 
     assert len(words) < 3 or found
+
+
+@pytest.mark.parametrize(
+    ("copied", "meant"),
+    [("ส านักงานจังหวัดล าปาง", "สำนักงานจังหวัดลำปาง"), ("ต้นน ้า", "ต้นน้ำ"), ("ต้นน้ า", "ต้นน้ำ"), ("สระ า", "สระ า")],
+)
+def test_a_blank_where_a_pdf_has_lost_the_ring_of_sara_am_is_that_ring(copied, meant):
+    assert mended(copied) == meant
