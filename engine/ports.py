@@ -113,6 +113,14 @@ class WorkingCalendar(Protocol):
         ...
 
 
+@dataclass(frozen=True, slots=True)
+class FinishedTask:
+    """The user task from which a run goes on, and what its outcomes were called there, by code."""
+
+    id: str
+    words: Mapping[str, str]
+
+
 @dataclass(slots=True)
 class HandlerContext:
     """What a service-task handler gets; it works in the engine's transaction and must not talk to the network.
@@ -131,6 +139,7 @@ class HandlerContext:
     element_name: str | None
     variables: Variables  # the input mappings' result, else everything visible in scope
     headers: Mapping[str, str]
+    after: FinishedTask | None = None  # where the work follows a person's step at once
 
 
 class BpmnError(Exception):

@@ -18,7 +18,7 @@ from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, In
 from engine.events import Event
 from engine.execution.models import ModelCache
 from engine.execution.transaction import Transaction
-from engine.ports import Actor, Ports
+from engine.ports import SYSTEM, Actor, Ports
 from engine.services.anchors import Anchors
 from engine.services.commands import Commands
 from engine.services.deployments import Deployments
@@ -150,6 +150,10 @@ class UnitOfWork:
     def actor(self) -> Actor:
         """Who acts."""
         return self._tx.actor
+
+    def as_system(self) -> AbstractContextManager[None]:
+        """Let the engine itself do what follows from an act for which the host has asked the policy."""
+        return self._tx.acting(SYSTEM)
 
     @property
     def replayed(self) -> bool:

@@ -152,6 +152,7 @@ DOMAIN_STATUS = {
     "edition_frozen": 409,
     "plan_closed": 409,
     "shown_changed": 409,
+    "not_correctable": 409,
 }
 
 

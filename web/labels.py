@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -10,6 +12,7 @@ from workflows.calendar import Unit
 from workflows.notifications import MessageKind
 from workflows.notifications.states import DeliveryState
 from workflows.plans.cycle_dates import CycleDate
+from workflows.plans.queries.registers import DecisionView
 from workflows.plans.steps import CALENDAR_NAMES
 
 TASK_STATES: dict[str, LazyString] = {
@@ -176,6 +179,7 @@ OUTCOMES: dict[str, LazyString] = {
     "end": _l("Ended in this cycle"),
     "revise": _l("To be revised"),
     "sign": _l("Signed"),
+    "recalled": _l("Taken back, to be decided again"),
     "skipped": _l("Skipped"),
     "submit": _l("Sent"),
     "close": _l("Closed"),
@@ -183,6 +187,11 @@ OUTCOMES: dict[str, LazyString] = {
     "accept": _l("Taken into this edition"),
     "carry_over": _l("Carried over to the next edition"),
 }
+CABINET_OUTCOMES: dict[str, LazyString] = OUTCOMES | {
+    "approve": _l("Approved by cabinet"),
+    "approve_with_observations": _l("Approved by cabinet with observations"),
+}
+"""Of plans: Thai has another word for the approval of cabinet than for that of a committee."""
 PLAN_STATES: dict[str, LazyString] = {
     "planned": _l("not begun"),
     "drafting": _l("being drafted"),
@@ -298,6 +307,19 @@ INPUT_STATES: dict[str, LazyString] = {
 def label(table: dict[str, LazyString], code: object) -> str:
     """Return the words for a code, the code itself where we have none."""
     return str(table.get(str(code), code))
+
+
+def decision_word(decision: DecisionView) -> str:
+    """Return an outcome in the word that its body chose; where none was kept, in that of its shipped form."""
+    of_cabinet = decision.body == "cabinet" and decision.subject == "plan"
+    return decision.word or label(CABINET_OUTCOMES if of_cabinet else OUTCOMES, decision.outcome)
+
+
+def outcome_word(details: Mapping[str, object]) -> str:
+    """Return the outcome of a line of history in the word that was chosen; empty where there is none."""
+    outcome, words = details.get("outcome"), details.get("words")
+    chosen = words.get(outcome) if isinstance(words, Mapping) else None
+    return str(chosen or label(OUTCOMES, outcome)) if outcome else ""
 
 
 def cycle_date_words(date: CycleDate) -> str:

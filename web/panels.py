@@ -54,6 +54,10 @@ News = Callable[[Any, Task], Mapping[str, object]]
 """Gets the reading and the task; answers variables of its form as they stand now, and not when the task opened."""
 
 
+RowNotes = Callable[[Any, Task], Mapping[str, str]]
+"""Gets the reading and the task; answers markup for rows of its form, by the `plan_key` that they have."""
+
+
 @dataclass(slots=True)
 class Panels:
     """The registrations of one application."""
@@ -63,6 +67,7 @@ class Panels:
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
     _news: dict[tuple[str, str], News] = field(default_factory=dict)
+    _row_notes: list[RowNotes] = field(default_factory=list)
 
     def add_panel(self, maker: PanelMaker, *, order: int) -> None:
         """Show a panel beside every task for which the maker answers one; lower orders come first."""
@@ -84,6 +89,14 @@ class Panels:
     def add_news(self, process_id: str, element_id: str, finder: News) -> None:
         """Let the form of a step show what has changed since its task opened."""
         self._news[process_id, element_id] = finder
+
+    def add_row_notes(self, finder: RowNotes) -> None:
+        """Tell in the rows of a form what each is about."""
+        self._row_notes.append(finder)
+
+    def row_notes(self, reading: Any, task: Task) -> dict[str, str]:
+        """Return what stands in the rows of a task's form."""
+        return {key: note for finder in self._row_notes for key, note in finder(reading, task).items()}
 
     def variables(self, reading: Any, task: Task) -> Mapping[str, object]:
         """Return what the form of a task reads."""

@@ -320,7 +320,7 @@ class Handlers:
             cycle,
             document,
             context.variables.get("arrival"),
-            context.variables.get("decision"),
+            _decision(context),
             actor=context.actor,
             now=context.now,
         )
@@ -350,7 +350,7 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> Answer:
         """Record a body's outcome for each plan."""
         body = code(Body, context.headers["body"])
-        decision = context.variables.get("decision")
+        decision = _decision(context)
         own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
         recording = bundles.record_meeting if own_way else review.record_outcomes
         return recording(context.session, _cycle(context), body, decision, actor=context.actor, now=context.now)
@@ -387,5 +387,11 @@ def _edition_number(context: HandlerContext) -> int | None:
 
 
 def _record(context: HandlerContext, about: decisions.About) -> None:
-    decision = context.variables.get("decision")
-    decisions.record(context.session, about, decision, actor=context.actor, now=context.now)
+    decisions.record(context.session, about, _decision(context), actor=context.actor, now=context.now)
+
+
+def _decision(context: HandlerContext) -> Mapping[str, object]:
+    """Return what a body has decided, with the task in which it did, and the words that it chose there."""
+    task = context.after
+    source = {"task_id": task.id if task else None, "words": task.words if task else None}
+    return {**mapping(context.variables.get("decision")), **source}

@@ -90,6 +90,8 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     name = attributes.name("name")
     if name and is_juel(name) and not sheet.of_camunda_8:
         settings.user_task["name"] = expression(name)
+    if worked_out := settings.properties.get("saanphaen:taskName"):
+        settings.user_task["name"] = expression(worked_out)
     element = Element(
         id=element_id,
         kind=kind,

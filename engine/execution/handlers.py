@@ -71,6 +71,7 @@ class HandlerCalls:
             element_name=element.name if element is not None else None,
             variables=variables,
             headers=headers,
+            after=self._tx.finished,
         )
         try:
             result = handler(context)

@@ -16,7 +16,7 @@ from typing_extensions import override
 from engine import codec
 from engine.config import EngineConfig
 from engine.events import Event
-from engine.ports import Actor, AsksOfTasks, HandlerContext, HearsMany, Ports
+from engine.ports import Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports
 from engine.store import OutboxRow
 from engine.store.prepared import Prepared
 
@@ -93,6 +93,7 @@ class Transaction:
         self.approves = False  # what is done now, another person has asked for
         self.happened: list[Event] = []  # all that listeners have heard
         self.worked: list[tuple[str, HandlerContext]] = []  # what handlers did, were told and answered
+        self.finished: FinishedTask | None = None  # from which a run goes on just now
         self._events: list[Event] = []
         self._session: _HostSession | None = None
 

@@ -37,7 +37,7 @@ from engine.execution.run import Run, RunOf
 from engine.execution.stepper import StepFailed
 from engine.execution.task_ids import one_ahead
 from engine.execution.transaction import Transaction
-from engine.ports import SYSTEM, Actor
+from engine.ports import SYSTEM, Actor, FinishedTask
 from engine.services.authority import ask_ahead, check_task
 from engine.services.commands import Commands
 from engine.services.due_moves import DueMove, lock_tasks, move_due
@@ -274,11 +274,13 @@ class Tasks(TaskLists):
         *,
         outcome: str | None = None,
         comment: str | None = None,
+        words: Mapping[str, str] | None = None,
         idempotency_key: str | None = None,
     ) -> Task:
         """Complete a task and run its process to the next wait states.
 
-        When what follows the task fails, the task is completed all the same: the rest becomes an incident.
+        When what follows the task fails, the task is completed all the same: the rest becomes an incident. `words`
+        say what the person read where they chose outcomes, by code; they are kept with the task's line of history.
 
         Raises:
             TaskNotFound: No task has this id.
@@ -295,11 +297,18 @@ class Tasks(TaskLists):
             Task,
             "complete",
             arguments,
-            lambda: self._complete(task_id, submitted, outcome, comment),
+            lambda: self._complete(task_id, submitted, outcome, comment, dict(words or {})),
             idempotency_key,
         )
 
-    def _complete(self, task_id: str, variables: dict[str, object], outcome: str | None, comment: str | None) -> Task:
+    def _complete(
+        self,
+        task_id: str,
+        variables: dict[str, object],
+        outcome: str | None,
+        comment: str | None,
+        words: dict[str, str],
+    ) -> Task:
         tx = self._tx
         tx.ask_ahead_of(number(task_id, TaskNotFound))
         run, row = self._lock(task_id, opens=True)
@@ -310,10 +319,12 @@ class Tasks(TaskLists):
         details |= {"variables": variables} if variables else {}
         details |= {"outcome": outcome} if outcome is not None else {}
         details |= {"comment": comment} if comment else {}
+        details |= {"words": words} if words else {}
         run.record("task_completed", row["element_id"], details, by=tx.actor)
         facts = {**run_facts(tx, run), **task_facts(changed)}
         tx.emit(TaskCompleted(**facts, variables=variables, outcome=outcome, comment=comment))
         wait, part = row["wait_id"], row["part"]
+        tx.finished = FinishedTask(str(row["id"]), words)
         try:
             stepper.advance(
                 run,
@@ -328,6 +339,8 @@ class Tasks(TaskLists):
                 element_id=failure.element_id,
                 reason=failure.code,
             ) from failure
+        finally:
+            tx.finished = None
         return self._saved(run, changed)
 
     def _lock(self, task_id: str, *, opens: bool = False, active: bool = True) -> tuple[Run, dict[str, Any]]:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from html.parser import HTMLParser
 from pathlib import Path
@@ -35,7 +36,7 @@ class _Fields(HTMLParser):
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         given = {name: value or "" for name, value in attrs}
         if tag == "form":
-            self._inside = given.get("action", "").endswith(self._action)
+            self._inside = re.search(f"{self._action}$", given.get("action", "")) is not None
         elif self._inside and tag == "input" and given.get("type") != "checkbox":
             self.sent[given["name"]] = given.get("value", "")
         elif self._inside and tag in {"select", "textarea"}:

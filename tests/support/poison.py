@@ -78,7 +78,7 @@ COLUMNS: Final = {
     "plan_consultation": ("place", "channel", "letter_number", "summary"),
     "plan_cycle_reissue": ("reason", "order_ref"),
     "plan_data_return": ("name", "summary", "needs"),
-    "plan_decision": ("comment", "meeting_no"),
+    "plan_decision": ("comment", "meeting_no", "word", "remarks", "correction"),
     "plan_edition": ("note",),
     "plan_left_out": ("name", "reason", "legal_basis"),
     "plan_sending": ("reason",),

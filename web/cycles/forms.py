@@ -73,7 +73,7 @@ def _opening(_locale: str) -> FormSchema:
             "label": _("Usual resolution of cabinet"),
             "description": _("Proposed when cabinet's resolution is recorded; it can be changed there for each plan."),
             "saanphaen": {"folded": "always"},
-            "values": choices([(verb.value, str(labels.OUTCOMES[verb])) for verb in CABINET_VERBS]),
+            "values": choices([(verb.value, str(labels.CABINET_OUTCOMES[verb])) for verb in CABINET_VERBS]),
             "validate": {"required": True},
         },
         {

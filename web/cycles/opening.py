@@ -240,7 +240,7 @@ def _review(read: Reading, country: Country, wanted: NewCycle, kept: Mapping[str
         wanted=wanted,
         recorders=whom(read, recorders) if recorders else "",
         kind=labels.label(labels.CYCLE_KINDS, wanted.kind),
-        verb=labels.label(labels.OUTCOMES, wanted.cabinet_verb),
+        verb=labels.label(labels.CABINET_OUTCOMES, wanted.cabinet_verb),
         ending=labels.label(labels.BODIES, wanted.ending_body),
         regions=[
             (region, [cluster for cluster in region.clusters if cluster.codes & chosen])

@@ -5,6 +5,7 @@ from __future__ import annotations
 from web.panels import Panels
 from web.plans import due_sum  # noqa: F401  # it adds its page to the blueprint
 from web.plans.beside import register
+from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
 from web.plans.observations import remarks
 from web.plans.readers import readers
@@ -18,6 +19,8 @@ blueprint.register_blueprint(readers)
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
     register(panels)
+    panels.add_panel(dossier_panel, order=6)
+    panels.add_row_notes(dossier_rows)
 
 
 __all__ = ["blueprint", "install_panels"]

@@ -25,6 +25,9 @@ class Happening:
     actor: str = ""
     capacity: str = ""
     outcome: str = ""
+    word: str = ""  # of the outcome, where a body chose it
+    correction: str = ""  # why it replaces an earlier version
+    is_replaced: bool = False
     comment: str = ""
     edition: int | None = None
     hash: str = ""
@@ -55,6 +58,9 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             actor=decision.actor,
             capacity=decision.capacity,
             outcome=decision.outcome,
+            word=labels.decision_word(decision),
+            correction=decision.correction,
+            is_replaced=decision.is_replaced,
             comment=decision.comment,
             edition=decision.edition,
             hash=decision.hash or "",

@@ -261,7 +261,8 @@ INVENTORY: Final = (
     _table(
         "plan_decision",
         Way.BY_LAW,
-        "plain:body,subject,outcome,edition_hash,meeting_no,capacity text:comment person:actor",
+        "plain:body,subject,outcome,word,edition_hash,meeting_no,capacity,task_id text:comment,remarks,correction "
+        "person:actor",
         _RECORD,
     ),
     _table(

@@ -92,7 +92,7 @@ def run_history(
 
 
 def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
-    text, outcome = labels.label(KINDS, entry.kind), entry.details.get("outcome")
+    text = labels.label(KINDS, entry.kind)
     about = _BY_HAND[entry.kind](entry.details, known.steps) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
     return RunLine(
@@ -100,7 +100,7 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
         at=entry.at,
         text=f"{text}: {about}" if about else text,
         who=" · ".join(part for part in (_who(entry, known.people), _capacity(read, entry)) if part),
-        outcome=labels.label(labels.OUTCOMES, outcome) if outcome else "",
+        outcome=labels.outcome_word(entry.details),
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
         hash=entry.hash,

@@ -333,7 +333,8 @@ def _label_of(control: Control, value: object) -> str:
     for option in control.options:
         if option.value == value:
             return option.label
-    return _spoken(value)
+    spoken = _spoken(value)
+    return f"{control.field.prefix} {spoken}".strip() if spoken else ""
 
 
 def _spoken(value: object) -> str:

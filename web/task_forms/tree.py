@@ -86,18 +86,17 @@ class Tree:
         )
 
     def _rows(self, parent: Field) -> tuple[Node, ...]:
-        base = self._base_rows(parent)
-        ids = [f"s{position}" for position in range(len(base))]
+        # A row that says its place keeps it when others are taken out: what was typed there stays with it.
+        base = {f"s{row.get('row_place', place)}": row for place, row in enumerate(self._base_rows(parent))}
+        ids = list(base)
         if self._typed is not None and not parent.fixed_rows:
             ids = [row for row in self._typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:MAX_ROWS]
         if not ids and not parent.fixed_rows:
             ids = ["n0"]
-        return tuple(self._row(parent, row, base) for row in dict.fromkeys(ids))
+        return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
 
     @staticmethod
-    def _row(parent: Field, row: str, base: list[Mapping[str, object]]) -> Node:
-        position = int(row[1:])
-        began = base[position] if row.startswith("s") and position < len(base) else {}
+    def _row(parent: Field, row: str, began: Mapping[str, object]) -> Node:
         return Node(parent, tuple(Node(child.in_row(parent, row)) for child in parent.children), row=row, base=began)
 
     def _base_rows(self, parent: Field) -> list[Mapping[str, object]]:

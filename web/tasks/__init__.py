@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from web.tasks import (  # they add their pages to the blueprint
+    correcting,  # noqa: F401
     draft_view,  # noqa: F401
     due_sum,  # noqa: F401
     enclosure_view,  # noqa: F401

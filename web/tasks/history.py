@@ -44,7 +44,6 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
         positions = list(dict.fromkeys(position for task in tasks for position in offered.get(task, ())))
         about = [names.get(entry.element_id or "", ""), ", ".join(told_positions(positions, titles))]
         who = [known.get(entry.actor, ""), directory().capacity_title(read.session, entry.capacity)]
-        outcome = entry.details.get("outcome")
         lines.append(
             HistoryLine(
                 at=entry.at,
@@ -52,7 +51,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
                     filter(None, [labels.label(labels.HISTORY_KINDS, entry.kind), " · ".join(filter(None, about))])
                 ),
                 who=" · ".join(filter(None, who)),
-                outcome=labels.label(labels.OUTCOMES, outcome) if outcome else "",
+                outcome=labels.outcome_word(entry.details),
                 comment=str(entry.details.get("comment") or ""),
             )
         )

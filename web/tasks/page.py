@@ -27,6 +27,7 @@ from web.task_forms.records import Lookup
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, lacking_of
 from web.tasks.history import read_history
+from web.tasks.recorded import RecordedInTask, recorded_of
 from workflows.clocks import is_paused
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import holders_of_any
@@ -73,6 +74,7 @@ class TaskPageView:
     in_the_way: Sequence[str] = ()  # why the task was not finished
     kept: list[tuple[str, str]] = field(default_factory=list)
     answers: Sequence[tuple[str, str]] = ()  # with what it was finished, for whoever does such work
+    recorded: RecordedInTask | None = None  # what a body has decided in it
 
     @property
     def is_done(self) -> bool:
@@ -127,6 +129,9 @@ def build_page(
         except FormSchemaError:
             log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
             problem = True
+    if form is not None and is_open:
+        _note_rows(read, task, form)
+    recorded = recorded_of(read, user, task) if does_it else None
     able = holders_of_any(read.session, task.candidate_groups, read.now) if is_open and task.assignee else []
     names = directory().names_of(read.session, [person for person in (task.assignee, task.completed_by) if person])
     return TaskPageView(
@@ -158,8 +163,16 @@ def build_page(
         shown=shown_by(read.session, task) if is_open else (),
         lacking=lacking_of(read, task, form) if is_mine else None,
         can_take_back=_can_take_back(read, user, task),
-        answers=_answers(read, task) if does_it or task.completed_by == user.person_id else (),
+        answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else (),
+        recorded=recorded,
     )
+
+
+def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
+    rows = [control for control in form.walk() if control.row and control.base.get("plan_key")]
+    notes = composition().panels.row_notes(read, task) if rows else {}
+    for row in rows:
+        row.note = notes.get(str(row.base["plan_key"]), "")
 
 
 def _answers(read: Reading, task: Task) -> list[tuple[str, str]]:

@@ -179,7 +179,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         if decides:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
                 ensure_shown(uow.session, uow.tasks.hold(task_id), read_shown(request.form.get("shown", "")))
-        uow.tasks.complete(task_id, values, outcome=outcome, comment=said)
+        uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=bound.words if bound else None)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
             kept, version = form.keep_declared(typed), drafts.sent_version(request.form)
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}

@@ -35,6 +35,9 @@ REPAIRS: Final = frozenset({"release", "assign"})
 DOES: Final = frozenset({"claim", "save_draft", "complete"})
 """What only somebody does who may do the task itself; to give it back is open to whoever has it."""
 
+CORRECTS: Final = "correct"
+"""What a body has recorded, anybody corrects who may record for it."""
+
 Wrote = Callable[[Session, Task, str], bool]
 """Tells whether somebody has written what they would sign with a task."""
 
@@ -169,7 +172,7 @@ class Authority:
         if act in DOES and self._signs_own_work(session, task, actor.id):
             raise OwnWork(act=act, task_id=task.id)
         has_it = task.assignee
-        if has_it is None or has_it == actor.id or not self.may_do(session, task, has_it, at):
+        if has_it in (None, actor.id) or act == CORRECTS or not self.may_do(session, task, has_it or "", at):
             return
         if act == "claim":
             raise TaskAlreadyClaimed(task_id=task.id, by=has_it, at=task.claimed_at)

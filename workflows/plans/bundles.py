@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.plans.cycles import units_of
-from workflows.plans.models import Cycle, Decision, Document
+from workflows.plans.models import STANDS, Cycle, Decision, Document
 from workflows.plans.review import agenda_items, documents_of, record_outcomes
 from workflows.plans.states import Body, DocumentState, Outcome, ReviewStage
 from workflows.plans.values import code, mapping, number, rows, text
@@ -141,7 +141,7 @@ def _returned_by(session: Session, document: Document) -> Body:
     found = session.scalar(
         select(Decision.body)
         .where(Decision.document_id == document.id, Decision.body.in_(tuple(WAITS_FOR)))
-        .where(Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)))
+        .where(Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)), STANDS)
         .order_by(Decision.id.desc())
         .limit(1)
     )

@@ -62,6 +62,9 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
     comment = text(values, "comment")
     if outcome in NEEDS_REASON and not comment:
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
+    remarks = lines(values.get("observations"))
+    if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
+        remarks = [comment]
     edition = about.edition
     if edition is not None:
         hold(session, edition)
@@ -79,16 +82,17 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         actor=actor.id,
         capacity=actor.capacity,
         at=now,
+        word=text(mapping(values.get("words")), outcome),
+        remarks="\n".join(remarks),
+        task_id=text(values, "task_id") or None,
     )
     session.add(kept)
     if edition is not None:
         seal(session, edition, EditionState.DECIDED, now=now)
     session.flush()
     if about.document is not None:
-        for remark in lines(values.get("observations")):
+        for remark in remarks:
             observe(session, about, remark, decision=kept, now=now)
-        if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not lines(values.get("observations")) and comment:
-            observe(session, about, comment, decision=kept, now=now)
     return kept
 
 

@@ -47,6 +47,12 @@ class ObservationRequired(DomainError):
     code = "observation_required"
 
 
+class NotCorrectable(DomainError):
+    """Expected a decision from which nobody has gone on, but somebody has, or another version stands there."""
+
+    code = "not_correctable"
+
+
 class ProofRequired(DomainError):
     """Expected the proof that an observation was answered, but there is none."""
 

@@ -174,8 +174,7 @@ def _record_one(
         "outcome": row.get("decision"),
         "comment": row.get("comment"),
         "observations": row.get("observations"),
-        "meeting_no": meeting.get("meeting_no"),
-        "meeting_date": meeting.get("meeting_date"),
+        **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "task_id", "words")},
     }
     kept = record(session, about, decision, actor=actor, now=now)
     document = about.document

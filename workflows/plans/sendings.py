@@ -13,7 +13,7 @@ from workflows.files.errors import FileRefused
 from workflows.plans.documents import files_of, seal
 from workflows.plans.enclosures import SENDING_STEPS, SendingStep, ensure_enclosed
 from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import Decision, Document, Edition, Observation, Sending, Step
+from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, Sending, Step
 from workflows.plans.states import EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import text
 
@@ -144,6 +144,6 @@ def _returns(document: Document) -> Select[Decision]:
     return (
         select(Decision)
         .where(Decision.document_id == document.id, Decision.outcome == Outcome.RETURN)
-        .where(Decision.subject == Subject.PLAN)
+        .where(Decision.subject == Subject.PLAN, STANDS)
         .order_by(Decision.id.desc())
     )

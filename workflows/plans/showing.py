@@ -7,11 +7,13 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.errors import DomainError
 from workflows.plans.documents import drafters_of, files_of, find_document, find_edition, hash_of, hold
+from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
 from workflows.plans.values import mapping, number, rows, text
 
@@ -50,13 +52,11 @@ class ShownChanged(DomainError):
 
 def shown_by(session: Session, task: Task) -> tuple[Shown, ...]:
     """Return the editions on which a task decides; none where it belongs to those who write the plan."""
-    found = []
-    for plan_key, wanted in _named(session, task).items():
-        document = find_document(session, plan_key)
-        edition = find_edition(session, document, wanted) if document is not None else None
-        if edition is not None:
-            found.append(Shown(plan_key, edition.number, hash_of(files_of(session, edition))))
-    return tuple(found)
+    editions = _editions(session, task)
+    files: dict[int | None, list[PlanFile]] = {edition.id: [] for edition in editions.values()}
+    for file in session.scalars(select(PlanFile).where(PlanFile.edition_id.in_(files))) if files else ():
+        files[file.edition_id].append(file)
+    return tuple(Shown(key, edition.number, hash_of(files[edition.id])) for key, edition in editions.items())
 
 
 def ensure_shown(session: Session, task: Task, seen: Collection[Shown]) -> None:
@@ -66,10 +66,8 @@ def ensure_shown(session: Session, task: Task, seen: Collection[Shown]) -> None:
         ShownChanged: Something has changed; it says what, and since when.
     """
     known = {shown.plan_key: shown for shown in seen}
-    for plan_key, wanted in _named(session, task).items():
-        document = find_document(session, plan_key)
-        edition = find_edition(session, document, wanted) if document is not None else None
-        if edition is not None and edition.state == EditionState.DRAFT:  # sent on before editions were sealed
+    for edition in _editions(session, task).values():
+        if edition.state == EditionState.DRAFT:  # sent on before editions were sealed
             hold(session, edition)
     standing = {shown.plan_key: shown for shown in shown_by(session, task)}
     changed = [key for key in {**known, **standing} if known.get(key) != standing.get(key)]
@@ -86,6 +84,17 @@ def read_shown(written: str) -> tuple[Shown, ...]:
     """Return the editions that a page carried; what is none is passed over, and is then missing."""
     parts = (one.split(":") for one in written.split())
     return tuple(Shown(part[0], int(part[1]), part[2]) for part in parts if len(part) == _PARTS and part[1].isdecimal())
+
+
+def _editions(session: Session, task: Task) -> dict[str, Edition]:
+    """Return the editions that a task names, by plan and in its order; one question for any number of them."""
+    named = _named(session, task)
+    if not named:
+        return {}
+    wanted = select(Document.plan_key, Edition).join(Edition, Edition.document_id == Document.id)
+    found = session.execute(wanted.where(Document.plan_key.in_(named)))
+    editions = {key: edition for key, edition in found if edition.number == named[key]}
+    return {key: editions[key] for key in named if key in editions}
 
 
 def _named(session: Session, task: Task) -> dict[str, int]:

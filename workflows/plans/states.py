@@ -94,6 +94,7 @@ class Outcome(StrEnum):
     OBJECT = "object"  # a unit asks a body to look at a plan again that it has not approved
     END = "end"  # a unit lets its plan end that was not approved
     SIGN = "sign"
+    RECALLED = "recalled"  # a body has taken back what it had recorded, and decides again
     SKIPPED = "skipped"  # nobody has decided: the plan goes on without that, by a law or rule
 
 

@@ -6,13 +6,14 @@ from workflows.plans.models.carrying import Carrying
 from workflows.plans.models.cluster import ClusterInput, DataReturn
 from workflows.plans.models.consultation import Attendance, Consultation, Invitation, Opinion
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleReissue, CycleUnit, Setting
-from workflows.plans.models.decision import Decision, LeftOutStep, Observation
+from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending
 from workflows.plans.models.enclosure import EnclosureRule
 from workflows.plans.models.reading import FileRead
 from workflows.plans.models.step import Step
 
 __all__ = [
+    "STANDS",
     "Attendance",
     "Carrying",
     "ClusterInput",

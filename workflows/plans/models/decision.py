@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey, Index
+from typing import Final
+
+from sqlalchemy import ForeignKey, Index, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
@@ -15,7 +17,7 @@ class Decision(Base):
     __tablename__ = "plan_decision"
 
     id: Mapped[Key]
-    cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"))
+    cycle_id: Mapped[Ref] = mapped_column(ForeignKey("plan_cycle.id"), index=True)  # its criteria; the board
     document_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_document.id"), index=True)  # the plan page
     body: Mapped[Txt]
     subject: Mapped[Txt]
@@ -28,6 +30,16 @@ class Decision(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
+    word: Mapped[Txt] = mapped_column(server_default="")  # what the outcome was called where it was chosen
+    remarks: Mapped[Txt] = mapped_column(server_default="")  # its observations as they were written, one a line
+    task_id: Mapped[Txt | None] = mapped_column(index=True)  # what a body has recorded in a task
+    corrects: Mapped[int | None] = mapped_column(BIG, index=True, unique=True)  # the version that this one replaces
+    correction: Mapped[Txt] = mapped_column(server_default="")  # why
+
+
+_LATER: Final = Decision.__table__.alias("later")
+STANDS: Final = ~exists().where(_LATER.c.corrects == Decision.id)
+"""Of decisions: no later version has replaced it."""
 
 
 class LeftOutStep(Base):

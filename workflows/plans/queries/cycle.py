@@ -14,7 +14,7 @@ from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Dec
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.left_out import left_out_in
 from workflows.plans.queries.path import StepView, step_view
-from workflows.plans.queries.registers import DecisionView, decision_view
+from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.states import Level, StepState, Subject
 from workflows.plans.steps import CALENDAR, CALENDAR_NAMES, steps_of
 from workflows.plans.visibility import NATION, Sight
@@ -158,7 +158,7 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
         circular_number=cycle.circular_number,
         circular_date=cycle.circular_date,
         calendar=_calendar(session, cycle),
-        decisions=tuple(decision_view(row, left_out) for row in criteria),
+        decisions=decision_views(list(criteria), left_out),
         waiting=tuple(step_view(session, step, "TH", now=now, working_days=working_days) for step in waiting),
         units=tuple(UnitOfPage(unit.unit, _title(unit), unit.level) for unit in units),
         bundle=cycle.bundle,

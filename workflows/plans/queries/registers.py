@@ -77,6 +77,11 @@ class DecisionView:
     capacity: str
     at: dt.datetime
     left_out: LeftOutView | None = None  # nobody has decided
+    id: int = 0
+    word: str = ""  # in which it was taken, where that is known
+    remarks: tuple[str, ...] = ()
+    correction: str = ""  # why it replaces an earlier version
+    is_replaced: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -218,15 +223,19 @@ def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:
     """Return the decisions on a plan, oldest first."""
     found = session.scalars(select(Decision).where(Decision.document_id == document.id).order_by(Decision.id))
-    left_out = left_out_of(session, document)
-    return tuple(decision_view(row, left_out) for row in found)
+    return decision_views(found.all(), left_out_of(session, document))
 
 
-def decision_view(row: Decision, left_out: tuple[LeftOutView, ...]) -> DecisionView:
-    """Return a decision, or what stands instead of it."""
-    return DecisionView(
-        row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
-        row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out),
+def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+    """Return decisions, or what stands instead of them; all versions of each have to be among them."""
+    replaced = {row.corrects for row in found}
+    return tuple(
+        DecisionView(
+            row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
+            row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
+            tuple(row.remarks.splitlines()), row.correction, row.id in replaced,
+        )
+        for row in found
     )  # fmt: skip
 
 

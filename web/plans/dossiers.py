@@ -1,0 +1,74 @@
+"""What a body has before it in its task: above the form where it decides on one thing, else in the row of each plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import get_template_attribute
+from flask_babel import gettext as _
+
+from engine import Task, TaskState
+from web.composition import Reading
+from web.panels import Panel
+from web.sight import sight
+from workflows.organization.roles import split_group
+from workflows.plans.cycles import find_cycle
+from workflows.plans.documents import find_document
+from workflows.plans.movers import REVIEW
+from workflows.plans.queries.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
+from workflows.plans.showing import shown_by
+from workflows.plans.states import Body, Outcome
+from workflows.plans.visibility import seen_plans
+
+_LAST_STEPS: Final = 20  # of a plan, among which its objection is sought
+_TEMPLATE: Final = "plans/_panel_dossier.html"
+
+
+def dossier_panel(read: Reading, task: Task) -> Panel | None:
+    """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
+    if not _body_of(task) or _has_rows(task):
+        return None
+    title = str(_("What is before you"))
+    for dossier in _dossiers(read, task):
+        return Panel("dossier", title, _TEMPLATE, {"plan": dossier, "objection": _objection(read, dossier)}, first=True)
+    own = find_document(read.session, task.business_key or "")
+    in_force = plan_in_force(read.session, own) if own is not None else None
+    if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
+        return Panel("dossier", title, _TEMPLATE, {"in_force": in_force}, first=True)
+    cycle = find_cycle(read.session, task.business_key or "") if task.process_id != REVIEW else None
+    before = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
+    return Panel("dossier", title, _TEMPLATE, {"before": before}, first=True) if before else None
+
+
+def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
+    """Each plan of an agenda, for its row of the form."""
+    if not _body_of(task) or not _has_rows(task):
+        return {}
+    write = get_template_attribute("plans/_dossier.html", "in_row")
+    return {dossier.plan_key: write(dossier, _objection(read, dossier)) for dossier in _dossiers(read, task)}
+
+
+def _body_of(task: Task) -> str:
+    """Return the body that has still to decide in a task; empty where none has."""
+    roles = (split_group(group)[0] for group in task.candidate_groups)
+    is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
+    return next((role for role in roles if role in set(Body)), "") if is_open else ""
+
+
+def _has_rows(task: Task) -> bool:
+    return task.process_id == REVIEW and not task.variables.get("arrival")
+
+
+def _dossiers(read: Reading, task: Task) -> list[Dossier]:
+    editions = {shown.plan_key: shown.edition for shown in shown_by(read.session, task)}
+    seen = seen_plans(read.session, sight(), editions)
+    return dossiers_of(read.session, {key: editions[key] for key in seen}, _body_of(task)) if seen else []
+
+
+def _objection(read: Reading, dossier: Dossier) -> str:
+    """Return why a unit asks that an edition is looked at again; empty where it does not."""
+    if not dossier.is_objected or dossier.instance_id is None:
+        return ""
+    steps = read.history.latest(str(dossier.instance_id), limit=_LAST_STEPS, kinds=("task_completed",))
+    said = (step.details.get("comment") for step in steps if step.details.get("outcome") == Outcome.OBJECT)
+    return str(next(said, "") or "")

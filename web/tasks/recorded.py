@@ -1,0 +1,44 @@
+"""What a body sees in its finished task: what it has recorded on each plan, and what it can still correct."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from engine import Task, TaskState
+from web.composition import Reading, directory
+from web.identity import SignedIn
+from workflows.organization.authority import CORRECTS
+from workflows.plans.queries.registers import DecisionView, decision_views
+from workflows.plans.recorded import recorded_in
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedLine:
+    """One plan, or the criteria; the last version stands."""
+
+    title: str
+    versions: tuple[DecisionView, ...]
+    can_correct: bool
+
+
+@dataclass(frozen=True, slots=True)
+class RecordedInTask:
+    """All that a task has recorded; `names` are those of who wrote its versions."""
+
+    lines: list[RecordedLine]
+    names: Mapping[str, str]
+
+
+def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
+    """Return what a task has recorded; None where it is open, or records no decision."""
+    found = recorded_in(read.session, task.id) if task.state is TaskState.COMPLETED else []
+    if not found:
+        return None
+    may = read.tasks.refusal(CORRECTS, task, user.actor) is None
+    lines = [
+        RecordedLine(one.document.title if one.document else "", decision_views(one.versions), may and one.is_open)
+        for one in found
+    ]
+    people = sorted({version.actor for one in found for version in one.versions})
+    return RecordedInTask(lines, directory().names_of(read.session, people))

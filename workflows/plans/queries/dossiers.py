@@ -1,0 +1,171 @@
+"""What a body has before it of each plan that it decides on; the same few questions for one plan as for all."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
+from workflows.plans.queries.registers import DecisionView, decision_views
+from workflows.plans.states import DocumentState, Outcome, Presence, Subject
+
+MOST_OF_A_PLAN: Final = 500
+"""So many rows of a register are read for each plan."""
+
+
+@dataclass(frozen=True, slots=True)
+class NamedFile:
+    """A file by its name."""
+
+    id: int
+    role: str
+    name: str
+    is_pdf: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """In what an edition differs from that on which a body has decided before; files by their names."""
+
+    body: str
+    edition: int
+    added: tuple[str, ...]
+    exchanged: tuple[str, ...]
+    removed: tuple[str, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Heard:
+    """What came of one round of consultation; `answers` counts its opinions by what became of them."""
+
+    round: int
+    held_on: dt.date | None
+    summary: str
+    came: int
+    answers: Mapping[str | None, int]
+
+
+@dataclass(frozen=True, slots=True)
+class Dossier:
+    """One plan as it stands before a body."""
+
+    plan_key: str
+    title: str
+    instance_id: int | None
+    edition: int
+    files: tuple[NamedFile, ...]
+    decisions: tuple[DecisionView, ...]  # those that stand, the oldest first
+    changes: Changes | None  # None: all before have decided on this edition
+    said: tuple[str, ...]  # what the unit wrote when it sent this edition on
+    heard: tuple[Heard, ...]
+
+    @property
+    def is_objected(self) -> bool:
+        """Whether the edition that was not approved is here again."""
+        return any(one.outcome == Outcome.REJECT and one.edition == self.edition for one in self.decisions)
+
+
+def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> list[Dossier]:
+    """Return the plans of which these editions stand before a body."""
+    documents = session.scalars(select(Document).where(Document.plan_key.in_(editions))).all()
+    ids = [document.id for document in documents]
+    files, decisions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
+    said: dict[tuple[int, int], list[str]] = defaultdict(list)
+    sent = select(Sending).where(Sending.document_id.in_(ids), Sending.reason != "").order_by(Sending.id)
+    for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
+        said[sending.document_id, sending.edition_number].append(sending.reason)
+    found = []
+    for document in documents:
+        number, own = editions[document.plan_key], files[document.id]
+        found.append(
+            Dossier(
+                plan_key=document.plan_key,
+                title=document.title,
+                instance_id=document.process_instance_id,
+                edition=number,
+                files=tuple(
+                    NamedFile(file.id, file.role, file.name, file.media_type == "application/pdf")
+                    for file in (*own[number], *own[None])
+                ),
+                decisions=decisions[document.id],
+                changes=_changes(own, number, decisions[document.id], body),
+                said=tuple(dict.fromkeys(said[document.id, number])),
+                heard=tuple(heard[document.id]),
+            )
+        )
+    return found
+
+
+def criteria_decisions(session: Session, cycle_id: int) -> tuple[DecisionView, ...]:
+    """Return what has been decided on the criteria of a cycle and stands, the oldest first."""
+    wanted = select(Decision).where(Decision.cycle_id == cycle_id, Decision.subject == Subject.CRITERIA)
+    return _standing(session.scalars(wanted.order_by(Decision.id).limit(MOST_OF_A_PLAN)).all())
+
+
+def plan_in_force(session: Session, document: Document) -> Document | None:
+    """Return the last plan of the same unit that was announced; None where none was here."""
+    earlier = (Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
+    return session.scalar(select(Document).where(*earlier).order_by(Document.id.desc()).limit(1))
+
+
+def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
+    found: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
+    wanted = select(PlanFile, Edition.number).outerjoin(Edition, Edition.id == PlanFile.edition_id)
+    wanted = wanted.where(PlanFile.document_id.in_(ids)).order_by(PlanFile.id).limit(MOST_OF_A_PLAN * len(ids))
+    for file, number in session.execute(wanted):
+        found[file.document_id][number].append(file)
+    return found
+
+
+def _decisions(session: Session, ids: Sequence[int]) -> dict[int, tuple[DecisionView, ...]]:
+    found: dict[int | None, list[Decision]] = defaultdict(list)
+    wanted = select(Decision).where(Decision.document_id.in_(ids), Decision.subject == Subject.PLAN)
+    for row in session.scalars(wanted.order_by(Decision.id).limit(MOST_OF_A_PLAN * len(ids))):
+        found[row.document_id].append(row)
+    return {document: _standing(found[document]) for document in ids}
+
+
+def _standing(found: Sequence[Decision]) -> tuple[DecisionView, ...]:
+    return tuple(one for one in decision_views(found) if not one.is_replaced and one.outcome != Outcome.RECALLED)
+
+
+def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
+    rounds = select(Consultation).where(Consultation.document_id.in_(ids))
+    among = rounds.with_only_columns(Consultation.id)
+    there = select(Attendance.consultation_id, func.count()).group_by(Attendance.consultation_id)
+    there = there.where(Attendance.consultation_id.in_(among), Attendance.presence != Presence.ABSENT)
+    came = Counter({consultation: count for consultation, count in session.execute(there)})  # noqa: C416  # rows
+    answers: dict[int, dict[str | None, int]] = defaultdict(dict)
+    by = (Opinion.consultation_id, Opinion.disposition)
+    for consultation, disposition, count in session.execute(
+        select(*by, func.count()).where(Opinion.consultation_id.in_(among)).group_by(*by).order_by(*by)
+    ):
+        answers[consultation][disposition] = count
+    found: dict[int, list[Heard]] = defaultdict(list)
+    for row in session.scalars(rounds.order_by(Consultation.round).limit(MOST_OF_A_PLAN * len(ids))):
+        found[row.document_id].append(Heard(row.round, row.held_on, row.summary, came[row.id], answers[row.id]))
+    return found
+
+
+def _changes(
+    files: Mapping[int | None, Sequence[PlanFile]], number: int, decisions: Sequence[DecisionView], body: str
+) -> Changes | None:
+    """Compare with the other edition that this body saw last; where it saw none, with the last that any decided on."""
+    others = [one for one in decisions if one.edition is not None and one.edition != number]
+    before = next(reversed([one for one in others if one.body == body] or others), None)
+    if before is None or before.edition is None:
+        return None
+    was, now = ({(file.role, file.name): file.sha256 for file in files[one]} for one in (before.edition, number))
+    return Changes(
+        before.body,
+        before.edition,
+        added=tuple(key[1] for key in now if key not in was),
+        exchanged=tuple(key[1] for key in now if key in was and was[key] != now[key]),
+        removed=tuple(key[1] for key in was if key not in now),
+    )
