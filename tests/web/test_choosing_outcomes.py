@@ -49,7 +49,9 @@ def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_c
         bodies.body("regional_review", "approve_with_observations")
 
     for_all = {"v:outcomes:all": "approve_with_observations", "v:outcomes:all-observations": "เพิ่มค่าฐาน"}
-    seen = bodies.send(task, MEETING | for_all | {f"{SECOND}:decision": "return"})
+    bodies.send(task, {"v:outcomes:all": "agree"})
+    assert "ให้ 2 จาก 2 แผนแล้ว" in bodies.send(task, {"v:outcomes:all": "agree_in_principle"}).text
+    seen = bodies.send(task, MEETING | for_all | {f"{FIRST}:decision": "", f"{SECOND}:decision": "return"})
 
     assert "ให้ 1 จาก 2 แผนแล้ว" in seen.text
     kept = fields_of(bodies.page(task))

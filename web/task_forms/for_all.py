@@ -23,7 +23,8 @@ SET: Final = "set-all"
 def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
     """Return what is typed once the outcome for all stands in its rows, and what became of it, by node of the list.
 
-    Whichever button sent it, such an outcome is never recorded unseen. Rows that have an outcome keep theirs.
+    Whichever button sent it, such an outcome is never recorded unseen. Rows that have an outcome keep theirs, unless
+    all have the same.
     """
     now: dict[str, Sequence[str]] = dict(typed)
     told: dict[str, Filled] = {}
@@ -46,9 +47,11 @@ def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf) -> Fille
         return Filled(_("Choose the outcome for all first, then put it into the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
     free = [row for row in rows if not _text(now, row[DECISION])]
+    if not free and len({_text(now, row[DECISION]) for row in rows}) == 1:
+        free = rows  # the wrong one was set for all
     for row in free:
         now[row[DECISION]] = [code]
-        if remarks and OBSERVATIONS in row:
+        if remarks and OBSERVATIONS in row and remarks not in _text(now, row[OBSERVATIONS]):
             now[row[OBSERVATIONS]] = ["\n".join(filter(None, [_text(now, row[OBSERVATIONS]), remarks]))]
     if not free:
         message = _("Every plan has an outcome already; nothing was changed. Empty “One outcome for all” to go on.")
