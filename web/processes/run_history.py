@@ -21,7 +21,7 @@ from web.repair_words import done_words, history_details
 from web.run_words import KINDS
 from web.variables import described
 
-_QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "job", "incident", "child"})
+_QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
 """What stands in the line itself, and numbers of rows, which tell people nothing."""
 _LABELS: Final[Mapping[str, LazyString]] = {
     "due_at": _l("Due date"),
