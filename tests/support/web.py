@@ -156,7 +156,7 @@ class OfficeDirectory(Directory):
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
-        def count(due: dt.datetime | None) -> int | None:
+        def count(due: dt.datetime | None, unit: str = "") -> int | None:
             if due is None:
                 return None
             first, last = sorted((now.date(), due.date()))
