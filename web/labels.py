@@ -222,6 +222,9 @@ EDITION_STATES: dict[str, LazyString] = {
     "draft": _l("draft"),
     "submitted": _l("submitted"),
     "decided": _l("decided on"),
+    "signed": _l("signed for submission"),
+    "returned": _l("returned to its writers"),
+    "rejected": _l("was not approved"),
 }
 FILE_ROLES: dict[str, LazyString] = {
     "plan": _l("Plan document"),

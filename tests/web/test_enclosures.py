@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from tests.support.product import Product
-from tests.web.test_shown_editions import PLANNER, to_the_draft
+from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft
 
 DRAFT_FORMS = "ask:provincial-plan/draft:forms"
 MISSING = "<span>ยังขาด: แบบ"
@@ -38,10 +38,10 @@ def test_what_an_administrator_asks_for_is_listed_before_the_button_and_keeps_th
     page = planner.get(f"/tasks/{task}").text
     assert page.index(MISSING) < page.index("ส่งร่าง</button>")
     assert MISSING in planner.get(f"/tasks/{task}/enclosures?v:edition=1").text
-    refused = planner.post(f"/tasks/{task}/complete", {"v:edition": "1"})
+    refused = planner.post(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark_of(page)})
     assert refused.status_code == 422
     assert "ใน “บันทึกถึงผู้พิจารณา”" in html.unescape(refused.text)
-    given = {"v:edition": "1", "v:comment": "จ.1 อยู่ระหว่างรวบรวม"}
+    given = {"v:edition": "1", "v:comment": "จ.1 อยู่ระหว่างรวบรวม", "shown": mark_of(page)}
     assert planner.post(f"/tasks/{task}/complete", given).status_code == 303
     history = planner.get(f"/plans/{key}?tab=history").text
     assert "ส่งโดยไม่มี: แบบ" in history

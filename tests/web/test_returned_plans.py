@@ -9,7 +9,7 @@ import pytest
 from lxml import html
 
 from tests.support.product import Product
-from tests.web.test_shown_editions import PLANNER, to_the_draft, upload
+from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft, upload
 
 REASON, REMARK = "ตัวชี้วัดไม่มีข้อมูลฐาน", "ระบุพื้นที่เป้าหมายของโครงการแหล่งน้ำ"
 
@@ -40,7 +40,7 @@ def test_a_returned_plan_says_why_until_an_edition_is_sent_on(product: Product) 
     assert REASON in planner.get(f"/plans/{key}?tab=documents").text
     assert chosen(page) == ""
 
-    refused = planner.post(f"/tasks/{task}/complete", {"v:edition": "1", "v:substance_changed": ""})
+    refused = planner.post(f"/tasks/{task}/complete", {"v:edition": "1", "shown": mark_of(page)})
     assert refused.status_code == 422
     assert "ฉบับที่ 1 ถูกส่งกลับแก้ไข" in refused.text
     assert chosen(refused.text) == "1"
@@ -48,8 +48,9 @@ def test_a_returned_plan_says_why_until_an_edition_is_sent_on(product: Product) 
     upload(product, key, "ร่างที่สอง.pdf")
     assert chosen(planner.get(f"/tasks/{task}").text) == "1"
     planner.post(f"/tasks/{task}/draft", {"v:edition": "", "draft_version": "1"})
-    assert chosen(planner.get(f"/tasks/{task}").text) == "2"
-    assert planner.post(f"/tasks/{task}/complete", {"v:edition": "2"}).status_code == 303
+    page = planner.get(f"/tasks/{task}").text
+    assert chosen(page) == "2"
+    assert planner.post(f"/tasks/{task}/complete", {"v:edition": "2", "shown": mark_of(page)}).status_code == 303
     assert product.open(key) == ["committee_resolution"]
     assert REASON not in planner.get(f"/plans/{key}?tab=documents").text.split("edition-1")[0]
 

@@ -13,19 +13,23 @@ from engine import Task
 from web.composition import Reading, composition
 from web.panels import Panel, Panels, Subject
 from web.plans.asked_offices import asked_panel
+from web.plans.decided import Decided, decided_in
 from web.plans.page import PlanView, build_view, visible_document
 from web.plans.remarks_beside import remarks_panel
 from web.plans.uploads import Wanted
 from web.preferences import here
 from web.sight import sight
 from web.task_forms import Option
+from workflows.plans.concerning import editions_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
+from workflows.plans.enclosures import MEETING, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import standing_return
+from workflows.plans.states import Outcome
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import seen_plans
 
@@ -37,7 +41,9 @@ def register(panels: Panels) -> None:
     panels.add_reference("file", lambda read, task: _options(file_choices, read, task))
     panels.add_proposal("edition", propose_edition)
     panels.add_news(REVIEW, "close_intake", _intake_now)
+    panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
+    panels.add_panel(invitation_panel, order=6)
     panels.add_panel(asked_panel, order=7)
     panels.add_panel(standing_panel, order=10)
     panels.add_panel(documents_panel, order=20)
@@ -64,10 +70,22 @@ def propose_edition(read: Reading, task: Task) -> str | None:
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None or drafters_of(document) not in task.candidate_groups:
         return None
+    if SendingStep(task.process_id, task.element_id) == MEETING:
+        return None  # the edition that came to the consultation stays, until somebody chooses another
     newest = newest_draft(read.session, document)
     if newest is not None:
         return str(newest)
     return "" if standing_return(read.session, document) is not None else None
+
+
+def decided_panel(read: Reading, task: Task) -> Panel | None:
+    """The edition on which a task decides or has decided, above all else."""
+    view = _view(read, task)
+    decided = _decided(read, task, view) if view is not None else None
+    if decided is None:
+        return None
+    title = _("The edition of this task: edition %(number)s", number=decided.number)
+    return Panel("decided", str(title), "plans/_panel_decided.html", {"view": view, "decided": decided}, first=True)
 
 
 def returned_panel(read: Reading, task: Task) -> Panel | None:
@@ -76,6 +94,15 @@ def returned_panel(read: Reading, task: Task) -> Panel | None:
     if view is None or not view.may_draft or view.page.returned is None:
         return None
     return Panel("returned", str(_("Why the plan is back")), "plans/_panel_returned.html", {"view": view}, first=True)
+
+
+def invitation_panel(_read: Reading, task: Task) -> Panel | None:
+    """Why the invitation is back, above the form of the meeting."""
+    said = mapping(task.variables.get("invitation"))
+    if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
+        return None
+    title = str(_("Whoever signs the invitation has returned it"))
+    return Panel("invitation", title, "plans/_panel_invitation.html", {"reason": text(said, "comment")}, first=True)
 
 
 def standing_panel(read: Reading, task: Task) -> Panel | None:
@@ -87,10 +114,15 @@ def standing_panel(read: Reading, task: Task) -> Panel | None:
 
 
 def documents_panel(read: Reading, task: Task) -> Panel | None:
-    """Editions with their files; whoever writes the plan uploads here."""
+    """Editions with their files; whoever writes the plan uploads here. Who decides is only told of the others."""
     view = _view(read, task)
     if view is None:
         return None
+    if (decided := _decided(read, task, view)) is not None:
+        others = Panel(
+            "others", str(_("Other editions")), "plans/_panel_others.html", {"view": view, "decided": decided}
+        )
+        return others if decided.others else None
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
@@ -98,6 +130,18 @@ def documents_panel(read: Reading, task: Task) -> Panel | None:
         "back": here(),
     }
     return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)
+
+
+def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
+    number = _editions(read, task).get(view.page.summary.plan_key)
+    return decided_in(view.page, task, number) if number is not None else None
+
+
+def _editions(read: Reading, task: Task) -> Mapping[str, int]:
+    known: dict[str, Mapping[str, int]] = g.setdefault("editions_before_task", {})
+    if task.id not in known:
+        known[task.id] = editions_before(read.session, task)
+    return known[task.id]
 
 
 def _view(read: Reading, task: Task) -> PlanView | None:
@@ -114,10 +158,11 @@ def _view(read: Reading, task: Task) -> PlanView | None:
 
 
 def _plan_of(read: Reading, task: Task) -> str:
-    """Return the key of the plan: the task's own, or in the national review the one that its scope names."""
+    """Return the key of the plan: the task's own, or in the national review the only one that it is about."""
     if task.business_key and find_document(read.session, task.business_key) is not None:
         return task.business_key
-    return text(mapping(task.variables.get("plan")), "plan_key")
+    before = _editions(read, task)
+    return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(before)) if len(before) == 1 else "")
 
 
 def _options(

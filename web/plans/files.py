@@ -44,6 +44,7 @@ from workflows.plans.models import Document, PlanFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.reach import reader_of, reads_files
 from workflows.plans.reading import ReadingWay, keep_reading
+from workflows.plans.showing import offered_of, write_shown
 
 log = structlog.get_logger("web.plans")
 files = Blueprint("files", __name__)
@@ -215,9 +216,11 @@ def _refused(key: str, wanted: Wanted, problems: Sequence[UploadProblem], *, sta
 
 def _part(key: str, *, wanted: Wanted | None = None, problems: Sequence[UploadProblem] = (), told: str = "") -> str:
     with reading() as read:
+        offered = write_shown(offered_of(read.session, key))  # before the list, which is then no older than it
         view = build_view(read, current_user, visible_document(read, current_user, key))
         return render_template(
             "plans/_documents.html",
+            offered=offered,
             view=view,
             plan=view.page.summary,
             limit=composition().settings.upload_limit,

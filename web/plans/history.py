@@ -53,7 +53,7 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             text = _("%(body)s, meeting %(number)s", body=text, number=f"{decision.meeting_no}{day}".strip())
         yield Happening(
             at=decision.at,
-            icon="check-circle-fill" if decision.left_out is None else "exclamation-triangle",
+            icon="check-circle-fill" if decision.consents else "exclamation-triangle",
             text=str(text),
             actor=decision.actor,
             capacity=decision.capacity,

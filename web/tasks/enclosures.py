@@ -30,7 +30,7 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     """Return what the chosen edition lacks; None where the step sends no edition on."""
     if form is None:
         return None
-    choice = _choice(form)
+    choice = edition_choice(form)
     if choice is None:
         return Lacking(_lacks(read, task, str(task.variables.get("edition") or ""), form))
     return Lacking(_lacks(read, task, choice.value(), form), choice.field.name, choice.first_input_id)
@@ -40,7 +40,7 @@ def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> 
     """Return which files are missing, and what to do: whoever signs adds none."""
     facts = {"names": ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in missing)}
     facts["field"] = reason_field(form)
-    writes = form is not None and _choice(form) is not None
+    writes = edition_choice(form) is not None
     if Demand.REQUIRED in missing.values():
         told = _("Still missing: %(names)s. Add the files, then send.", **facts)
         return str(told if writes else _("Still missing: %(names)s. Return the plan to its writers.", **facts))
@@ -55,9 +55,15 @@ def reason_field(form: BoundForm | None) -> str:
     return next(known, str(_("Reason")))
 
 
-def _choice(form: BoundForm) -> Control | None:
+def edition_choice(form: BoundForm | None) -> Control | None:
     """Return the field in which those who write a plan choose its edition."""
-    return next((control for control in form.walk() if control.field.reference == "edition"), None)
+    return next((control for control in form.walk() if control.field.reference == "edition"), None) if form else None
+
+
+def chosen_edition(form: BoundForm | None) -> int | None:
+    """Return the number of the edition that a form sends on; None where it sends none."""
+    choice = edition_choice(form)
+    return int(choice.value()) if choice is not None and choice.value().isdecimal() else None
 
 
 def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> str:

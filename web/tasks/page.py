@@ -25,14 +25,14 @@ from web.panels import Panel, Subject
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.drafts import Draft, find_draft
-from web.tasks.enclosures import Lacking, lacking_of
+from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
 from web.tasks.recorded import RecordedInTask, recorded_of
 from workflows.clocks import is_paused
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import holders_of_any
 from workflows.organization.roles import unit_of
-from workflows.plans.showing import Shown, shown_by, write_shown
+from workflows.plans.showing import Shown, offered_of, shown_by, write_shown
 
 log = structlog.get_logger("web.tasks")
 FINISHED_STEPS = 1_000  # of a run, among which what somebody has entered is sought
@@ -67,6 +67,7 @@ class TaskPageView:
     is_alone: bool  # nobody else may do it
     back_fields: Markup
     shown: tuple[Shown, ...] = ()  # the editions on which it decides
+    offered: tuple[Shown, ...] = ()  # those of which it sends one on
     lacking: Lacking | None = None  # what an edition that it sends on still needs
     can_take_back: bool = False  # what this person has finished
     effects: EffectsShown | None = None  # what finishing it does to others, before it is done
@@ -83,8 +84,8 @@ class TaskPageView:
 
     @property
     def mark(self) -> str:
-        """What the page carries of the editions that it shows, so that the decision is on these."""
-        return write_shown(self.shown)
+        """What the page carries of the editions that it shows, so that these are decided on or sent."""
+        return write_shown(self.shown or self.offered)
 
 
 def read_form(read: Reading, task: Task) -> TaskForm | None:
@@ -134,6 +135,10 @@ def build_page(
     recorded = recorded_of(read, user, task) if does_it else None
     able = holders_of_any(read.session, task.candidate_groups, read.now) if is_open and task.assignee else []
     names = directory().names_of(read.session, [person for person in (task.assignee, task.completed_by) if person])
+    # Read before the panels: what changes in between is then refused, and does not pass unseen.
+    shown = shown_by(read.session, task) if is_open else ()
+    sends = is_mine and not shown and edition_choice(form) is not None
+    offered = offered_of(read.session, task.business_key or "") if sends else ()
     return TaskPageView(
         task=task,
         now=read.now,
@@ -160,7 +165,8 @@ def build_page(
         handing=Lookup(colleagues(read, task, user)) if is_mine else None,
         is_alone={*task.candidate_users, *(one.person for one in able)} <= {user.person_id},
         back_fields=back_fields(back),
-        shown=shown_by(read.session, task) if is_open else (),
+        shown=shown,
+        offered=offered,
         lacking=lacking_of(read, task, form) if is_mine else None,
         can_take_back=_can_take_back(read, user, task),
         answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else (),

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from flask_babel import gettext as _
+from flask_babel import ngettext
 
 from web.errors import TEXTS, status_of
 from web.formatting import date_time
 from web.task_forms import BoundForm
-from web.tasks.enclosures import reason_field, told_missing
+from web.tasks.enclosures import edition_choice, reason_field, told_missing
 from workflows.errors import DomainError
 from workflows.plans.enclosures import EnclosuresMissing
 from workflows.plans.showing import Difference, ShownChanged
@@ -18,20 +19,16 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
     if isinstance(refused, EnclosuresMissing):
         return [told_missing(refused.missing, form)]
     if isinstance(refused, ShownChanged):
-        return [*map(_told_difference, refused.changes), _("Look at what stands there now, and decide again.")]
+        lines = [line for change in refused.changes for line in _told_differences(change)]
+        sending = _("Look at the files that stand there now, and send again.")
+        return [*lines, sending if edition_choice(form) else _("Look at what stands there now, and decide again.")]
     facts = refused.facts
     if refused.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
     if refused.code == "notice_too_short":
         return [_("Between today and the meeting there must be at least %(num)s days.", num=facts["days"])]
-    if refused.code == "reason_required" and facts.get("why") == "returned":
-        return [
-            _(
-                "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why it goes again as it is.",
-                number=facts["edition"],
-                field=reason_field(form),
-            )
-        ]
+    if refused.code == "reason_required" and facts.get("why") in {"returned", "older"}:
+        return [_told_reason(refused, form)]
     return _told_plainly(refused)
 
 
@@ -44,7 +41,41 @@ def _told_plainly(refused: DomainError) -> list[str]:
     return [str(text.happened), str(text.todo)]
 
 
-def _told_difference(change: Difference) -> str:
+def _told_reason(refused: DomainError, form: BoundForm | None) -> str:
+    """Return why an edition goes on only with a reason."""
+    facts = {"number": refused.facts["edition"], "last": refused.facts.get("last"), "field": reason_field(form)}
+    if refused.facts["why"] == "older":
+        told = _(
+            "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, "
+            "or write in “%(field)s” why the older one goes.",
+            **facts,
+        )
+    else:
+        told = _(
+            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why it goes again as it is.",
+            **facts,
+        )
+    return str(told)
+
+
+def _told_differences(change: Difference) -> list[str]:
+    lines = [] if change.same_edition else [_told_edition(change)]
+    for name, at in change.added:
+        facts = {"plan": change.title, "name": name, "since": date_time(at)}
+        lines.append(_("%(plan)s: “%(name)s” was added to the plan as a whole on %(since)s.", **facts))
+    if change.removed:
+        lines.append(
+            ngettext(
+                "%(plan)s: %(num)d file that was with the plan as a whole has been taken out.",
+                "%(plan)s: %(num)d files that were with the plan as a whole have been taken out.",
+                change.removed,
+                plan=change.title,
+            )
+        )
+    return lines
+
+
+def _told_edition(change: Difference) -> str:
     facts = {"plan": change.title, "was": change.was, "now": change.now, "files": ", ".join(change.files)}
     facts["since"] = date_time(change.since) if change.since is not None else ""
     if change.now is None:

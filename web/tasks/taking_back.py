@@ -13,7 +13,7 @@ from werkzeug.wrappers import Response
 from engine import Task, TaskFollowed, TaskState, UnitOfWork
 from web import labels
 from web.access import signed_in
-from web.composition import Reading, directory, reading
+from web.composition import Reading, composition, directory, reading
 from web.effects import NotShown, Shown, told_effects, transact_shown
 from web.formatting import date_time
 from web.sight import visible_task
@@ -26,7 +26,8 @@ LONGEST_REASON = 1_000
 class Return:
     """Whether a finished task can be taken back."""
 
-    in_the_way: str = ""  # what has come of it, in words
+    in_the_way: str = ""  # why not, in words
+    instead: str = ""  # what to do then
     effects: Shown | None = None  # what that does to others, before it is done
     reason: str = ""
 
@@ -56,23 +57,38 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
     except NotShown as unseen:
         with reading() as read:
             return _page(read, task, Return(effects=told_effects(read, unseen.effects), reason=reason))
-    except TaskFollowed as followed:
+    except TaskFollowed:
         with reading() as read:
-            return _page(read, task, Return(_followed(read, task, followed), reason=reason)), 409
+            return _page(read, task, return_of(read, task)), 409
     flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=task.name), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
 
 
-def return_of(read: Reading, task: Task) -> Return | None:
-    """Return whether the signed-in person can take a finished task back; None where that is no question."""
-    if task.state is not TaskState.COMPLETED or task.completed_by != current_user.person_id:
-        return None
+def return_of(read: Reading, task: Task) -> Return:
+    """Return whether the signed-in person can take a task back; where not, why, and what to do instead."""
+    if task.state is TaskState.CANCELLED:
+        return Return(str(_("This task has ended without anybody finishing it.")), instead=_instead())
+    if task.state is not TaskState.COMPLETED:
+        return Return(str(_("This task is still open, so there is nothing to take back. Go on with it on its page.")))
+    if task.completed_by != current_user.person_id:
+        name = directory().names_of(read.session, [task.completed_by or ""]).get(task.completed_by or "", "")
+        return Return(str(_("Only who has finished a task can take it back. Ask %(name)s.", name=name)))
     refused = read.reopenings.refusal(task.id, current_user.actor)
     if refused is None:
         return Return()
-    if isinstance(refused, TaskFollowed) and refused.facts.get("kind"):
-        return Return(_followed(read, task, refused))
-    return None
+    if isinstance(refused, TaskFollowed):
+        return Return(_followed(read, task, refused), instead=_instead())
+    told = _("In your present position you may not do this task. Switch to the one in which you finished it.")
+    return Return(str(told), instead=_instead())
+
+
+def _instead() -> str:
+    return str(
+        _(
+            "If something must be changed, ask whoever has the next step to return the work to you. "
+            "Where that cannot be, ask the administrator to put the step right."
+        )
+    )
 
 
 def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
@@ -80,7 +96,13 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     facts = followed.facts
     kind, by, at = str(facts.get("kind") or ""), str(facts.get("by") or ""), facts.get("at")
     if not kind or not isinstance(at, dt.datetime):
-        return str(_("“%(name)s” cannot be taken back.", name=task.name))
+        return str(
+            _(
+                "“%(name)s” cannot be taken back, because its result has gone on to the next step. Only a step that "
+                "ends open work of others, like closing a collection, can be, and only until somebody goes on from it.",
+                name=task.name,
+            )
+        )
     process = read.deployments.process(task.definition_id)
     element = process.elements.get(str(facts.get("element_id") or ""))
     step = (element.name or "") if element is not None else ""
@@ -90,5 +112,6 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     return str(_("This can no longer be taken back, because something has come of it: %(what)s.", what=told))
 
 
-def _page(read: Reading, task: Task, found: Return | None) -> str:
-    return render_template("tasks/take_back.html", task=task, found=found, now=read.now)
+def _page(read: Reading, task: Task, found: Return) -> str:
+    subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
+    return render_template("tasks/take_back.html", task=task, found=found, subject=subject, now=read.now)

@@ -37,6 +37,7 @@ from web.repeats import was_done
 from web.sight import task_filter, visible_task
 from web.task_forms import BoundForm
 from web.tasks import drafts
+from web.tasks.enclosures import chosen_edition
 from web.tasks.inbox import Wish, read_inbox
 from web.tasks.other_positions import work_elsewhere
 from web.tasks.page import (
@@ -172,13 +173,14 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return _not_finished(task_id, bound)
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
-    comment = values.get("comment")
+    comment, sends = values.get("comment"), chosen_edition(bound)
     said = comment if isinstance(comment, str) else None
 
     def finish(uow: UnitOfWork) -> None:
-        if decides:
+        if decides or sends is not None:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
-                ensure_shown(uow.session, uow.tasks.hold(task_id), read_shown(request.form.get("shown", "")))
+                seen = read_shown(request.form.get("shown", ""))
+                ensure_shown(uow.session, uow.tasks.hold(task_id), seen, sends=sends)
         uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=bound.words if bound else None)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
             kept, version = form.keep_declared(typed), drafts.sent_version(request.form)

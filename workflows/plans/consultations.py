@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 
-from sqlalchemy import delete, func, select
+from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -59,6 +59,12 @@ def get_consultation(session: Session, consultation_id: int) -> Consultation:
     if found is None:
         raise PlanNotFound(f"Expected a consultation {consultation_id}, but there is none.")
     return found
+
+
+def put_before(session: Session, instance_id: str, edition: int) -> None:
+    """Let the round of a run be on another edition, while nobody is invited to it."""
+    uninvited = (Consultation.process_instance_id == int(instance_id), Consultation.meeting_date.is_(None))
+    session.execute(update(Consultation).where(*uninvited).values(edition_number=edition))
 
 
 def invite(
@@ -180,8 +186,8 @@ def keep_answers(
 
 
 def close(session: Session, consultation: Consultation, *, edition: int | None, now: dt.datetime) -> None:
-    """Close the register of a round with the edition that came out of it."""
-    consultation.edition_number = edition
+    """Close the register of a round; the edition that came out of it stands beside the one that was consulted on."""
+    consultation.amended_number = edition if edition != consultation.edition_number else None
     consultation.closed_at = now
     session.flush()
 

@@ -35,23 +35,27 @@ class SendingStep:
 
 
 SIGNING: Final = "sign_submission"
+MEETING: Final = SendingStep("consultation", "plan_meeting")
+"""It sends an edition on only where it puts another in the place of the one that came to the consultation."""
+
 STEPS: Final = (
     *(
         SendingStep(process, element)
         for process in ("provincial-plan", "cluster-plan")
         for element in ("draft", "amend", "correct", SIGNING)
     ),
+    MEETING,
     SendingStep("consultation", "amend_draft"),
 )
 """The steps of the shipped processes for which something can be asked."""
 
-SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING)
-"""Those by which the writers of a plan send an edition on; by the others it leaves the unit."""
+SENDING_STEPS: Final = tuple(step for step in STEPS if step.element_id != SIGNING and step != MEETING)
+"""Those by which the writers of a plan always send an edition on."""
 
 _BOOK: Final = {FileRole.PLAN: Demand.REQUIRED}
 _SUBMITTED: Final = {FileRole.FORMS: Demand.REASON, FileRole.MINUTES: Demand.REASON}
 _SHIPPED: Final[Mapping[SendingStep, Mapping[FileRole, Demand]]] = {
-    **dict.fromkeys(SENDING_STEPS, _BOOK),
+    **dict.fromkeys((*SENDING_STEPS, MEETING), _BOOK),
     SendingStep("provincial-plan", SIGNING): {**_SUBMITTED, FileRole.SURVEY: Demand.REASON},
     SendingStep("cluster-plan", SIGNING): _SUBMITTED,  # a cluster makes no survey
 }

@@ -57,7 +57,7 @@ def add_file(
         media_type=stored.media_type,
         size=stored.size,
         sha256=stored.sha256,
-        uploaded_at=now,
+        uploaded_at=now if edition is not None else _after_signature(document, now),
         uploaded_by=actor.id,
         capacity=actor.capacity,
     )
@@ -66,6 +66,12 @@ def add_file(
     if edition is not None:
         files_changed(session, edition, now=now)
     return file
+
+
+def _after_signature(document: Document, now: dt.datetime) -> dt.datetime:
+    """Return when a file comes to the plan: an upload that has waited for a signature began before it."""
+    signed = document.submitted_at
+    return now if signed is None or now > signed else signed + dt.timedelta(microseconds=1)
 
 
 def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -30,14 +31,16 @@ class Package:
     has_plan: bool
 
 
+def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
+    """Return the files of the plan as a whole in the order in which they came."""
+    kept = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id.is_(None))
+    return session.scalars(kept.order_by(PlanFile.id)).all()
+
+
 def package_of(session: Session, document: Document, edition: Edition) -> Package:
     """Return the package of an edition; a partial one names what it lacks."""
     files = list(files_of(session, edition))
-    files += session.scalars(
-        select(PlanFile)
-        .where(PlanFile.document_id == document.id, PlanFile.edition_id.is_(None), PlanFile.role.in_(ALSO_OF_THE_PLAN))
-        .order_by(PlanFile.id)
-    )
+    files += [file for file in kept_with(session, document) if file.role in ALSO_OF_THE_PLAN]
     roles = {file.role for file in files}
     missing = tuple(name for role, name in MEMBERS.items() if role not in roles)
     return Package(tuple(files), missing, FileRole.PLAN in roles)

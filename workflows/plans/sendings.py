@@ -26,7 +26,7 @@ def send_on(
     Raises:
         FileRefused: It has no files.
         EnclosuresMissing: It lacks what the step asks for.
-        ReasonRequired: A body has returned it, and nobody says why it goes there again as it is.
+        ReasonRequired: A body has returned it, or a newer one was sent last, and nobody says why it goes on.
     """
     if not files_of(session, edition):
         raise FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
@@ -38,6 +38,14 @@ def send_on(
             f"Expected a reason why edition {edition.number} goes unchanged to those who returned it, but got none.",
             edition=edition.number,
             why="returned",
+        )
+    last = sent_last(session, document)
+    if not reason and last is not None and edition.number < last:
+        raise ReasonRequired(
+            f"Expected a reason why edition {edition.number} goes on after the newer edition {last}, but got none.",
+            edition=edition.number,
+            last=last,
+            why="older",
         )
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 

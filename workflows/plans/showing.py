@@ -1,9 +1,10 @@
-"""What the page of a decision showed: editions with their hashes, compared with what stands there when it arrives."""
+"""What a page showed to whoever decides on an edition or sends it on, compared with what stands there on arrival."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -12,36 +13,43 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.errors import DomainError
-from workflows.plans.documents import drafters_of, files_of, find_document, find_edition, hash_of, hold
+from workflows.plans.concerning import editions_before
+from workflows.plans.documents import files_of, find_document, find_edition, hash_of, hold
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.package import kept_with
 from workflows.plans.states import EditionState
-from workflows.plans.values import mapping, number, rows, text
 
-_PARTS: Final = 3
+_PARTS: Final = 4
+_SHORT: Final = 16  # of the hash of one file: the page of a national meeting carries those of all plans
+_MOST_EDITIONS: Final = 200
 
 
 @dataclass(frozen=True, slots=True)
 class Shown:
-    """An edition of a plan as somebody saw it."""
+    """An edition of a plan as somebody saw it; `kept` are the hashes of the files of the plan as a whole."""
 
     plan_key: str
     edition: int
     hash: str
+    kept: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
 class Difference:
-    """What of a plan is no longer as it was shown: another edition, or other files in the same."""
+    """What of a plan is no longer as it was shown: another edition, other files in it, or with the plan as a whole."""
 
     title: str
     was: int | None  # None: the page did not say what it showed
     now: int | None  # None: nothing is to be decided on any more
     since: dt.datetime | None
-    files: tuple[str, ...] = ()  # those that stand there
+    files: tuple[str, ...] = ()  # those that stand in the edition
+    same_edition: bool = False  # with the same files
+    added: tuple[tuple[str, dt.datetime], ...] = ()  # to the plan as a whole: name and moment
+    removed: int = 0  # from it
 
 
 class ShownChanged(DomainError):
-    """Expected the editions that the page showed, but others stand there now; look at them and decide again."""
+    """Expected the files that the page showed, but others stand there now; look at them and send again."""
 
     code = "shown_changed"
 
@@ -51,25 +59,37 @@ class ShownChanged(DomainError):
 
 
 def shown_by(session: Session, task: Task) -> tuple[Shown, ...]:
-    """Return the editions on which a task decides; none where it belongs to those who write the plan."""
-    editions = _editions(session, task)
-    files: dict[int | None, list[PlanFile]] = {edition.id: [] for edition in editions.values()}
-    for file in session.scalars(select(PlanFile).where(PlanFile.edition_id.in_(files))) if files else ():
-        files[file.edition_id].append(file)
-    return tuple(Shown(key, edition.number, hash_of(files[edition.id])) for key, edition in editions.items())
+    """Return the editions on which an open task decides; none where it belongs to those who write the plan."""
+    return _as_shown(session, _editions(session, editions_before(session, task)).items())
 
 
-def ensure_shown(session: Session, task: Task, seen: Collection[Shown]) -> None:
-    """Refuse a decision when not what its page showed stands there; until the transaction ends it stays so.
+def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
+    """Return the editions among which those who write a plan choose the one that they send on."""
+    wanted = select(Edition).join(Document, Document.id == Edition.document_id).where(Document.plan_key == plan_key)
+    newest = session.scalars(wanted.order_by(Edition.number.desc()).limit(_MOST_EDITIONS))
+    return _as_shown(session, [(plan_key, edition) for edition in newest])
+
+
+def ensure_shown(session: Session, task: Task, seen: Collection[Shown], *, sends: int | None = None) -> None:
+    """Refuse an act when not what its page showed stands there; until the transaction ends it stays so.
+
+    Args:
+        session: The session.
+        task: The open task.
+        seen: What its page carried.
+        sends: The edition that was chosen in its form, where it sends one on.
 
     Raises:
         ShownChanged: Something has changed; it says what, and since when.
     """
+    named = editions_before(session, task)
+    if not named and sends is not None and task.business_key:
+        named = {task.business_key: sends}
+        seen = [shown for shown in seen if shown.edition == sends]
+    editions = _editions(session, named)
+    _hold(session, editions.values())
     known = {shown.plan_key: shown for shown in seen}
-    for edition in _editions(session, task).values():
-        if edition.state == EditionState.DRAFT:  # sent on before editions were sealed
-            hold(session, edition)
-    standing = {shown.plan_key: shown for shown in shown_by(session, task)}
+    standing = {shown.plan_key: shown for shown in _as_shown(session, editions.items())}
     changed = [key for key in {**known, **standing} if known.get(key) != standing.get(key)]
     if changed:
         raise ShownChanged([_difference(session, key, known.get(key), standing.get(key)) for key in changed])
@@ -77,18 +97,21 @@ def ensure_shown(session: Session, task: Task, seen: Collection[Shown]) -> None:
 
 def write_shown(shown: Collection[Shown]) -> str:
     """Return editions as a page carries them."""
-    return " ".join(f"{one.plan_key}:{one.edition}:{one.hash}" for one in shown)
+    return " ".join(f"{one.plan_key}:{one.edition}:{one.hash}:{','.join(one.kept)}" for one in shown)
 
 
 def read_shown(written: str) -> tuple[Shown, ...]:
     """Return the editions that a page carried; what is none is passed over, and is then missing."""
     parts = (one.split(":") for one in written.split())
-    return tuple(Shown(part[0], int(part[1]), part[2]) for part in parts if len(part) == _PARTS and part[1].isdecimal())
+    return tuple(
+        Shown(part[0], int(part[1]), part[2], tuple(filter(None, part[3].split(","))))
+        for part in parts
+        if len(part) == _PARTS and part[1].isdecimal() and len(part[1]) < _SHORT
+    )
 
 
-def _editions(session: Session, task: Task) -> dict[str, Edition]:
-    """Return the editions that a task names, by plan and in its order; one question for any number of them."""
-    named = _named(session, task)
+def _editions(session: Session, named: Mapping[str, int]) -> dict[str, Edition]:
+    """Return editions by plan, in the order in which they are named; one question for any number of them."""
     if not named:
         return {}
     wanted = select(Document.plan_key, Edition).join(Edition, Edition.document_id == Document.id)
@@ -97,32 +120,54 @@ def _editions(session: Session, task: Task) -> dict[str, Edition]:
     return {key: editions[key] for key in named if key in editions}
 
 
-def _named(session: Session, task: Task) -> dict[str, int]:
-    """Return which edition of which plan a task is about: its own, that which came in, or all of a national item."""
-    own = find_document(session, task.business_key) if task.business_key else None
-    known = task.variables
-    listed: Mapping[str, int | None]
-    if own is not None:
-        listed = {} if drafters_of(own) in task.candidate_groups else {own.plan_key: number(known, "edition")}
-    elif arrival := mapping(known.get("arrival")):
-        listed = {text(mapping(known.get("plan")), "plan_key"): number(arrival, "edition")}
-    else:
-        listed = {text(row, "plan_key"): number(row, "edition") for row in rows(known.get("plans"))}
-    return {key: edition for key, edition in listed.items() if key and edition is not None}
+def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tuple[Shown, ...]:
+    """Return editions of plans with their files as they stand; one question for any number of them."""
+    if not editions:
+        return ()
+    plans = PlanFile.document_id.in_({edition.document_id for _key, edition in editions})
+    places = PlanFile.edition_id.is_(None) | PlanFile.edition_id.in_([edition.id for _key, edition in editions])
+    files: defaultdict[tuple[int, int | None], list[PlanFile]] = defaultdict(list)
+    for file in session.scalars(select(PlanFile).where(plans, places)):
+        files[file.document_id, file.edition_id].append(file)
+    return tuple(
+        Shown(key, one.number, hash_of(files[one.document_id, one.id]), _hashes(files[one.document_id, None]))
+        for key, one in editions
+    )
+
+
+def _hold(session: Session, editions: Collection[Edition]) -> None:
+    """Let uploads and removals wait, in the order in which they lock: the plan, then its draft."""
+    plans = select(Document.id).where(Document.id.in_([edition.document_id for edition in editions]))
+    session.execute(plans.order_by(Document.id).with_for_update(key_share=True))
+    for edition in editions:
+        if edition.state == EditionState.DRAFT:
+            hold(session, edition)
+
+
+def _hashes(files: Sequence[PlanFile]) -> tuple[str, ...]:
+    return tuple(sorted(map(_short_hash, files)))
+
+
+def _short_hash(file: PlanFile) -> str:
+    return hash_of([file])[:_SHORT]
 
 
 def _difference(session: Session, plan_key: str, was: Shown | None, now: Shown | None) -> Difference:
     document = find_document(session, plan_key)
     edition = find_edition(session, document, now.edition) if document is not None and now is not None else None
-    same = was is not None and now is not None and was.edition == now.edition
-    since, files = None, []
-    if edition is not None:
-        since = edition.changed_at if same else edition.sealed_at or edition.changed_at
-        files = [file.name for file in files_of(session, edition)]
+    title = document.title if document is not None else plan_key
+    if was is None or now is None or document is None or edition is None:
+        return Difference(title, was.edition if was else None, now.edition if now else None, since=None)
+    same = was.edition == now.edition
     return Difference(
-        title=document.title if document is not None else plan_key,
-        was=was.edition if was is not None else None,
-        now=now.edition if now is not None else None,
-        since=since,
-        files=tuple(files),
+        title=title,
+        was=was.edition,
+        now=now.edition,
+        since=edition.changed_at if same else edition.sealed_at or edition.changed_at,
+        files=tuple(file.name for file in files_of(session, edition)),
+        same_edition=same and was.hash == now.hash,
+        added=tuple(
+            (file.name, file.uploaded_at) for file in kept_with(session, document) if _short_hash(file) not in was.kept
+        ),
+        removed=len(set(was.kept) - set(now.kept)),
     )

@@ -98,6 +98,12 @@ class Outcome(StrEnum):
     SKIPPED = "skipped"  # nobody has decided: the plan goes on without that, by a law or rule
 
 
+AGAINST: Final = frozenset(
+    {Outcome.DISAGREE, Outcome.RETURN, Outcome.REJECT, Outcome.DEFER, Outcome.OBJECT, Outcome.END, Outcome.SKIPPED,
+     Outcome.RECALLED}
+)  # fmt: skip
+"""The outcomes that are no consent."""
+
 FORWARD: Final = frozenset(
     {
         Outcome.APPROVE,

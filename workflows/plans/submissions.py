@@ -8,14 +8,15 @@ from collections.abc import Callable, Mapping
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.plans.consultations import put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
-from workflows.plans.enclosures import SENDING_STEPS, SIGNING, SendingStep
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, NoticeTooShort, ReasonRequired
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
-from workflows.plans.states import Disposition, Outcome
+from workflows.plans.states import Disposition, EditionState, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
 
@@ -57,12 +58,18 @@ def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.dat
 def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Seal the edition that a step sends on: of the shipped processes, and of any other that asks for one."""
     named = event.variables.get("edition")
-    must_name = SendingStep(event.process_id, event.element_id) in SENDING_STEPS
+    step = SendingStep(event.process_id, event.element_id)
+    must_name = step in SENDING_STEPS
     document = _document(session, event) if must_name or named is not None else None
     if document is None:
         return
     if must_name:
         send_on(session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now)
+    elif step == MEETING:
+        chosen = get_edition(session, document, number(event.variables, "edition") or 0)
+        if chosen.state == EditionState.DRAFT or chosen.number != sent_last(session, document):
+            send_on(session, document, chosen, event, now)
+        put_before(session, event.instance_id, chosen.number)
     elif (edition := _known_edition(session, document, named)) is not None:
         send_on(session, document, edition, event, now)
 
@@ -73,6 +80,7 @@ def _repaired(session: Session, event: engine.events.InstanceRepaired, now: dt.d
     edition = _known_edition(session, document, named) if document is not None else None
     if document is not None and edition is not None:
         seal_repaired(session, document, edition, event, now)
+        put_before(session, event.instance_id, edition.number)
 
 
 def _signed(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:

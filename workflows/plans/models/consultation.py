@@ -18,7 +18,8 @@ class Consultation(Base):
     id: Mapped[Key]
     document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
     round: Mapped[int]
-    edition_number: Mapped[int | None]
+    edition_number: Mapped[int | None]  # what was consulted on
+    amended_number: Mapped[int | None]  # what came out of it, where that is another
     # one lookup for each task event
     process_instance_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), index=True)
     meeting_date: Mapped[Day | None]

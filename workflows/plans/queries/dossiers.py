@@ -27,6 +27,7 @@ class NamedFile:
     role: str
     name: str
     is_pdf: bool
+    after_signature: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,10 +90,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 title=document.title,
                 instance_id=document.process_instance_id,
                 edition=number,
-                files=tuple(
-                    NamedFile(file.id, file.role, file.name, file.media_type == "application/pdf")
-                    for file in (*own[number], *own[None])
-                ),
+                files=tuple(_named(file, document) for file in (*own[number], *own[None])),
                 decisions=decisions[document.id],
                 changes=_changes(own, number, decisions[document.id], body),
                 said=tuple(dict.fromkeys(said[document.id, number])),
@@ -114,6 +112,11 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
     return session.scalar(select(Document).where(*earlier).order_by(Document.id.desc()).limit(1))
 
 
+def _named(file: PlanFile, document: Document) -> NamedFile:
+    late = file.edition_id is None and document.submitted_at is not None and file.uploaded_at > document.submitted_at
+    return NamedFile(file.id, file.role, file.name, file.media_type == "application/pdf", after_signature=late)
+
+
 def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
     found: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
     wanted = select(PlanFile, Edition.number).outerjoin(Edition, Edition.id == PlanFile.edition_id)
@@ -132,7 +135,7 @@ def _decisions(session: Session, ids: Sequence[int]) -> dict[int, tuple[Decision
 
 
 def _standing(found: Sequence[Decision]) -> tuple[DecisionView, ...]:
-    return tuple(one for one in decision_views(found) if not one.is_replaced and one.outcome != Outcome.RECALLED)
+    return tuple(one for one in decision_views(found) if one.stands)
 
 
 def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:

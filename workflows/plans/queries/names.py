@@ -12,12 +12,16 @@ from sqlalchemy.orm import Session
 from engine import PreparedOfSome
 from workflows.plans.documents import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.states import EditionState, Level
+from workflows.plans.states import Level
+from workflows.plans.verdicts import Verdict, verdicts_on
 
-_STATE_NAMES = {
-    EditionState.DRAFT: "ร่าง",
-    EditionState.SUBMITTED: "ส่งแล้ว",
-    EditionState.DECIDED: "มีมติแล้ว",
+_VERDICT_NAMES = {
+    Verdict.DRAFT: "ร่าง",
+    Verdict.SUBMITTED: "ส่งแล้ว",
+    Verdict.DECIDED: "มีมติแล้ว",
+    Verdict.SIGNED: "ลงนามแล้ว",
+    Verdict.RETURNED: "ถูกส่งกลับแก้ไข",
+    Verdict.REJECTED: "ไม่ได้รับความเห็นชอบ",
 }
 
 
@@ -72,9 +76,10 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
         .where(Edition.document_id == document.id)
         .where(select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists())
         .order_by(Edition.number.desc())
-    )
+    ).all()
+    verdicts = verdicts_on(session, document, found)
     return [
-        (edition.number, f"ฉบับที่ {edition.number} · {_STATE_NAMES[EditionState(edition.state)]} · {edition.hash[:12]}")
+        (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]} · {edition.hash[:12]}")
         for edition in found
     ]
 

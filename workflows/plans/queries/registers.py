@@ -25,10 +25,11 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
-from workflows.plans.package import package_of
+from workflows.plans.package import kept_with, package_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import Presence, Sector
+from workflows.plans.states import AGAINST, Outcome, Presence, Sector
+from workflows.plans.verdicts import Verdict, verdicts_on
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +53,7 @@ class EditionView:
 
     number: int
     state: str
+    verdict: Verdict
     hash: str
     note: str
     created_at: dt.datetime
@@ -82,6 +84,16 @@ class DecisionView:
     remarks: tuple[str, ...] = ()
     correction: str = ""  # why it replaces an earlier version
     is_replaced: bool = False
+
+    @property
+    def consents(self) -> bool:
+        """Tell whether a body has said yes."""
+        return self.outcome not in AGAINST
+
+    @property
+    def stands(self) -> bool:
+        """Tell whether it was neither corrected nor taken back."""
+        return not self.is_replaced and self.outcome != Outcome.RECALLED
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,6 +164,7 @@ class ConsultationView:
     id: int
     round: int
     edition: int | None
+    amended: int | None
     meeting_date: dt.date | None
     held_on: dt.date | None
     place: str
@@ -196,10 +209,12 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
     ).all()
     files = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id).order_by(PlanFile.id)).all()
     numbers = {edition.id: edition.number for edition in found}
+    verdicts = verdicts_on(session, document, found)
     return tuple(
         EditionView(
             number=edition.number,
             state=edition.state,
+            verdict=verdicts[edition.number],
             hash=edition.hash,
             note=edition.note,
             created_at=edition.created_at,
@@ -214,10 +229,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
     """Return the files that hang on the plan as a whole."""
-    found = session.scalars(
-        select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id.is_(None)).order_by(PlanFile.id)
-    )
-    return tuple(_file(file, {}) for file in found)
+    return tuple(_file(file, {}) for file in kept_with(session, document))
 
 
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:
@@ -327,6 +339,7 @@ def _consultation(session: Session, row: Consultation) -> ConsultationView:
         id=row.id,
         round=row.round,
         edition=row.edition_number,
+        amended=row.amended_number,
         meeting_date=row.meeting_date,
         held_on=row.held_on,
         place=row.place,

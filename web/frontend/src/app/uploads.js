@@ -39,6 +39,13 @@ export function startUploads(htmx) {
     if (cancel) htmx.trigger(cancel.closest("form"), "htmx:abort");
   });
 
+  // The list of files has been drawn anew: the form of the task sends on what stands in it now.
+  document.addEventListener("htmx:afterSwap", (event) => {
+    const offered = event.target.dataset?.offered;
+    if (offered === undefined) return;
+    for (const carried of document.querySelectorAll("input[data-follows-files]")) carried.value = offered;
+  });
+
   // Response header HX-Trigger: {"reference-added": {"kind": "edition", "value": "2", "label": "…"}}
   document.addEventListener("reference-added", (event) => {
     const { kind, value, label } = event.detail;

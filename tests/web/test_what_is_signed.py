@@ -1,0 +1,225 @@
+"""Whoever decides on an edition or sends it on has its files before them, and is told what came or went meanwhile."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+from werkzeug.test import TestResponse
+
+from engine import Task, downgrade, open_database, upgrade
+from tests.acceptance.story import LETTER, MEETING
+from tests.support.bodies import Bodies, fields_of
+from tests.support.product import Product
+from tests.web.test_shown_editions import A_PDF
+from workflows.plans.models import Consultation, PlanFile, Sending
+
+LAMPANG = "TH-52"
+PLANNER = f"province_strategy@{LAMPANG}"
+SIGN = {"v:outcome": "sign", "v:document_number": "ลป 0017.2/77", "v:comment": "รายงานจะส่งตามไป"}
+AFTER = "เพิ่มหลังลงนาม"
+
+
+@pytest.fixture
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    """A plan whose draft is to be sent."""
+    product = Product(sqlite_url, tmp_path / "files")
+    story = Bodies(product, tmp_path / "files")
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    yield story
+    product.close()
+
+
+def add(story: Bodies, name: str, role: str = "plan", **more: str) -> None:
+    story.clock.advance(minutes=1)
+    sent = {"role": role, "file": (io.BytesIO(A_PDF + f"%{name}\n".encode()), name), **more}
+    answer = story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files", sent, content_type="multipart/form-data")
+    assert answer.status_code == 303
+    story.clock.advance(minutes=1)
+
+
+def take_out(story: Bodies, name: str) -> None:
+    with story.engine.reading() as read:
+        file = read.session.scalars(
+            select(PlanFile.id).where(PlanFile.name == name).order_by(PlanFile.id.desc())
+        ).first()
+    story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files/{file}/remove")
+
+
+def opened(story: Bodies, element: str) -> tuple[Task, dict[str, str]]:
+    """Take a task and open its page; returns what its form sends untouched."""
+    task = story.task(element, LAMPANG)
+    story.post(task, "/claim", {})
+    return task, fields_of(story.page(task))
+
+
+def words(page: TestResponse, path: str) -> str:
+    return " ".join(" ".join(part.text_content() for part in html.fromstring(page.text).xpath(path)).split())
+
+
+def decided(page: TestResponse) -> str:
+    return words(page, '//section[contains(@class, "edition-before")]')
+
+
+def refusal(page: TestResponse) -> str:
+    return words(page, '//*[@class="error-summary"]')
+
+
+def files(page: TestResponse) -> dict[str, str]:
+    """Return every file that a page offers, with what stands beside it."""
+    rows = html.fromstring(page.text).xpath('//*[@class="file-what"]')
+    return {row.find("a").text_content().strip(): row.text_content() for row in rows}
+
+
+def to_the_signature(story: Bodies) -> None:
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+
+
+def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(story: Bodies) -> None:
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
+    story.consult(LAMPANG, disposition="accepted")
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    first = story.task("sign_submission", LAMPANG)
+    assert "ไม่ใช่ฉบับที่" not in decided(story.page(first))
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
+    story.clock.advance(minutes=1)
+    story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
+    add(story, "สาม.pdf")
+
+    refused = story.send(story.task("correct", LAMPANG), {"v:edition": "1"})
+    assert "ฉบับที่ 1 เก่ากว่าฉบับที่ 2" in refusal(refused)
+    story.send(story.task("correct", LAMPANG), {"v:edition": "1", "v:comment": "ฉบับแรกถูกต้องกว่า"})
+
+    page = story.page(story.task("sign_submission", LAMPANG))
+    assert list(files(page)) == ["หนึ่ง.pdf"]
+    assert page.text.index("หนึ่ง.pdf") < page.text.index('name="v:document_number"')
+    assert "ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด มติดังกล่าวเป็นมติต่อฉบับที่ 2" in decided(page)
+    assert "ฉบับแรกถูกต้องกว่า" in decided(page)
+    finished = story.page(first)
+    assert decided(finished).startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
+    assert not {"หนึ่ง.pdf", "สาม.pdf"} & set(files(finished))
+
+    story.do("sign_submission", {}, "return", unit=LAMPANG, comment="ส่งผิดฉบับ")
+    plan = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=all")
+    assert words(plan, '//*[@id="edition-1"]/h3') == "ฉบับที่ 1 ถูกส่งกลับแก้ไข"
+    assert "มีมติแล้ว" not in words(plan, '//*[@id="edition-1"]')
+    assert "ส่งกลับแก้ไข" in words(plan, '//*[@id="edition-1"]/p[contains(@class, "is-against")]')
+    assert "ฉบับที่ 1 · ถูกส่งกลับแก้ไข" in story.page(story.task("amend", LAMPANG)).text
+    facts = words(plan, '//section[starts-with(@aria-labelledby, "round-")]/dl/*[position() <= 4]')
+    assert facts == "ต่อฉบับที่ 1 ปรับแล้วเป็นฉบับที่ 2"
+
+
+def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story: Bodies) -> None:
+    to_the_signature(story)
+    add(story, "ผิด.pdf", "attachment", keep="plan")
+    task, sent = opened(story, "sign_submission")
+    take_out(story, "ผิด.pdf")
+    add(story, "สำรวจ.pdf", "survey", keep="plan")
+
+    refused = story.post(task, "/complete", sent | SIGN)
+
+    assert refused.status_code == 409
+    assert "มีไฟล์ “สำรวจ.pdf” เพิ่มเข้ามา" in refusal(refused)
+    assert "ถูกนำออก 1 ไฟล์" in refusal(refused)
+    assert fields_of(refused)["v:document_number"] == SIGN["v:document_number"]
+    assert story.post(task, "/complete", fields_of(refused) | SIGN).status_code == 303
+
+    add(story, "ประชุม.pdf", "minutes", keep="plan")
+    screening = story.task("screen", plan=LAMPANG)
+    page = story.page(screening)
+    assert "ส่งโดยไม่มี: แบบฟอร์ม จ.1 และ จ.1-1, รายงานการประชุม “รายงานจะส่งตามไป”" in decided(page)
+    plan = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents")
+    story.do("screen", {}, "approve", plan=LAMPANG)
+    for one in (page, plan, story.page(task), story.page(screening)):
+        late = {name: AFTER in beside for name, beside in files(one).items()}
+        assert late == {"หนึ่ง.pdf": False, "สำรวจ.pdf": False, "ประชุม.pdf": True}
+    agenda = story.page(story.task("regional_review"))
+    assert words(agenda, '//li[*[contains(@class, "file-late")]]/a') == "ประชุม.pdf"
+
+
+def test_nobody_seals_files_that_her_page_did_not_show(story: Bodies) -> None:
+    add(story, "ของฉัน.pdf")
+    task, sent = opened(story, "draft")
+    take_out(story, "ของฉัน.pdf")
+    add(story, "ของเพื่อน.pdf")
+
+    refused = story.post(task, "/complete", sent | {"v:comment": "ร่างแรก"})
+
+    assert refused.status_code == 409
+    assert "ขณะนี้มี ของเพื่อน.pdf" in refusal(refused)
+    assert fields_of(refused)["v:comment"].strip() == "ร่างแรก"
+    assert story.open(LAMPANG).count("draft") == 1
+    add(story, "แนบ.pdf", "attachment", keep="plan")
+    again = story.post(task, "/complete", fields_of(refused))
+    assert "“แนบ.pdf”" in refusal(again)
+    assert story.post(task, "/complete", fields_of(again)).status_code == 303
+
+
+def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies) -> None:
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
+    add(story, "สอง.pdf")
+    task, sent = opened(story, "plan_meeting")
+    assert sent["v:edition"] == "1", "a working copy is not put before the meeting unasked"
+    invited = [dict(party) for party in task.variables["suggested"]]
+    meeting = {"meeting_date": story.product.day(10), "place": "หอประชุมเขลางค์", "channel": "onsite"}
+    story.do("plan_meeting", meeting | {"invitations": invited, "edition": 1}, unit=LAMPANG)
+    story.do("sign_invitation", {}, "return", unit=LAMPANG, comment="ให้ใช้ฉบับที่ 2")
+    again = story.task("plan_meeting", LAMPANG)
+
+    page = story.page(again)
+    assert "ให้ใช้ฉบับที่ 2" in words(page, '//*[@role="note"][following::select[@name="v:edition"]]')
+    story.post(again, "/claim", {})
+    (form,) = (one for one in html.fromstring(story.page(again).text).forms if one.action.endswith("/complete"))
+    typed: dict[str, list[str]] = {}
+    for name, value in form.form_values():
+        typed.setdefault(name, []).append(value)
+    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed | {"v:edition": ["2"]})
+    assert answer.status_code == 303, refusal(answer)
+
+    assert "สอง.pdf" in decided(story.page(story.task("sign_invitation", LAMPANG)))
+    story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
+    opinion = story.page(story.task("give_opinion", LAMPANG))
+    assert "สอง.pdf" in decided(opinion)
+    assert "ณ หอประชุมเขลางค์" in words(opinion, '//form[contains(@action, "/complete")]')
+    story.do("hold_meeting", {"held_on": story.product.day(), "attendance": [], "opinions": []}, unit=LAMPANG)
+    story.do("answer", {"answers": []}, unit=LAMPANG)
+    assert story.task("committee_resolution", LAMPANG).variables["edition"] == 2
+    rounds = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
+    assert "ต่อฉบับที่ 2 การประชุม" in words(rounds, "//dl/*")
+    with story.engine.reading() as read:
+        sendings = read.session.execute(select(Sending.element_id, Sending.edition_number).order_by(Sending.id))
+        assert sendings.all() == [("draft", 1), ("plan_meeting", 2)]
+
+
+def test_what_cannot_be_taken_back_says_why_and_what_to_do(story: Bodies) -> None:
+    draft = story.task("draft", LAMPANG)
+    assert "งานนี้ยังไม่ได้ส่ง" in story.page(draft, "/take-back").text
+    to_the_signature(story)
+
+    for page in (story.page(draft, "/take-back"), story.post(draft, "/take-back", {})):
+        assert "เพราะผลของงานส่งถึงขั้นตอนถัดไปแล้ว" in page.text
+        assert "โปรดแจ้งผู้รับผิดชอบขั้นตอนถัดไปให้ส่งกลับแก้ไข" in page.text
+
+
+def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: Bodies, sqlite_url: str) -> None:
+    story.do("draft", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)
+    story.consult(LAMPANG, disposition="accepted")
+    database = open_database(sqlite_url)
+    downgrade(database, "20261224_2106")
+    with database.connect() as connection:
+        assert connection.scalars(select(Consultation.edition_number)).all() == [2]
+
+    upgrade(database)
+
+    with database.connect() as connection:
+        assert connection.execute(select(Consultation.edition_number, Consultation.amended_number)).all() == [(1, 2)]
+    database.dispose()

@@ -1,0 +1,59 @@
+"""The edition on which a task decides, above its form: its files, and what whoever decides must know of them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Final
+
+from engine import Task
+from workflows.plans.enclosures import SIGNING
+from workflows.plans.queries import PlanPage
+from workflows.plans.queries.registers import DecisionView, EditionView, SendingView
+from workflows.plans.states import Body, Outcome
+
+_COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
+_SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
+
+
+@dataclass(frozen=True, slots=True)
+class Decided:
+    """An edition as it lies before a task, or lay there when the task ended."""
+
+    number: int
+    edition: EditionView | None  # None: it is not for this reader
+    others: tuple[EditionView, ...]
+    explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
+    resolution: DecisionView | None  # the committee's last one, where that is on another edition
+    signed_at: dt.datetime | None
+    ended_at: dt.datetime | None
+
+
+def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
+    """Return an edition of a plan with what was known of it while a task was open."""
+    ended = task.ended_at
+    decisions = [one for one in page.decisions if one.edition and one.stands and (ended is None or one.at <= ended)]
+    sendings = [one for one in page.sendings if one.edition == number and (ended is None or one.at <= ended)]
+    signatures = [
+        one.at for one in decisions if one.body in _SIGNERS and one.edition == number and one.outcome != Outcome.RETURN
+    ]
+    resolutions = [one for one in decisions if one.body in _COMMITTEES and one.outcome != Outcome.SKIPPED]
+    leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key
+    edition = next((one for one in page.editions if one.number == number), None)
+    resolution = resolutions[-1] if leaves_the_unit and resolutions and resolutions[-1].edition != number else None
+    explained = [one for one in _last_way(sendings) if one.missing or (one.reason and resolution is not None)]
+    return Decided(
+        number=number,
+        edition=edition,
+        others=tuple(one for one in page.editions if one.number != number),
+        explained=tuple(explained) if edition is not None else (),
+        resolution=resolution,
+        signed_at=signatures[-1] if signatures else None,
+        ended_at=ended,
+    )
+
+
+def _last_way(sendings: list[SendingView]) -> list[SendingView]:
+    """Return those of the last way that an edition went: from its writers to the signature."""
+    by_writers = [place for place, one in enumerate(sendings) if one.element_id != SIGNING]
+    return sendings[by_writers[-1] if by_writers else 0 :]

@@ -1,0 +1,47 @@
+"""What is true of an edition in one word: a signature is no resolution, and a return is neither."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.plans.models import Decision, Document, Edition
+from workflows.plans.states import Body, Outcome
+
+
+class Verdict(StrEnum):
+    """The last word on an edition; the first three are its states, too."""
+
+    DRAFT = "draft"
+    SUBMITTED = "submitted"
+    DECIDED = "decided"
+    SIGNED = "signed"
+    RETURNED = "returned"
+    REJECTED = "rejected"
+
+
+_BY_OUTCOME: Final = {
+    Outcome.SIGN: Verdict.SIGNED,
+    Outcome.RETURN: Verdict.RETURNED,
+    Outcome.REJECT: Verdict.REJECTED,
+    Outcome.DEFER: Verdict.SUBMITTED,
+    Outcome.SKIPPED: Verdict.SUBMITTED,
+    Outcome.RECALLED: Verdict.SUBMITTED,
+    Outcome.OBJECT: Verdict.SUBMITTED,
+    Outcome.END: Verdict.REJECTED,
+}
+
+
+def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, Verdict]:
+    """Return the last word on each of some editions of a plan, by number."""
+    found = {edition.number: Verdict(edition.state) for edition in editions}
+    said = select(Decision.edition_number, Decision.body, Decision.outcome).where(Decision.document_id == document.id)
+    for number, body, outcome in session.execute(said.order_by(Decision.id)):
+        passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # which is no resolution
+        if number in found and not passed_screening:
+            found[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
+    return found
