@@ -6,6 +6,7 @@ import datetime as dt
 from typing import TYPE_CHECKING, Final
 
 from engine.ports import Variables
+from engine.spiff.intervals import read_moment
 from engine.spiff.timers import Duration, duration
 
 if TYPE_CHECKING:
@@ -51,4 +52,4 @@ class IsoCalendar:
             return duration(text)
         if len(text) == _A_DATE:
             return dt.date.fromisoformat(text)
-        return dt.datetime.fromisoformat(text)
+        return read_moment(text)

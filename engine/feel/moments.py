@@ -19,7 +19,7 @@ _TIME: Final = re.compile(
     r"(?:(?P<utc>[Zz])|(?P<sign>[+-])(?P<hours>[0-9]{2}):(?P<minutes>[0-9]{2})(?::(?P<seconds>[0-9]{2}))?"
     r"|@(?P<zone>[A-Za-z0-9_+\-]+(?:/[A-Za-z0-9_+\-]+)*))?"
 )
-_BOTH: Final = re.compile(r"(.*(?:[Zz]|[+-][0-9:]+))\[([A-Za-z0-9_+\-/]+)\]")  # as Java writes a moment in a zone
+_BOTH: Final = re.compile(r"([^@\[]*)\[([A-Za-z0-9_+\-/]+)\]")  # as Java writes a moment in a zone
 _MONTHS: Final = re.compile(r"(-?)P(?=[0-9])(?:([0-9]{1,12})Y)?(?:([0-9]{1,12})M)?")
 _DAYS: Final = re.compile(
     r"(-?)P(?=[0-9T])(?:([0-9]{1,12})D)?"
@@ -94,6 +94,8 @@ def read_date_time(text: str) -> dt.datetime | None:
 
 
 def _in_zone(moment: Any, zone: dt.tzinfo) -> Any:
+    if moment.tzinfo is None:
+        return far.moment_of(moment.date(), moment.timetz().replace(tzinfo=zone))
     try:
         return moment if isinstance(moment, far.FarMoment) else moment.astimezone(zone)
     except OverflowError:  # the first or last day of the calendar, and in that zone the one beyond
@@ -149,6 +151,8 @@ def offset_of(value: dt.time | dt.datetime) -> dt.timedelta | None:
 
 def show(value: Temporal) -> str:
     """Write a date, time or duration as FEEL reads it."""
+    if isinstance(value, dt.datetime) and value.fold and value.utcoffset() != value.replace(fold=0).utcoffset():
+        return show_with_offset(value)  # the hour that comes twice when summer time ends: a zone alone means the first
     if isinstance(value, dt.datetime | far.FarMoment):
         return f"{value.date().isoformat()}T{show(value.timetz())}"
     if isinstance(value, dt.time):
@@ -157,6 +161,12 @@ def show(value: Temporal) -> str:
     if isinstance(value, dt.timedelta):
         return _days_shown(value)
     return value.isoformat() if isinstance(value, dt.date | far.FarDate) else str(value)
+
+
+def show_with_offset(value: Any) -> str:
+    """Write a moment of a named zone with both its offset and that name, as programs outside of FEEL read it."""
+    clock = value.timetz().replace(tzinfo=dt.timezone(value.utcoffset()))
+    return f"{value.date().isoformat()}T{show(clock)}[{value.tzinfo.key}]"
 
 
 def _zone_shown(value: dt.time) -> str:

@@ -14,8 +14,7 @@ from typing import Any, Final
 from engine.feel.limits import MAX_NAME_TOKENS
 from engine.feel.tokens import KEYWORDS, Kind, Token, squeeze, tokenize
 
-STOP: Final = "."
-SIGNS: Final = frozenset("+-*/" + STOP)
+SIGNS: Final = frozenset("+-*/.")
 Spelling = tuple[str, ...]
 
 
@@ -48,10 +47,6 @@ def candidates(text: str, tokens: Sequence[Token]) -> list[Candidate]:
         for last in _ends(tokens, first):
             spelling = tuple(part.text for part in tokens[first : last + 1])
             bases, is_member = _bases(tokens, first)
-            if STOP in spelling:  # a path, unless a variable is called so; members are written between back-ticks
-                if is_member:
-                    continue
-                bases = ()
             shown = squeeze(text[token.start : tokens[last].end])
             written = tuple(dict.fromkeys((shown, _tight(spelling), _loose(spelling))))
             found.setdefault((spelling, bases), Candidate(spelling, written, bases, is_member))

@@ -79,7 +79,8 @@ class Operands(Types):
                 with self.knowing(_names_within(base)):
                     base = Path(base, self._member())
             elif self.accept("["):
-                base = Filter(base, self._bracketed("]"))
+                with self.knowing(_names_within(base)):
+                    base = Filter(base, self._bracketed("]"))
             else:
                 self.advance()
                 base = self._call(base)
@@ -307,5 +308,6 @@ class Operands(Types):
 
 
 def _names_within(base: Node) -> dict[Spelling, str]:
-    """Return the names that a context written out has."""
-    return {spelling_of(name): name for name, _ in base.entries if is_name(name)} if isinstance(base, Context) else {}
+    """Return the names that a context written out has, or those of a list of such."""
+    contexts = [one for one in (base.items if isinstance(base, ListOf) else (base,)) if isinstance(one, Context)]
+    return {spelling_of(name): name for one in contexts for name, _ in one.entries if is_name(name)}

@@ -158,7 +158,7 @@ def _end_of(text: str, zone: dt.tzinfo) -> dt.datetime:
     """Return when an interval is over that says its start, its end or both."""
     match parts_of(text):
         case [start, period] if _DURATION.fullmatch(period):
-            return duration(period).after(_moment(start, zone), zone)
+            return duration(period).after(_moment(start, zone), zone_of(start) or zone)
         case [start, end] if _DURATION.fullmatch(start) or _moment(start, zone) < _moment(end, zone):
             return _moment(end, zone)
     raise UnreadableTimer(f"Expected a duration, or an interval that ends after it begins, but got {text!r}.")

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import base64
-import datetime as dt
 import json
 from decimal import Decimal
 from typing import Final, NoReturn
@@ -77,8 +76,7 @@ def _plain(value: Value, kind: Kind) -> str:
     if kind is Kind.NUMBER:
         return numeric.show(value)
     if kind is Kind.DATE_TIME and isinstance(value.tzinfo, ZoneInfo):
-        clock = value.timetz().replace(tzinfo=dt.timezone(value.utcoffset()))
-        return f'"{value.date().isoformat()}T{moments.show(clock)}[{value.tzinfo.key}]"'
+        return f'"{moments.show_with_offset(value)}"'
     if kind in (Kind.DATE, Kind.TIME, Kind.DATE_TIME, Kind.DAYS, Kind.MONTHS):
         return f'"{moments.show(value)}"'
     known = kind in (Kind.STRING, Kind.BOOLEAN)

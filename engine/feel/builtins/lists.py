@@ -148,12 +148,16 @@ def sort(run: Run, items: Items, precedes: Function | None = None) -> Value:
             return None
         return sorted(items, key=cmp_to_key(lambda a, b: -1 if compare("<", a, b) else int(bool(compare(">", a, b)))))
 
-    def order(a: Value, b: Value) -> int:
-        if invoke(precedes, [a, b], run) is True:
-            return -1
-        return 1 if invoke(precedes, [b, a], run) is True else 0
+    odd: list[Value] = []  # answers that are no boolean
 
-    return sorted(items, key=cmp_to_key(order))
+    def is_before(a: Value, b: Value) -> bool:
+        found = invoke(precedes, [a, b], run)
+        if found is not None and type(found) is not bool:
+            odd.append(found)
+        return found is True
+
+    ordered = sorted(items, key=cmp_to_key(lambda a, b: -1 if is_before(a, b) else int(is_before(b, a))))
+    return None if odd else ordered
 
 
 @LIBRARY.add("partition", "list: list", "size: number")

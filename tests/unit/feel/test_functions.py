@@ -71,6 +71,7 @@ LISTS: list[tuple[str, Any]] = [
     ("sort([3, 1, 2], function(a, b) a > b)", [3, 2, 1]),
     ('sort(["ข", "ก"])', ["ก", "ข"]),
     ('sort([1, "a"])', None),
+    ("sort([2, 1], function(a, b) a - b)", None),
     ("partition([1, 2, 3, 4, 5], 2)", [[1, 2], [3, 4], [5]]),
     ("is empty([])", True),
     ("count(5)", 1),

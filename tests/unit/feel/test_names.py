@@ -38,6 +38,11 @@ MEANT: list[tuple[str, dict[str, Any], Any]] = [
     ("`a-b` + 1", {"a-b": 1}, 2),
     ("`if`", {"if": 1}, 1),
     ("x.`a.b`", {"x": {"a.b": 1}}, 1),
+    ("x.a.b", {"x": {"a.b": 1}}, 1),
+    ("x.a.b", {"x": {"a": {"b": 2}}}, 2),
+    ("x[a.b > 1].a.b", {"x": [{"a.b": 1}, {"a.b": 2}]}, [2]),
+    ("count([{a.b: 1}, {a.b: 2}][a.b > 1])", {}, 1),
+    ("`มติ ก.บ.จ.` + 1", {"มติ ก.บ.จ.": 1}, 2),
     ("row.for", {"row": {"for": 1}}, 1),
     # what forms call their fields does not hide the language, nor Python
     ("len", {"len": 1}, 1),
