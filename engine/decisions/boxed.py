@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from typing import Any, Final
+from typing import Any, Final, cast
 
 from lxml import etree
 
 from engine.decisions import rules
+from engine.decisions.hit_policies import LISTING
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.sheet import Sheet
+from engine.decisions.sheet import Sheet, identified
 from engine.decisions.tables import read_table
+from engine.decisions.trace import DecisionRun, shown
 from engine.decisions.vocabulary import BOXED, SILENT, child, children, local, text_of
 from engine.feel import tree
 from engine.feel.environment import Closure, Scope
@@ -18,7 +20,7 @@ from engine.feel.expression import vocabulary_of
 from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Node
 from engine.feel.types import FeelType
-from engine.feel.values import Value
+from engine.feel.values import Kind, Value
 
 _RESULT: Final = "result of the boxed context"  # no name of FEEL looks so: a context without a name for its result
 _FEEL: Final = "FEEL"
@@ -52,9 +54,9 @@ class Boxed:
         return self.read(found)
 
     def read(self, xml: etree._Element) -> Node:
-        """Read an expression."""
+        """Read an expression; its value is fitted to the type that it declares."""
         self._check_known(xml)
-        return _READERS[local(xml)](self, xml)
+        return self._as_declared(_READERS[local(xml)](self, xml), xml)
 
     def function(self, xml: etree._Element) -> Node:
         """Read a function definition, also that of a knowledge model; one in another language than FEEL is null."""
@@ -139,15 +141,33 @@ class Boxed:
         part = child(xml, name)
         if part is None:
             self.sheet.report(rules.DECISION_EXPRESSION, xml, place=f"`{name}`")
-        return self.within(part, f"`{name}`")
+        node = self.within(part, f"`{name}`")
+        return node if part is None else self._as_declared(node, part)
 
     def _typed(self, node: Node, variable: etree._Element) -> Node:
         """Make a value fit the type that its variable declares; what does not fit is null."""
         reference = variable.get("typeRef")
         if reference is None:
             return node
-        kind = self.types.type_of(reference, variable).feel
-        return node if kind.name == "Any" else tree.Foreign((node,), _coercing(node, kind))
+        return self._fitted(node, self.types.type_of(reference, variable).feel, variable)
+
+    def _as_declared(self, node: Node, xml: etree._Element) -> Node:
+        """Make a value fit the type that its expression declares (DMN 1.5, 7.3.1); an unknown one says nothing.
+
+        At a function tools also write the type of its result, and at a table that makes a list that of one item.
+        """
+        kind = self.types.type_of(xml.get("typeRef"), None).feel
+        if local(xml) == "functionDefinition" and kind.name != Kind.FUNCTION.value:
+            return node
+        if xml.get("hitPolicy") in LISTING and not xml.get("aggregation") and kind.name not in ("Any", Kind.LIST.value):
+            kind = FeelType(Kind.LIST.value, inner=(kind,))
+        return self._fitted(node, kind, xml)
+
+    def _fitted(self, node: Node, kind: FeelType, xml: etree._Element) -> Node:
+        if kind.name == "Any":
+            return node
+        place = repr(xml.get("name") or self.owner)
+        return tree.Foreign((node,), _coercing(node, kind, identified(xml) or "", place))
 
     def _check_known(self, xml: etree._Element) -> None:
         known = _INSIDE[local(xml)] | SILENT
@@ -156,12 +176,19 @@ class Boxed:
                 self.sheet.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
 
 
-def _coercing(node: Node, kind: FeelType) -> Callable[[Callable[[Node], Closure]], Closure]:
+def _coercing(
+    node: Node, kind: FeelType, element_id: str, place: str
+) -> Callable[[Callable[[Node], Closure]], Closure]:
     def make(build: Callable[[Node], Closure]) -> Closure:
         value = build(node)
 
         def run(scope: Scope) -> Value:
-            return coerce_to_type(value(scope), kind)[1]
+            made = value(scope)
+            fits, found = coerce_to_type(made, kind)
+            if not fits:
+                told = f"Expected {kind.name} from an expression of {place}, but got {shown(made)}."
+                cast("DecisionRun", scope.run).fail("result_type", element_id, told)
+            return found
 
         return run
 
