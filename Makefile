@@ -15,7 +15,7 @@ help: ## list the targets
 .PHONY: setup
 setup: $(VENV)/.ready assets catalogues ## virtual environment, locked packages, front end, translations
 
-$(VENV)/.ready: constraints.txt pyproject.toml
+$(VENV)/.ready: constraints.txt pyproject.toml setup.py
 	@test -n "$(PYTHON)" || { echo "Expected Python 3.11 on this machine, but found none; install python3.11 and try again."; exit 1; }
 	@echo "Setting up: virtual environment and locked packages; the first time this takes up to ten minutes …"
 	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)

@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import shutil
 import subprocess
 import sys
 from pathlib import Path
 
-from setuptools import setup
+from setuptools import find_namespace_packages, setup
 from setuptools.command.build_py import build_py
 from setuptools.command.sdist import sdist
 
 HERE = Path(__file__).resolve().parent
+# Most programs with a database have `migrations` of their own; engine/store/schema.py knows this name.
+MIGRATIONS = "saanphaen_migrations"
 
 
 def build_what_git_does_not_know() -> None:
@@ -31,6 +34,7 @@ class BuildWhole(build_py):
         """Build first: what is there then is packed."""
         if not self.editable_mode:
             build_what_git_does_not_know()
+            shutil.rmtree(Path(self.build_lib) / "migrations", ignore_errors=True)  # left by an earlier version
         super().run()
 
 
@@ -43,4 +47,14 @@ class PackWhole(sdist):
         super().run()
 
 
-setup(cmdclass={"build_py": BuildWhole, "sdist": PackWhole})
+setup(
+    packages=[
+        *find_namespace_packages(
+            include=["engine*", "workflows*", "web*"], exclude=["web.frontend.*", "web.static.dist-*"]
+        ),
+        MIGRATIONS,
+        f"{MIGRATIONS}.versions",
+    ],
+    package_dir={MIGRATIONS: "migrations"},
+    cmdclass={"build_py": BuildWhole, "sdist": PackWhole},
+)

@@ -39,6 +39,7 @@ class EngineConfig:
     retry_base: dt.timedelta = dt.timedelta(seconds=10)  # back-off: base, then times four, with jitter
     retry_longest: dt.timedelta = dt.timedelta(hours=1)
     lock_duration: dt.timedelta = dt.timedelta(minutes=5)  # lease of external work
+    unserved_after: dt.timedelta | None = dt.timedelta(minutes=1)  # external work without a taker is an incident then
     message_time_to_live: dt.timedelta = dt.timedelta(days=1)  # of a message whose sender does not say
     command_memory: dt.timedelta = dt.timedelta(days=30)  # how long a repeated idempotency key is recognised
     inline_jobs: int = 1_000  # immediate jobs that the caller of a command runs itself; the worker takes the rest
@@ -60,5 +61,7 @@ class EngineConfig:
 
     def __post_init__(self) -> None:
         wrong = [name for name in _POSITIVE if getattr(self, name) <= 0]
+        if self.unserved_after is not None and self.unserved_after <= dt.timedelta():
+            wrong.append("unserved_after")
         if wrong:
             raise ValueError(f"Expected positive settings, but {', '.join(wrong)} are not.")

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 from pathlib import Path
 from typing import Final, Self
 
@@ -73,7 +74,7 @@ class Rehearsal:
         self._answers = dict(answers or {})
         self._automatic = automatic
         self._run: Instance | None = None
-        self._leased: dict[int, Job] = {}  # with the variables that they see
+        config = replace(config or EngineConfig(), unserved_after=None)  # who rehearses is the worker, in good time
         self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config)
         try:
             for called in beside:
@@ -223,13 +224,11 @@ class Rehearsal:
 
     def _finish(self, job: Job, answer: Answer) -> None:
         """Lease the work of its type, the job among it, then hand in its result."""
-        leased = self.engine.fetch_jobs(job.type or "", worker=_WORKER, limit=_PAGE)
-        self._leased |= {each.id: each for each in leased}
-        variables = self._leased.pop(job.id, job).variables
+        self.engine.fetch_jobs(job.type or "", worker=_WORKER, limit=_PAGE)
         if isinstance(answer, BpmnError):
             self.engine.throw_error(job.id, answer.code, answer.message, answer.variables, worker=_WORKER)
         else:
-            self.engine.finish_job(job.id, _worked_out(answer, variables), worker=_WORKER)
+            self.engine.finish_job(job.id, _worked_out(answer, job.variables), worker=_WORKER)
 
 
 def _worked_out(answer: Answer, variables: Variables) -> Variables:

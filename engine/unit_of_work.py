@@ -9,12 +9,13 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from typing import Final, Generic, TypeVar
 
 from sqlalchemy import Engine, RootTransaction
-from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
+from sqlalchemy.exc import DBAPIError
 from sqlalchemy.exc import TimeoutError as PoolTimeout
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
 from engine.config import EngineConfig
-from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError, InvalidArgument
+from engine.errors import DatabaseUnavailable, InvalidArgument
 from engine.events import Event
 from engine.execution.models import ModelCache
 from engine.execution.transaction import Transaction
@@ -39,31 +40,21 @@ from engine.services.reopenings import Reopenings
 from engine.services.repairs import Repairs
 from engine.services.standings import Standings
 from engine.services.tasks import Tasks
+from engine.services.unserved_work import UnservedWork
 from engine.store.database import begin, is_in_memory
+from engine.store.forks import MindsForks, follow_forks
 from engine.store.open_connections import OpenConnections
+from engine.store.refusals import translate
 
 S = TypeVar("S")
 _AT_ONCE: Final = nullcontext()
-_FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
-_BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
-_READ_ONLY: Final = "Expected a database that can be written, but it is read-only."
 _UNCONFIRMED: Final = (
     "Expected the database to confirm a change, but it does not answer: it may have been saved, so look before you"
     " repeat it."
 )
-_SAID: Final = (
-    ("disk is full", "disk_full", _FULL),
-    ("No space left", "disk_full", _FULL),
-    ("53100", "disk_full", _FULL),
-    ("readonly", "read_only", _READ_ONLY),
-    ("read-only", "read_only", _READ_ONLY),
-    ("locked", "busy", _BUSY),
-    ("57014", "busy", _BUSY),  # the server has ended what took too long
-)
-_CONFLICTS: Final = frozenset({"40001", "40P01", "55P03"})  # serialization, deadlock, lock not available
 
 
-class Database:
+class Database(MindsForks):
     """The engine's database with what every unit of work on it shares."""
 
     def __init__(self, engine: Engine, config: EngineConfig, ports: Ports, models: ModelCache) -> None:
@@ -75,6 +66,12 @@ class Database:
         # All threads share the one connection of a database in memory: they take turns.
         self._turn = threading.RLock() if is_in_memory(engine.url) else None
         self._busy = False
+        follow_forks(self)
+
+    @override
+    def after_fork(self, *, in_child: bool) -> None:
+        if in_child and self._turn is not None:  # a thread that waited for the fork may have had it
+            self._turn, self._busy = threading.RLock(), False
 
     def turn(self) -> AbstractContextManager[None]:
         """Wait for the only connection, where there is only one."""
@@ -124,6 +121,7 @@ class UnitOfWork:
     drafts = _Service(lambda tx, _, unit: Drafts(tx, unit.deployments))
     proposals = _Service(lambda tx, commands, unit: Proposals(tx, commands, unit.deployments, unit.drafts))
     jobs = _Service(lambda tx, *_: Jobs(tx))
+    unserved_work = _Service(lambda tx, *_: UnservedWork(tx))
     incidents = _Service(lambda tx, *_: Incidents(tx))
     repairs = _Service(lambda tx, _, unit: Repairs(tx, unit.instances, unit.incidents))
     history = _Service(lambda tx, *_: History(tx))
@@ -226,7 +224,7 @@ def open_unit(
                         database.models.drop(tx.deployed)
                     elif writes:
                         if tx.opened_session is not None:
-                            tx.opened_session.commit()
+                            Session.commit(tx.opened_session)  # its own only flushes
                         _commit(transaction)
                 except BaseException:
                     database.models.drop(tx.deployed)
@@ -239,7 +237,7 @@ def open_unit(
             finally:
                 database.connections.take_back(connection)
         except (DBAPIError, PoolTimeout) as error:
-            translated = _translate(error)
+            translated = translate(error)
             if translated is None:
                 raise
             raise translated from error
@@ -250,25 +248,7 @@ def _commit(transaction: RootTransaction) -> None:
     try:
         transaction.commit()
     except DBAPIError as error:
-        translated = _translate(error)
+        translated = translate(error)
         if translated is None or translated.facts.get("reason") != "unreachable":
             raise
         raise DatabaseUnavailable(_UNCONFIRMED, reason="unreachable", may_be_saved=True) from error
-
-
-def _translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
-    """Say in the engine's words what the database said; None for what is the host's own affair."""
-    if isinstance(error, PoolTimeout):
-        return DatabaseUnavailable("Expected a free connection, but all are in use; try again.", reason="pool")
-    text = str(error.orig)
-    state = getattr(error.orig, "sqlstate", None)
-    if state in _CONFLICTS:
-        return ConcurrentUpdate(reason=state)
-    if isinstance(error, IntegrityError):
-        return ConcurrentUpdate(reason="unique") if "bpm_" in text else None
-    for sign, reason, message in _SAID:
-        if sign in text or sign == state:
-            return DatabaseUnavailable(message, reason=reason)
-    if error.connection_invalidated or isinstance(error, OperationalError | InterfaceError):
-        return DatabaseUnavailable(reason="unreachable")
-    return None

@@ -3,22 +3,24 @@
 from __future__ import annotations
 
 import os
+from pathlib import Path
 
 from alembic import context
+from alembic.util import load_python_file
 from sqlalchemy import Connection
-
-from migrations.models import is_modelled, metadata_of_all_rooms
 
 
 def _run(connection: Connection) -> None:
     compares = bool(context.config.attributes.get("compare")) or bool(getattr(context.config.cmd_opts, "cmd", None))
+    models = load_python_file(Path(__file__).parent, "models.py")  # this folder is installed under another name
     context.configure(
         connection=connection,
-        target_metadata=metadata_of_all_rooms() if compares else None,
+        target_metadata=models.metadata_of_all_rooms() if compares else None,
         render_as_batch=True,
         transactional_ddl=True,
         compare_type=True,
-        include_name=is_modelled,
+        include_name=models.is_modelled,
+        version_table=context.config.attributes.get("version_table", "alembic_version"),
     )
     with context.begin_transaction():
         context.run_migrations()

@@ -85,6 +85,8 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "no_start": _l("The diagram has no place to begin."),
     "dead_join": _l("A step waits for ways that can no longer come together."),
     "handler_error": _l("A step that the system does by itself has failed."),
+    "handler_unfit": _l("The program that does this step gives no answer that can be used. Its makers must mend it."),
+    "no_worker": _l("No program has taken the work of this step. Try again, or have the program for it started."),
     "job_failed": _l("The work of another system has failed, as often as it was tried."),
     "item_limit": _l("A step should be done more often than is allowed."),
     "step_limit": _l("The process turns in a circle without waiting for anybody."),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Mapping
+from collections.abc import AsyncIterable, Awaitable, Coroutine, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
 from types import TracebackType
@@ -11,9 +11,12 @@ from typing import Any
 
 from sqlalchemy.exc import DBAPIError
 
+from engine import codec
+from engine.errors import InvalidVariables
 from engine.execution.transaction import Transaction
 from engine.ports import BpmnError, HandlerContext
 from engine.spiff.steps import StepFailed, Variables
+from engine.store.refusals import what_is_missing
 
 log = logging.getLogger(__name__)
 
@@ -49,7 +52,7 @@ class HandlerCalls:
         """Call the handler of a type of work.
 
         Raises:
-            StepFailed: The handler failed; what it wrote will be undone.
+            StepFailed: The handler failed, or its answer is none; what it wrote will be undone.
             BpmnError: The handler threw a business error.
         """
         handler = self._tx.ports.handlers.get(work_type)
@@ -74,9 +77,12 @@ class HandlerCalls:
             after=self._tx.finished,
         )
         try:
-            result = handler(context)
+            result = self._tx.work(handler, context)
             self._tx.session.flush()
-        except (BpmnError, StepFailed):
+        except BpmnError as error:
+            _expect_storable(element_id, work_type, error.variables)
+            raise
+        except StepFailed:
             raise
         except DBAPIError as error:
             if error.connection_invalidated:
@@ -84,9 +90,35 @@ class HandlerCalls:
             raise _failed(element_id, work_type, error) from error
         except Exception as error:  # the host's code may fail in any way; every way becomes an incident
             raise _failed(element_id, work_type, error) from error
-        answer = dict(result or {})
+        answer = _answer(element_id, work_type, result)
         self._called.append((work_type, replace(context, variables={**variables, **answer})))
         return answer
+
+
+def _answer(element_id: str, work_type: str, result: object) -> Variables:
+    """Return the variables that a handler has answered with."""
+    if result is None:
+        return {}
+    if isinstance(result, Mapping):
+        answer = dict(result)
+        _expect_storable(element_id, work_type, answer)
+        return answer
+    if isinstance(result, Coroutine):
+        result.close()  # else Python warns that nobody has awaited it
+    if isinstance(result, Awaitable | AsyncIterable):
+        found = "it is async; make it a plain function, or leave the work to a worker"
+    else:
+        found = f"it returned {type(result).__name__}; return the variables by their names"
+    message = f"Expected the handler of {work_type!r} to return a mapping or None, but {found}."
+    raise StepFailed(element_id, "handler_unfit", message)
+
+
+def _expect_storable(element_id: str, work_type: str, variables: Variables) -> None:
+    """Blame the step for what cannot be stored; later only the whole run could be blamed."""
+    try:
+        codec.dumps_variables(variables)
+    except InvalidVariables as error:
+        raise StepFailed(element_id, error.code, f"{error.message} The handler of {work_type!r} made it.") from error
 
 
 def _failed(element_id: str, work_type: str, error: Exception) -> StepFailed:
@@ -95,5 +127,6 @@ def _failed(element_id: str, work_type: str, error: Exception) -> StepFailed:
 
 
 def failure_words(error: Exception) -> str:
-    """Say what failed, for an incident; the database's words are left out, since they quote statement and values."""
-    return type(error).__name__ if isinstance(error, DBAPIError) else f"{type(error).__name__}: {error}"
+    """Say what failed, for an incident; of the database only what it misses, since its words quote values."""
+    words = what_is_missing(error) if isinstance(error, DBAPIError) else str(error)
+    return type(error).__name__ if words is None else f"{type(error).__name__}: {words}"

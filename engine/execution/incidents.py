@@ -85,6 +85,15 @@ def resolve_incident(tx: Transaction, run: Run | None, incident: int, element_id
     return True
 
 
+def resolve_of_job(tx: Transaction, run: Run, job_id: int) -> None:
+    """Close the incidents of one job."""
+    if run.incidents == 0:
+        return
+    for row in tx.connection.execute(_OPEN_OF_RUN, {"run": run.id}).all():
+        if row.job_id == job_id:
+            resolve_incident(tx, run, row.id, row.element_id)
+
+
 def resolve_settled(tx: Transaction, run: Run) -> None:
     """Close the incidents of jobs that are over."""
     if run.incidents == 0:

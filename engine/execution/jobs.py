@@ -26,6 +26,21 @@ _CLOSE: Final = (
     .values(state=bindparam("becomes"), lock_owner=None, lock_until=None)
 )
 _HOLD: Final = update(JobRow).where(_J.instance_id == bindparam("run"), OPEN).values(held=bindparam("hold"))
+_WORK_OF_RUN: Final = update(JobRow).where(_J.instance_id == bindparam("run"), OPEN, _J.kind == JobKind.EXTERNAL)
+_OFFERED_NOW: Final = _WORK_OF_RUN.where(_J.state == JobState.WAITING, _J.due_at < bindparam("at")).values(
+    due_at=bindparam("at")
+)
+ANOTHER_ROUND: Final = {
+    "state": str(JobState.WAITING),
+    "due_at": bindparam("at"),
+    "retries": bindparam("left"),
+    "attempts": 0,
+    "error": None,
+    "lock_owner": None,
+    "lock_until": None,
+}
+"""What a job becomes when it is tried again after a repair."""
+_OFFER_FAILED: Final = _WORK_OF_RUN.where(_J.state == JobState.FAILED).values(ANOTHER_ROUND)
 _TAKE: Final = Prepared(
     update(JobRow)
     .where(_J.id == bindparam("key"), _J.state == JobState.WAITING, ~_J.held)
@@ -90,8 +105,16 @@ def close_jobs(tx: Transaction, run_id: int, wait_ids: list[str], state: JobStat
 
 
 def hold_jobs(tx: Transaction, run_id: int, *, hold: bool) -> None:
-    """Keep the open jobs of a run from running, or let them run."""
+    """Keep the open jobs of a run from running, or let them run; workers could take nothing until now."""
     tx.connection.execute(_HOLD, {"run": run_id, "hold": hold})
+    if not hold:
+        tx.connection.execute(_OFFERED_NOW, {"run": run_id, "at": tx.now})
+
+
+def offer_failed_work(run: Run) -> None:
+    """Offer the external work of a run again that has failed for good; its incident ends when a worker takes it."""
+    tx = run.tx
+    tx.connection.execute(_OFFER_FAILED, {"run": run.id, "at": tx.now, "left": tx.config.job_retries})
 
 
 def take_job(tx: Transaction, job_id: int) -> bool:

@@ -21,6 +21,7 @@ from engine.execution import correlation
 from engine.execution.candidates import add_candidates
 from engine.execution.closing import close_waits
 from engine.execution.facts import run_facts, task_facts
+from engine.execution.incidents import resolve_settled
 from engine.execution.migration_rows import Beside
 from engine.execution.rows import Columns
 from engine.execution.run import Run
@@ -152,6 +153,7 @@ def reopen(run: Run, task_id: int, *, reason: str) -> None:
     run.ends_because = reason
     opened = [WaitClosed(wait, WaitKind(kind), CloseReason.CANCELLED) for wait, kind in kept["opened"]]
     close_waits(tx, run, opened, handled=frozenset())
+    resolve_settled(tx, run)
     tx.connection.execute(_APART, {"tasks": kept["opened_tasks"], "mark": f"-{run.revision}"})
     _take_work_back(run, kept["worked"])
     for row in kept["tasks"]:

@@ -26,6 +26,7 @@ HOPELESS: Final = frozenset(
         "decision_error",
         "decision_not_found",
         "ad_hoc_elements",
+        "handler_unfit",
         "unhandled_error",
         "invalid_variables",
     }

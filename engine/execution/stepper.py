@@ -38,6 +38,7 @@ __all__ = [
     "begin",
     "choices",
     "context_of",
+    "handed_to_workers",
     "handler_facts",
     "is_waiting",
     "load_state",
@@ -153,6 +154,11 @@ def visible_variables(
         head: The head of the run's state, where that is known; else it is asked for.
     """
     return dict(_look(tx, run_id, part, definition_id, head).variables(wait_id, part))
+
+
+def handed_to_workers(tx: Transaction, run_id: int) -> Callable[[str], dict[str, Any] | None]:
+    """Return what tells, by its wait, which variables a job of a run has now; nothing is written."""
+    return _look(tx, run_id, _HEAD).handed_at
 
 
 def tokens(tx: Transaction, run_id: int) -> list[Token]:

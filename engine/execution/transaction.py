@@ -15,8 +15,9 @@ from typing_extensions import override
 
 from engine import codec
 from engine.config import EngineConfig
+from engine.errors import InvalidArgument
 from engine.events import Event
-from engine.ports import Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports
+from engine.ports import Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
 from engine.store import OutboxRow
 from engine.store.prepared import Prepared
 
@@ -35,6 +36,8 @@ class _HostSession(Session):
     Most listeners send statements straight to the connection. These need nothing of what a session keeps, whose making
     and ending costs more than they do: it is made with the first object that is read or written.
     """
+
+    is_lent = False  # to a handler, whose rollback would take along the act that led to it
 
     def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:
         self._joined = connection
@@ -62,6 +65,20 @@ class _HostSession(Session):
     def flush(self, objects: Sequence[Any] | None = None) -> None:
         if self.is_made:
             super().flush(objects)
+
+    @override
+    def commit(self) -> None:
+        """Only flush: a step that fails is undone to its savepoint, which a commit would give up."""
+        self.flush()
+
+    @override
+    def rollback(self) -> None:
+        if self.is_lent:
+            raise InvalidArgument(
+                "Expected a handler to leave the transaction to the engine, but it rolls back; raise instead, or use"
+                " `session.begin_nested()`."
+            )
+        super().rollback()
 
 
 class Transaction:
@@ -109,6 +126,16 @@ class Transaction:
         """The session, if it is in a transaction: objects were read or written."""
         session = self._session
         return session if session is not None and session.is_made and session.in_transaction() else None
+
+    def work(self, handler: TaskHandler, context: HandlerContext) -> object:
+        """Call a handler with the session of this transaction, which it cannot end."""
+        session = self._session
+        assert session is not None  # the context has it
+        session.is_lent = True
+        try:
+            return handler(context)
+        finally:
+            session.is_lent = False
 
     def ask_ahead_of(self, task_id: int) -> None:
         """Let listeners ask about a task that will end together with what is read next, where there is a network."""

@@ -10,6 +10,9 @@ from typing import Final
 
 from apscheduler.schedulers.background import BackgroundScheduler
 from apscheduler.triggers.interval import IntervalTrigger
+from typing_extensions import override
+
+from engine.store.forks import MindsForks, follow_forks
 
 log = logging.getLogger(__name__)
 
@@ -17,12 +20,21 @@ _JOB: Final = "heartbeat"
 _SHORTEST: Final = dt.timedelta(milliseconds=20)
 
 
-class Heartbeat:
+class Heartbeat(MindsForks):
     """Calls one function again and again, never twice at once; it says how long it may rest."""
 
     def __init__(self, beat: Callable[[], dt.timedelta | None], *, longest: dt.timedelta) -> None:
         self._beat = beat
         self._longest = longest
+        self._rest()
+        follow_forks(self)
+
+    @override
+    def after_fork(self, *, in_child: bool) -> None:
+        if in_child:  # its threads have stayed with the parent, perhaps with locks
+            self._rest()
+
+    def _rest(self) -> None:
         # Daemon threads, so that a process that dies does not hang on its heartbeat.
         self._scheduler = BackgroundScheduler(timezone=dt.UTC, daemon=True)
         self._running = False

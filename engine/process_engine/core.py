@@ -20,7 +20,9 @@ from engine.execution.models import ModelCache
 from engine.ports import SYSTEM, Actor, Clock, Ports
 from engine.process_engine.duties import Duties, Moments
 from engine.process_engine.verbs import Verbs, as_actor
-from engine.services.jobs import Failure, Outcome
+from engine.services.job_failures import Failure
+from engine.services.jobs import Outcome
+from engine.services.unserved_work import WatchOverWork
 from engine.store import schema
 from engine.store.database import open_database
 from engine.unit_of_work import Database, UnitOfWork, open_unit
@@ -66,14 +68,14 @@ def _never() -> bool:
 
 
 class ProcessEngine(Verbs):
-    """A BPMN engine on one database; safe for many threads."""
+    """A BPMN engine on one database; safe for many threads, and in the child of a fork."""
 
     def __init__(self, database: Database, clock: Clock) -> None:
         self._database = database
         self._clock = clock
-        self._duties = Duties(
-            database.ports.duties, read=self._read, do=lambda verb, moment: self._do(SYSTEM, verb, moment)
-        )
+        patience = database.config.unserved_after
+        duties = (*database.ports.duties, *(() if patience is None else (WatchOverWork(patience),)))
+        self._duties = Duties(duties, read=self._read, do=lambda verb, moment: self._do(SYSTEM, verb, moment))
         self.on_due: Callable[[dt.datetime], None] | None = None  # a worker in this process wants to be woken
 
     @classmethod
@@ -323,7 +325,11 @@ def _prepare(engine: Engine, *, migrate: bool) -> None:
     """Give an empty database its tables, bring an older one up where that is meant, refuse all others."""
     revision = schema.current_revision(engine)
     if revision is None and not migrate and not schema.is_empty(engine):
-        raise DatabaseUnavailable("Expected an empty database or one of ours, but it holds other tables.")
+        raise DatabaseUnavailable(
+            "Expected an empty database or one of ours, but it holds other tables; name another, or open it with"
+            " `migrate=True` to put the engine's tables beside them.",
+            reason="foreign",
+        )
     schema.ensure_not_newer(revision)
     if revision is None or (migrate and revision != schema.head_revision()):
         schema.upgrade(engine)

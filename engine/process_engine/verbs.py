@@ -71,7 +71,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         idempotency_key: str | None = None,
     ) -> Instance:
         """Start a run; see `Instances.start`."""
-        return self._do(
+        return self._move(
             actor,
             lambda uow: uow.instances.start(
                 process_id,
@@ -100,7 +100,7 @@ class Verbs(MigrationVerbs, RepairVerbs):
         self, instance_id: str, variables: Mapping[str, object], *, reason: str = "", actor: Actor | str = SYSTEM
     ) -> Instance:
         """Set variables of a run's process scope: a repair."""
-        return self._do(actor, lambda uow: uow.instances.set_variables(instance_id, variables, reason=reason))
+        return self._move(actor, lambda uow: uow.instances.set_variables(instance_id, variables, reason=reason))
 
     def instance(self, instance_id: str) -> Instance:
         """Return a run with the variables of its process scope."""
@@ -136,11 +136,11 @@ class Verbs(MigrationVerbs, RepairVerbs):
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, actor: Actor | str = SYSTEM
     ) -> Instance:
         """Begin what somebody has chosen in an ad-hoc sub-process; see `OptionalWork.activate`."""
-        return self._do(actor, lambda uow: uow.optional_work.activate(instance_id, ad_hoc, elements))
+        return self._move(actor, lambda uow: uow.optional_work.activate(instance_id, ad_hoc, elements))
 
     def conclude(self, instance_id: str, ad_hoc: str, *, actor: Actor | str = SYSTEM) -> Instance:
         """End an ad-hoc sub-process because somebody says that it is done; see `OptionalWork.conclude`."""
-        return self._do(actor, lambda uow: uow.optional_work.conclude(instance_id, ad_hoc))
+        return self._move(actor, lambda uow: uow.optional_work.conclude(instance_id, ad_hoc))
 
     def choices(self, instance_id: str) -> list[AdHocChoice]:
         """Return the ad-hoc sub-processes that run, with what may be begun in each."""

@@ -4,29 +4,33 @@ from __future__ import annotations
 
 from typing import Any, Final
 
-from sqlalchemy import bindparam, func, select, update
+from sqlalchemy import bindparam, func, or_, select, update
 
 from engine.errors import IncidentNotFound, StateConflict
 from engine.execution.incidents import resolve_incident
-from engine.execution.rows import incident_view, instance_view
+from engine.execution.jobs import ANOTHER_ROUND, insert_immediate
+from engine.execution.rows import AnyRow, incident_view, instance_view
 from engine.execution.run import Run, lock_run
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.services.ids import number
 from engine.services.pages import bounded
+from engine.services.unserved_work import NO_WORKER
 from engine.states import IncidentState, JobKind, JobState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
+from engine.store.job import OPEN as OPEN_JOB
 from engine.views import Incident
 
 _N: Final = IncidentRow.__table__.c
 _J: Final = JobRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
-_JOB: Final = select(_J.id, _J.kind).where(_J.id == bindparam("key"), _J.state == str(JobState.FAILED))
+# External work stays on offer while nobody takes it, or since a value was corrected, and is an incident meanwhile.
 _RETRY: Final = (
     update(JobRow)
-    .where(_J.id == bindparam("key"), _J.state == str(JobState.FAILED))
-    .values(state=str(JobState.WAITING), due_at=bindparam("at"), retries=bindparam("left"), attempts=0, error=None)
+    .where(_J.id == bindparam("key"), OPEN_JOB, or_(_J.state == JobState.FAILED, _J.kind == JobKind.EXTERNAL))
+    .values(ANOTHER_ROUND)
+    .returning(_J.id, _J.kind, _J.type, _J.element_id, _J.wait_id, _J.part)
 )
 
 
@@ -77,22 +81,33 @@ class Incidents:
     def retry(self, incident_id: int) -> Incident:
         """Try the failed job again, after a repair; the incident is resolved.
 
+        External work whose handler this engine has is done by that.
+
         Raises:
             IncidentNotFound: There is none with this id.
             StateConflict: It is resolved, or nothing can be tried again: use `resolve`.
             NotAuthorized: The actor may not.
         """
         run, row = self._lock(incident_id, "retry_incident")
-        job = self._tx.connection.execute(_JOB, {"key": row["job_id"]}).first() if row["job_id"] else None
+        values = {"key": row["job_id"], "at": self._tx.now, "left": self._tx.config.job_retries}
+        job = self._tx.connection.execute(_RETRY, values).first() if row["job_id"] else None
         if job is None:
             raise StateConflict(
                 "Expected an incident with a failed job, but there is nothing to try again; resolve it instead.",
                 incident_id=incident_id,
             )
-        self._tx.connection.execute(_RETRY, {"key": job.id, "at": self._tx.now, "left": self._tx.config.job_retries})
         if job.kind != JobKind.EXTERNAL:
             self._tx.woken.append(job.id)
+        elif run is not None and self._begins_anew(run, job, row["code"]):
+            place = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
+            facts = {"instance_id": run.id, "definition_id": run.definition_id, "payload": {"anew": True}}
+            insert_immediate(self._tx, JobKind.CONTINUE, **place, **facts)
         return self._close(run, row)
+
+    def _begins_anew(self, run: Run, job: AnyRow, code: str) -> bool:
+        """Tell whether more can be done than to offer work again: here is its handler, or its type is worked out."""
+        work = run.deployed.process.elements[job.element_id].work
+        return job.type in self._tx.ports.handlers or (code == NO_WORKER and work is not None and work.type.is_feel)
 
     def resolve(self, incident_id: int) -> Incident:
         """Lay an incident down without trying again; a failed job of it stays failed.

@@ -89,7 +89,7 @@ class Instances:
                     element_id=failure.element_id,
                     reason=failure.code,
                 ) from failure
-            return self._plain(run.id)
+            return self.get(str(run.id))
 
         return self._commands.once(Instance, "start", arguments, act, idempotency_key)
 
@@ -151,6 +151,7 @@ class Instances:
             InstanceNotActive: It is not active.
             InvalidVariables: A variable cannot be stored exactly.
             NotAuthorized: The actor may not.
+            ExpressionError: An input of work that is still to be done cannot be evaluated with them.
             DecidedByOthers: One of them is written only by those who decide at a step.
             IdempotencyMismatch: The key was used for another command.
         """
@@ -173,7 +174,14 @@ class Instances:
             process.set_variables(process_id, handed)
             process.take_up()
 
-        stepper.advance(run, repair, submitted=handed)
+        try:
+            stepper.advance(run, repair, submitted=handed)
+        except StepFailed as failure:
+            raise ExpressionError(
+                f"Expected values that the steps can work with, but at {failure.element_id!r}: {failure.message}",
+                element_id=failure.element_id,
+                reason=failure.code,
+            ) from failure
         return self._saved(run)
 
     def get(self, instance_id: str) -> Instance:
@@ -184,7 +192,9 @@ class Instances:
         """
         found = self._plain(number(instance_id, InstanceNotFound))
         if found.state in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
-            return replace(found, variables=stepper.visible_variables(self._tx, int(found.id)))
+            return replace(
+                found, variables=stepper.visible_variables(self._tx, int(found.id), definition_id=found.definition_id)
+            )
         return found
 
     def find(
@@ -296,7 +306,7 @@ class Instances:
     def _saved(self, run: Run) -> Instance:
         run.save()
         self._tx.dispatch()
-        return self._plain(run.id)
+        return self.get(str(run.id))
 
     def _plain(self, key: int) -> Instance:
         row: Any = self._tx.connection.execute(_FIND, {"key": key}).mappings().first()

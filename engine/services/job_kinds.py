@@ -48,6 +48,10 @@ def _fire_timer(tx: Transaction, run: Run, job: Job, _payload: Mapping[str, Any]
 
 
 def _continue(_tx: Transaction, run: Run, job: Job, payload: Mapping[str, Any]) -> None:
+    if payload.get("anew"):
+        wait, part = job["wait_id"], job["part"]
+        stepper.advance(run, lambda process: process.work_anew(wait, part), part=part)
+        return
     if (token := job["wait_id"]) is not None:
         stepper.advance(run, lambda process: process.take_up(token), keep=False, retried=token)
         return

@@ -4,28 +4,26 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
-from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any, Final
 
 from sqlalchemy import and_, bindparam, func, or_, select, update
 
-from engine.errors import EngineError, InstanceNotFound, InvalidArgument, JobNotFound, JobNotLocked
-from engine.events import JobFailed
+from engine.errors import InstanceNotFound, InvalidArgument, JobNotFound, JobNotLocked
 from engine.execution import stepper
-from engine.execution.handlers import failure_words
-from engine.execution.incidents import open_incident
+from engine.execution.external_work import as_they_are
 from engine.execution.jobs import read_payload, take_job
-from engine.execution.retry import decide
 from engine.execution.rows import Columns, job_view
 from engine.execution.run import Run, lock_run, lock_run_or_skip
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.services.ids import number
+from engine.services.job_failures import Failure, fail_job
 from engine.services.job_kinds import run_alone, run_in_instance
 from engine.services.pages import bounded
 from engine.services.tasks import checked_variables
+from engine.services.unserved_work import UnservedWork
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import JobRow
 from engine.store.job import DUE, EXTERNAL, OPEN, TROUBLED
@@ -54,24 +52,10 @@ _LEASE: Final = (
 _MINE: Final = and_(_J.id == bindparam("key"), _J.state == str(JobState.LOCKED), _J.lock_owner == bindparam("worker"))
 _FINISH: Final = update(JobRow).where(_MINE).values(state=str(JobState.DONE), lock_until=None)
 _EXTEND: Final = update(JobRow).where(_MINE).values(lock_until=bindparam("until"))
-_PUT: Final = (
-    update(JobRow)
-    .where(_J.id == bindparam("key"), _J.state == bindparam("seen_state"), _J.retries == bindparam("seen_retries"))
-    .values(
-        state=bindparam("becomes"),
-        retries=bindparam("left"),
-        attempts=_J.attempts + 1,
-        due_at=bindparam("at"),
-        error=bindparam("why"),
-        lock_owner=None,
-        lock_until=None,
-    )
-)
 # The job was read before its instance was locked: another transaction may have done it meanwhile.
 _STILL_WAITING: Final = and_(_J.id == bindparam("key"), _J.state == str(JobState.WAITING))
 _HOLD: Final = update(JobRow).where(_STILL_WAITING).values(held=True)
 _CANCEL: Final = update(JobRow).where(_STILL_WAITING).values(state=str(JobState.CANCELLED))
-_LONGEST_ERROR: Final = 10_000
 
 
 class Outcome(StrEnum):
@@ -80,25 +64,6 @@ class Outcome(StrEnum):
     DONE = "done"
     GONE = "gone"  # already done, cancelled or held: nothing to do
     BUSY = "busy"  # another transaction works on its instance: later
-
-
-@dataclass(frozen=True, slots=True)
-class Failure:
-    """Why a job failed: a stable code, an element, words."""
-
-    code: str
-    message: str
-    element_id: str | None = None
-    is_expected: bool = False  # the diagram, its data or the host's code are to blame; the words say all about it
-
-    @classmethod
-    def of(cls, error: Exception) -> Failure:
-        """Read a failure off what was raised."""
-        if isinstance(error, StepFailed):
-            return cls(error.code, error.message, error.element_id or None, is_expected=True)
-        if isinstance(error, EngineError):
-            return cls(error.code, error.message, is_expected=True)
-        return cls("internal_error", failure_words(error))
 
 
 class Jobs:
@@ -113,7 +78,7 @@ class Jobs:
         Raises:
             JobNotFound: There is none with this id.
         """
-        return job_view(self._row(job_id))
+        return as_they_are(self._tx, [self._row(job_id)])[0]
 
     def find(
         self,
@@ -133,7 +98,7 @@ class Jobs:
             statement = statement.where(_J.kind == str(kind))
         if after is not None:
             statement = statement.where(_J.id > after)
-        return [job_view(row) for row in self._tx.connection.execute(statement).mappings()]
+        return as_they_are(self._tx, self._tx.connection.execute(statement).mappings().all())
 
     def count_due(self) -> int:
         """Count internal jobs that should have run by now."""
@@ -190,12 +155,12 @@ class Jobs:
         run = lock_run(self._tx, job["instance_id"]) if job["instance_id"] is not None else None
         job = self._row(job_id)
         if job["state"] == JobState.WAITING:
-            self._fail(run, job, failure, None, None)
+            fail_job(self._tx, run, job, failure)
 
     def fetch(
         self, work: str, *, worker: str = "worker", limit: int = 1, lock: dt.timedelta | None = None
     ) -> list[Job]:
-        """Lease external work of a type; a lease that runs out is taken by the next who asks.
+        """Lease external work of a type, with its variables as they are now; a lease that runs out goes to the next.
 
         Raises:
             NotAuthorized: The actor may not.
@@ -204,15 +169,14 @@ class Jobs:
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
         until = self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
-        rows = self._tx.connection.execute(
-            _FREE, {"work": work, "now": self._tx.now, "count": bounded(self._tx, limit)}
-        ).mappings()
-        found = [dict(row) for row in rows.all()]
+        count = bounded(self._tx, limit)
+        rows = self._tx.connection.execute(_FREE, {"work": work, "now": self._tx.now, "count": count}).mappings().all()
+        found = UnservedWork(self._tx).taken(rows, leaves_more=len(rows) == count)
         if found:
             ids = [row["id"] for row in found]
             self._tx.connection.execute(_LEASE, {"jobs": ids, "worker": worker, "until": until})
         leased = {"state": str(JobState.LOCKED), "lock_owner": worker, "lock_until": until}
-        return [job_view({**row, **leased}) for row in found]
+        return as_they_are(self._tx, [{**row, **leased} for row in found])
 
     def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
         """Keep a lease for longer.
@@ -225,7 +189,7 @@ class Jobs:
         job = self._row(job_id)
         if self._tx.connection.execute(_EXTEND, {"key": job_id, "worker": worker, "until": until}).rowcount != 1:
             raise _not_locked(job)
-        return self.get(job_id)
+        return job_view(self._row(job_id))
 
     def finish(self, job_id: int, variables: Mapping[str, object] | None = None, *, worker: str = "worker") -> Job:
         """Hand in the result of external work; its run goes on.
@@ -245,7 +209,7 @@ class Jobs:
         try:
             stepper.advance(run, lambda process: process.complete(wait, part, result), part=part, submitted=result)
         except StepFailed as failure:
-            self._fail(run, self._row(job_id), Failure.of(failure), 0, None)
+            fail_job(self._tx, run, self._row(job_id), Failure.of(failure), retries=0)
         return self._saved(run, job_id)
 
     def fail(
@@ -266,7 +230,7 @@ class Jobs:
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
         run, job = self._lock_mine(job_id, worker, "fail_job")
-        self._fail(run, job, Failure("job_failed", error), retries, back_off)
+        fail_job(self._tx, run, job, Failure("job_failed", error), retries=retries, back_off=back_off)
         return self._saved(run, job_id)
 
     def throw_error(
@@ -298,61 +262,8 @@ class Jobs:
                 submitted=handed,
             )
         except StepFailed as failure:
-            self._fail(run, job, Failure.of(failure), 0, None)
+            fail_job(self._tx, run, job, Failure.of(failure), retries=0)
         return self._saved(run, job_id)
-
-    def _fail(
-        self,
-        run: Run | None,
-        job: Mapping[str, Any],
-        failure: Failure,
-        retries: int | None,
-        back_off: dt.timedelta | None,
-    ) -> None:
-        tx = self._tx
-        decision = decide(
-            tx.config,
-            retries=job["retries"] if retries is None else retries + 1,
-            code=failure.code,
-            now=tx.now,
-            attempt=job["attempts"],
-        )
-        due_at = decision.due_at if back_off is None or decision.due_at is None else tx.now + back_off
-        message = failure.message[:_LONGEST_ERROR]
-        values = {
-            "key": job["id"],
-            "seen_state": job["state"],
-            "seen_retries": job["retries"],
-            "becomes": str(JobState.FAILED if due_at is None else JobState.WAITING),
-            "left": decision.retries,
-            "at": due_at or job["due_at"],
-            "why": message,
-        }
-        if tx.connection.execute(_PUT, values).rowcount != 1:
-            return  # another worker has recorded its own failure of the same attempt
-        element = _element(run, failure.element_id or job["element_id"])
-        if run is not None:
-            details = {"job": job["id"], "code": failure.code, "error": message, "retries": decision.retries}
-            run.record("job_failed", element, details)
-        tx.emit(
-            JobFailed(
-                at=tx.now,
-                actor=tx.actor.id,
-                capacity=tx.actor.capacity,
-                job_id=job["id"],
-                instance_id=str(run.id) if run else None,
-                element_id=element,
-                error=message,
-                retries=decision.retries,
-            )
-        )
-        if due_at is None:
-            open_incident(tx, run, job_id=job["id"], element_id=element, code=failure.code, message=message)
-        else:
-            tx.will_be_due(due_at)
-        if run is not None:
-            run.save()
-        tx.dispatch()
 
     def _lock_mine(self, job_id: int, worker: str, act: str) -> tuple[Run, dict[str, Any]]:
         check(self._tx, act)
@@ -369,21 +280,13 @@ class Jobs:
     def _saved(self, run: Run, job_id: int) -> Job:
         run.save()
         self._tx.dispatch()
-        return self.get(job_id)
+        return job_view(self._row(job_id))
 
     def _row(self, job_id: int) -> dict[str, Any]:
         row = _FIND.row(self._tx.connection, {"key": job_id})
         if row is None:
             raise JobNotFound(job_id=job_id)
         return dict(row)
-
-
-def _element(run: Run | None, failed_at: str | None) -> str | None:
-    """Name an element of the diagram: a flow whose condition fails belongs to the element it leaves."""
-    if run is None or failed_at is None:
-        return failed_at
-    flow = run.deployed.process.flows.get(failed_at)
-    return flow.source if flow is not None else failed_at
 
 
 def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:

@@ -10,6 +10,7 @@ from sqlalchemy import bindparam, select
 
 from engine.errors import IncidentNotFound, InstanceNotFound, RepairRefused, StateConflict
 from engine.execution import stepper
+from engine.execution.jobs import offer_failed_work
 from engine.execution.migration_rows import Beside
 from engine.execution.repairing import REPAIRED, carry_out, items_at, only_in
 from engine.execution.reserved import LeavingOut, in_the_way, left_out
@@ -102,6 +103,8 @@ class Repairs:
         for step in steps:
             if step.act is RepairAct.RETRY:
                 self._retry(run, step)
+        if any(step.act is RepairAct.SET for step in steps):
+            offer_failed_work(run)
         verdict = carry_out(run, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict

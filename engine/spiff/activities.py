@@ -65,6 +65,11 @@ class UserTaskSpec(NodeSpec):
 class JobSpec(WorkSpec):
     """Work of a type: done at once by a handler in the process, else left to a worker. Also throws with such work."""
 
+    def handed(self, token: Token) -> Variables:
+        """Return what who does the work is given: what the inputs have made, without inputs all that is in scope."""
+        found: Variables = copied(_local(token) if self.element.inputs else token.scope.everything())
+        return found
+
     @override
     def _run_hook(self, my_task: Token) -> bool | None:
         instance: InstanceWorkflow = my_task.workflow.top_workflow
@@ -72,7 +77,7 @@ class JobSpec(WorkSpec):
         if work is None:
             raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
         work_type = required_text(work.type, scope, context, element_id, what="a type of work")
-        handed = copied(_local(my_task) if self.element.inputs else scope.everything())
+        handed = self.handed(my_task)
         if context.has_handler(work_type):
             try:
                 results = context.call_handler(element_id, work_type, work.headers, handed)

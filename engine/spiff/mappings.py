@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any
 
-from engine.spiff.expressions import evaluate
+from engine.spiff.expressions import evaluate, names_in
 from engine.spiff.scopes import Scope
 from engine.spiff.steps import StepFailed, Variables
 from engine.spiff.tokens import Token
@@ -24,6 +24,31 @@ def apply_inputs(instance: InstanceWorkflow, token: Token) -> None:
         value = evaluate(mapping.source, scope, instance.context, element.id, code=_FAILED)
         name = _put(scope.values, mapping.target, value, scope.values, element.id)
         instance.note_variable(scope, name)
+
+
+def correct_inputs(instance: InstanceWorkflow, token: Token, where: Scope, names: Collection[str]) -> None:
+    """Evaluate those inputs again that read a variable which was corrected in a scope; the others stay as they are.
+
+    What was corrected in the element's own scope stands above its input.
+    """
+    element, scope = token.task_spec.element, token.scope
+    assert scope.parent is not None
+    made = [_first_of(mapping.target) for mapping in element.inputs]
+    kept = set(names) if where is scope else set()
+    changed, around = set(names), scope.parent.visible()
+    for at, (mapping, name) in enumerate(zip(element.inputs, made, strict=True)):
+        if name in kept or changed.isdisjoint(names_in(mapping.source)):
+            continue
+        later = {one for one in made[at:] if one in around and one not in kept and one not in made[:at]}
+        before = {one: value for one, value in scope.values.items() if one not in later}  # `a` may be made of `a`
+        seen = Scope(scope.id, element.id, before, scope.parent)
+        value = evaluate(mapping.source, seen, instance.context, element.id, code=_FAILED)
+        instance.note_variable(scope, _put(scope.values, mapping.target, value, scope.values, element.id))
+        changed.add(name)
+
+
+def _first_of(path: str) -> str:
+    return path.partition(".")[0].strip()
 
 
 def apply_results(instance: InstanceWorkflow, token: Token) -> None:

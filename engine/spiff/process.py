@@ -14,11 +14,13 @@ from engine.spiff.expressions import whole_number
 from engine.spiff.instance import InstanceWorkflow
 from engine.spiff.items import items_of
 from engine.spiff.listeners import BoundarySpec
-from engine.spiff.mappings import write
+from engine.spiff.mappings import correct_inputs, write
 from engine.spiff.model import ProcessModel
 from engine.spiff.parts import Parts
 from engine.spiff.scopes import Scope, copied
+from engine.spiff.specs import WorkSpec
 from engine.spiff.steps import (
+    CloseReason,
     Effect,
     ProcessState,
     StateChange,
@@ -28,7 +30,7 @@ from engine.spiff.steps import (
     WaitKind,
 )
 from engine.spiff.throwing import escalate, hear, throw_error
-from engine.spiff.tokens import AT_A_JOIN, Token
+from engine.spiff.tokens import AT_A_JOIN, DUE, Token
 from engine.spiff.waiting import ListeningSpec, PartSpec
 
 __all__ = ["NotExecutable", "ProcessModel", "SpiffProcess", "build"]
@@ -147,8 +149,11 @@ class SpiffProcess:
     def set_variables(self, scope: str, variables: Mapping[str, Any]) -> None:
         """Give variables values in a scope: the process by its id (or nothing), others by the id of their token.
 
+        They reach work that is still to be done through its inputs, too.
+
         Raises:
             StateConflict: There is no such scope.
+            StepFailed: An input cannot be evaluated with them.
         """
         instance = self._instance
         target: Scope | None = instance.scope
@@ -160,6 +165,21 @@ class SpiffProcess:
         for name, value in variables.items():
             target.values[name] = copied(value)
             instance.note_variable(target, name)
+        for token in self._work_with_inputs():
+            if token.scope.is_within(target):
+                correct_inputs(instance, token, target, variables.keys())
+
+    def work_anew(self, wait_id: str, part: str) -> None:
+        """Withdraw a job: its step looks again for who does its work.
+
+        Raises:
+            StateConflict: Nothing waits under this id.
+        """
+        token = self._waiting(wait_id, part)
+        self._instance.close_wait(token, CloseReason.CANCELLED)
+        token.firing += 1
+        token.mark(DUE)
+        self._instance.work.append(token)
 
     def merge_variables(self, wait_id: str, part: str, variables: Mapping[str, Any]) -> None:
         """Give variables values as seen from a wait: each where its name lives, else in the outermost scope.
@@ -283,6 +303,11 @@ class SpiffProcess:
         scope = spec.scope_for(token) if isinstance(spec, ListeningSpec) else token.scope
         return copied(scope.everything())
 
+    def handed_at(self, wait_id: str) -> Variables | None:
+        """Return what the worker of a job is given now; None when it waits no more."""
+        token = self._find(wait_id)
+        return token.task_spec.handed(token) if token is not None and token.wait is WaitKind.JOB else None
+
     def tokens(self) -> list[tuple[str, str, str]]:
         """Return where the instance stands: id, element and kind of every token; bodies are loaded for it."""
         found = []
@@ -306,6 +331,15 @@ class SpiffProcess:
         """Tell whether a token stands for all runs of a repeated activity."""
         token = self._instance.find(token_id)
         return token is not None and token.many is not None
+
+    def _work_with_inputs(self) -> list[Token]:
+        """Return the tokens whose inputs are evaluated and whose work is not done: it is stuck, or left to a worker."""
+        instance = self._instance
+        if not any(one.inputs for one in instance.model.process.elements.values()):
+            return []
+        every = (token for root in instance.root_tokens() for token in instance.subtree(root))
+        mapped = (token for token in every if isinstance(token.task_spec, WorkSpec) and token.task_spec.element.inputs)
+        return [token for token in mapped if token.own_scope and (token.state == DUE or token.wait is WaitKind.JOB)]
 
     def _ad_hoc(self) -> list[Any]:
         if not self._instance.model.has_ad_hoc:

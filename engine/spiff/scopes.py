@@ -43,6 +43,13 @@ class Scope:
                 return border or scope
             scope = scope.parent
 
+    def is_within(self, other: Scope) -> bool:
+        """Tell whether this is that scope, or one inside it."""
+        scope: Scope | None = self
+        while scope is not None and scope is not other:
+            scope = scope.parent
+        return scope is not None
+
     def is_lent(self, name: str) -> bool:
         """Tell whether a name can only be read here: the counters of a multi-instance, and what it has collected."""
         scope: Scope | None = self

@@ -2,27 +2,71 @@
 
 from __future__ import annotations
 
+import threading
+import time
 from collections import deque
 from typing import Final
 
 from sqlalchemy import Connection, Engine
+from typing_extensions import override
+
+from engine.errors import DatabaseUnavailable
+from engine.store.database import is_in_memory
+from engine.store.forks import MindsForks, follow_forks
 
 _KEPT: Final = 8  # as many as a web process has threads; each keeps pages of the file in memory
+_FORK_WAITS: Final = 10.0  # seconds, for the units of work of other threads
+_LOOKS_AGAIN: Final = 0.001
+_FORKED: Final = (
+    "Expected a fork between units of work, but one was open, and SQLite cannot share that with a child; fork outside"
+    " of units of work and handlers, or start the child by `spawn`."
+)
+_of_the_parent: Final[list[object]] = []  # never closed nor collected: that would roll the parent's work back
 
 
-class OpenConnections:
+class OpenConnections(MindsForks):
     """Lends the connections of a database; those to a SQLite file stay open for the next one who asks.
 
     Nothing can happen to them meanwhile. Those to a server go back to the pool, which knows whether it is still there.
+
+    A child of a fork makes its own. None to a SQLite file may be open at that moment: the child would believe that it
+    has the locks of its parent, and what it writes could be lost (sqlite.org/howtocorrupt.html).
     """
 
     def __init__(self, engine: Engine) -> None:
         self._engine = engine
-        self._stay_open = engine.dialect.name == "sqlite"
+        self._is_sqlite = self._stay_open = engine.dialect.name == "sqlite"
         self._free: deque[Connection] = deque()
+        self._lent: dict[object, int] = {}  # connections, and places of those that are being made, with their threads
+        self._door = threading.Lock()  # shut during a fork
+        self._is_spoilt = False
+        follow_forks(self)
 
     def lend(self) -> Connection:
-        """Return a connection without a transaction, to be given back."""
+        """Return a connection without a transaction, to be given back.
+
+        Raises:
+            DatabaseUnavailable: This process was forked in the middle of a transaction of SQLite.
+        """
+        if self._is_spoilt:
+            raise DatabaseUnavailable(_FORKED, reason="forked")
+        thread, place = threading.get_ident(), object()
+        self._enter(place, thread)
+        try:
+            connection = self._take()
+            self._lent[connection] = thread
+        finally:
+            del self._lent[place]
+        return connection
+
+    def _enter(self, place: object, thread: int) -> None:
+        """Count as one who has a connection; during a fork only who has one already, and is waited for, gets more."""
+        has_door = self._door.acquire(blocking=False) or (thread not in self._threads() and self._door.acquire())
+        self._lent[place] = thread
+        if has_door:
+            self._door.release()
+
+    def _take(self) -> Connection:
         try:
             return self._free.pop()
         except IndexError:
@@ -30,6 +74,12 @@ class OpenConnections:
 
     def take_back(self, connection: Connection) -> None:
         """Keep a connection for the next one, unless something is still going on in it."""
+        try:
+            self._keep(connection)
+        finally:
+            self._lent.pop(connection, None)
+
+    def _keep(self, connection: Connection) -> None:
         has_ended = connection.get_transaction() is None  # one whose end failed is still there
         is_wanted = self._stay_open and len(self._free) < _KEPT
         if not is_wanted or not has_ended or connection.invalidated or connection.closed:
@@ -42,5 +92,34 @@ class OpenConnections:
     def close(self) -> None:
         """Give all back that nobody has; from now on none stays open."""
         self._stay_open = False
+        self._close_free()
+
+    @override
+    def before_fork(self) -> None:
+        """Let the units of work of other threads end, and none begin; they may be waiting for one of this thread."""
+        self._door.acquire()
+        until = time.monotonic() + _FORK_WAITS
+        while (threads := self._threads()) and threading.get_ident() not in threads and time.monotonic() < until:
+            time.sleep(_LOOKS_AGAIN)
+        if self._is_sqlite and not self._lent and not is_in_memory(self._engine.url):
+            self._close_free()
+            self._engine.dispose()
+
+    @override
+    def after_fork(self, *, in_child: bool) -> None:
+        self._door.release()
+        if not in_child:
+            return
+        _of_the_parent.extend(self._lent)
+        if self._is_sqlite:
+            self._is_spoilt = self._is_spoilt or bool(self._lent)
+        else:
+            self._engine.dispose(close=False)
+        self._lent.clear()
+
+    def _threads(self) -> set[int]:
+        return set(self._lent.copy().values())
+
+    def _close_free(self) -> None:
         while self._free:
             self._free.pop().close()

@@ -38,7 +38,8 @@ def read_pooling(url: URL, *, patience: float | None = None) -> tuple[URL, dict[
     limits = {name: value for name, value in _LIMITS.items() if name not in url.query}
     if said is None:
         ends = "" if patience is None else f" -c statement_timeout={round(patience * _SOONER)}"
-        return url, {"options": _AT_START + ends, **limits}
+        own = "".join(f" {each}" for each in url.normalized_query.get("options", ()))  # the host's, such as its schema
+        return url, {"options": _AT_START + ends + own, **limits}
     if said != _BY_TRANSACTION:
         raise InvalidArgument(f"Expected pooler=transaction in the url, but it says pooler={said}.")
     return url.difference_update_query([_PARAMETER]), {"prepare_threshold": None, **limits}

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import re
 from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import inspect, text
+from sqlalchemy import column, inspect, select, table, text
 
 from engine.errors import DatabaseUnavailable
 from engine.store.database import begin, is_in_memory
@@ -17,6 +18,11 @@ if TYPE_CHECKING:
     from sqlalchemy import Connection, Engine
 
 _ADVISORY_LOCK: Final = 5_170_001  # one upgrade at a time on PostgreSQL; any constant number
+_VERSIONS: Final = "alembic_version"
+_VERSIONS_BESIDE: Final = "bpm_alembic_version"  # where the usual table is that of the host's own migrations
+_OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
+_FIRST_TABLE: Final = "bpm_process_instance"
+_INSTALLED: Final = "saanphaen_migrations"  # see setup.py
 _in_memory: Final[list[sqlite3.Connection]] = []  # all tables without a row
 
 
@@ -118,6 +124,7 @@ def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
         ensure_not_newer(_current(connection))
         config = _config()
         config.attributes["connection"] = connection
+        config.attributes["version_table"] = _version_table(connection)
         if up:
             command.upgrade(config, revision)
         else:
@@ -125,19 +132,36 @@ def _migrate(engine: Engine, revision: str, *, up: bool) -> None:
 
 
 def _current(connection: Connection) -> str | None:
-    if not inspect(connection).has_table("alembic_version"):
+    return _revision_in(connection, _version_table(connection))
+
+
+def _version_table(connection: Connection) -> str:
+    """Name the table that holds our revision."""
+    tables = inspect(connection)
+    if tables.has_table(_VERSIONS_BESIDE):
+        return _VERSIONS_BESIDE
+    found = None if tables.has_table(_FIRST_TABLE) else _revision_in(connection, _VERSIONS)
+    return _VERSIONS if found is None or _OUR_REVISION.fullmatch(found) else _VERSIONS_BESIDE
+
+
+def _revision_in(connection: Connection, versions: str) -> str | None:
+    if not inspect(connection).has_table(versions):
         return None
-    row = connection.execute(text("SELECT version_num FROM alembic_version")).first()
-    return row[0] if row else None
+    found: str | None = connection.execute(select(column("version_num")).select_from(table(versions))).scalar()
+    return found
+
+
+def _scripts() -> Path:
+    """Return the folder of the migrations, beside this package; never by importing a name that a host may have."""
+    beside = Path(__file__).parents[2]
+    return beside / _INSTALLED if (beside / _INSTALLED).is_dir() else beside / "migrations"
 
 
 def _config() -> Config:
     from alembic.config import Config
 
-    import migrations
-
     config = Config()
-    config.set_main_option("script_location", str(Path(migrations.__file__).parent).replace("%", "%%"))
+    config.set_main_option("script_location", str(_scripts()).replace("%", "%%"))
     # File names sort by date; the revision id is the date, so that a list reads as a story.
     config.set_main_option("file_template", "%%(year)d%%(month).2d%%(day).2d_%%(hour).2d%%(minute).2d_%%(slug)s")
     return config

@@ -13,15 +13,20 @@ import os
 import threading
 import time
 import weakref
+from contextlib import suppress
 from pathlib import Path
 from typing import Final
+
+from typing_extensions import override
+
+from engine.store.forks import MindsForks, follow_forks
 
 _LOOKS_AGAIN: Final = 0.0002  # seconds, at first
 _GROWS: Final = 1.2
 _AT_MOST: Final = 0.002
 
 
-class Turns:
+class Turns(MindsForks):
     """The turns of this process, and of all others that write to a file of the same folder."""
 
     def __init__(self, path: str, *, patience: float) -> None:
@@ -30,6 +35,15 @@ class Turns:
         # Not the file itself: SQLite would lose its own locks on it as soon as this one was closed.
         self._folder: Final = os.open(Path(path).resolve().parent, os.O_RDONLY)
         weakref.finalize(self, os.close, self._folder)
+        follow_forks(self)
+
+    @override
+    def after_fork(self, *, in_child: bool) -> None:
+        if in_child:  # with the folder as its parent has opened it, it would have the turn whenever that has
+            with suppress(OSError):
+                own = os.open(".", os.O_RDONLY, dir_fd=self._folder)
+                os.dup2(own, self._folder, inheritable=False)
+                os.close(own)
 
     def take(self) -> bool:
         """Wait for the turn; False when it does not come in time, or this file system knows none."""

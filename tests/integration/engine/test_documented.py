@@ -1,8 +1,10 @@
-"""The examples of docs/engine.md and docs/feel.md, run word for word, with the files that they name beside them."""
+"""The examples of docs/engine.md, embedding.md and feel.md, run word for word, with the files that they name beside them."""
 
 from __future__ import annotations
 
 import re
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
@@ -65,7 +67,8 @@ def test_the_examples_of_the_engine_run_word_for_word(beside: Path, capsys: pyte
     )
     assert engine.instance(run.id).state == "completed"
 
-    old = engine.start("approval")
+    with engine.unit_of_work() as uow:
+        old, *_ = (uow.instances.start("approval") for _ in range(101))  # more than a page
     engine.deploy({"approval.bpmn": LONGER_APPROVAL.xml()})
     exec(migrating, {"engine": engine})
     assert f"{old.id} True []" in capsys.readouterr().out
@@ -82,6 +85,18 @@ def test_the_examples_of_the_engine_run_word_for_word(beside: Path, capsys: pyte
     engine.complete(engine.tasks(instance_id=letter.id)[0].id)
     exec(repairing, {"engine": engine, "run": letter})
     assert "['sign'] ['draft']" in capsys.readouterr().out
+
+
+def test_the_whole_program_passes_its_own_tests(tmp_path: Path) -> None:
+    page = (DOCS / "embedding.md").read_text("utf-8")
+    for name, content in re.findall(r"^## `(.+?)`\n.*?^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
+        (tmp_path / name).write_text(content, "utf-8")
+    (tmp_path / "migrations.py").write_text("raise SystemExit('these are of the host')")
+    pytest_ = [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-p", "no:cacheprovider"]
+
+    said = subprocess.run(pytest_, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
+
+    assert re.search(r"^4 passed", said, re.MULTILINE), said
 
 
 def test_the_example_of_the_expression_language_says_what_comes_out() -> None:

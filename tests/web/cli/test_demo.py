@@ -150,7 +150,8 @@ def test_a_git_url_and_an_sdist_bring_front_end_and_thai(wheel: Path, tmp_path: 
     """What is tried with the one holds for the other: an sdist has all that is installed, so that nobody needs Node."""
     installed, packed = contents(wheel), contents_of_sdist(sdist(tmp_path))
 
-    assert installed.items() <= packed.items()
+    assert {name.partition("/")[0] for name in installed} == {"engine", "workflows", "web", "saanphaen_migrations"}
+    assert {(name.removeprefix("saanphaen_"), checksum) for name, checksum in installed.items()} <= packed.items()
     assert "web/static/dist/.sources" in packed  # by which the build knows that it is done
     assert "web/static/dist/manifest.json" in installed
     assert "web/translations/th/LC_MESSAGES/messages.mo" in installed

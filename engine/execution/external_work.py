@@ -1,0 +1,35 @@
+"""External work as workers see it: with the variables as they are now, not as they were when its job was made."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import cache
+
+from engine.errors import ConcurrentUpdate
+from engine.execution import stepper
+from engine.execution.rows import Columns, job_view
+from engine.execution.transaction import Transaction
+from engine.states import JobKind, JobState
+from engine.views import Job
+
+
+def as_they_are(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
+    """Show rows of jobs; open external work has the variables that its step sees now. Each run is read once.
+
+    Raises:
+        ConcurrentUpdate: A run was changed while it was read; nobody locks it for this.
+    """
+    of_run = cache(lambda run_id: stepper.handed_to_workers(tx, run_id))
+
+    def shown(row: Columns) -> Job:
+        job = job_view(row)
+        if job.kind is not JobKind.EXTERNAL or job.state in (JobState.DONE, JobState.CANCELLED):
+            return job
+        try:
+            handed = of_run(row["instance_id"])(row["wait_id"])
+        except KeyError as gone:  # a part of its state
+            raise ConcurrentUpdate(instance_id=job.instance_id) from gone
+        return job if handed is None else replace(job, variables=handed)
+
+    return [shown(row) for row in rows]

@@ -1,0 +1,121 @@
+"""A job has failed: why, and what becomes of it, another attempt or an incident."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from sqlalchemy import bindparam, update
+
+from engine.errors import EngineError
+from engine.events import JobFailed
+from engine.execution.handlers import failure_words
+from engine.execution.incidents import open_incident, resolve_of_job
+from engine.execution.retry import decide
+from engine.execution.run import Run
+from engine.execution.stepper import StepFailed
+from engine.execution.transaction import Transaction
+from engine.states import JobKind, JobState
+from engine.store import JobRow
+
+_J: Final = JobRow.__table__.c
+_PUT: Final = (
+    update(JobRow)
+    .where(_J.id == bindparam("key"), _J.state == bindparam("seen_state"), _J.retries == bindparam("seen_retries"))
+    .values(
+        state=bindparam("becomes"),
+        retries=bindparam("left"),
+        attempts=_J.attempts + 1,
+        due_at=bindparam("at"),
+        error=bindparam("why"),
+        lock_owner=None,
+        lock_until=None,
+    )
+)
+_LONGEST_ERROR: Final = 10_000
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    """Why a job failed: a stable code, an element, words."""
+
+    code: str
+    message: str
+    element_id: str | None = None
+    is_expected: bool = False  # the diagram, its data or the host's code are to blame; the words say all about it
+
+    @classmethod
+    def of(cls, error: Exception) -> Failure:
+        """Read a failure off what was raised."""
+        if isinstance(error, StepFailed):
+            return cls(error.code, error.message, error.element_id or None, is_expected=True)
+        if isinstance(error, EngineError):
+            return cls(error.code, error.message, is_expected=True)
+        return cls("internal_error", failure_words(error))
+
+
+def fail_job(
+    tx: Transaction,
+    run: Run | None,
+    job: Mapping[str, Any],
+    failure: Failure,
+    *,
+    retries: int | None = None,
+    back_off: dt.timedelta | None = None,
+) -> None:
+    """Record a failed attempt of a job whose run is locked; `retries` and `back_off` are what a worker has said."""
+    decision = decide(
+        tx.config,
+        retries=job["retries"] if retries is None else retries + 1,
+        code=failure.code,
+        now=tx.now,
+        attempt=job["attempts"],
+    )
+    due_at = decision.due_at if back_off is None or decision.due_at is None else tx.now + back_off
+    message = failure.message[:_LONGEST_ERROR].replace("\0", "?").encode(errors="replace").decode()  # can be stored
+    values = {
+        "key": job["id"],
+        "seen_state": job["state"],
+        "seen_retries": job["retries"],
+        "becomes": str(JobState.FAILED if due_at is None else JobState.WAITING),
+        "left": decision.retries,
+        "at": due_at or job["due_at"],
+        "why": message,
+    }
+    if tx.connection.execute(_PUT, values).rowcount != 1:
+        return  # another worker has recorded its own failure of the same attempt
+    element = _element(run, failure.element_id or job["element_id"])
+    if run is not None:
+        if job["kind"] == JobKind.EXTERNAL:  # whose lease ran out may still answer
+            resolve_of_job(tx, run, job["id"])
+        details = {"job": job["id"], "code": failure.code, "error": message, "retries": decision.retries}
+        run.record("job_failed", element, details)
+    tx.emit(
+        JobFailed(
+            at=tx.now,
+            actor=tx.actor.id,
+            capacity=tx.actor.capacity,
+            job_id=job["id"],
+            instance_id=str(run.id) if run else None,
+            element_id=element,
+            error=message,
+            retries=decision.retries,
+        )
+    )
+    if due_at is None:
+        open_incident(tx, run, job_id=job["id"], element_id=element, code=failure.code, message=message)
+    else:
+        tx.will_be_due(due_at)
+    if run is not None:
+        run.save()
+    tx.dispatch()
+
+
+def _element(run: Run | None, failed_at: str | None) -> str | None:
+    """Name an element of the diagram: a flow whose condition fails belongs to the element it leaves."""
+    if run is None or failed_at is None:
+        return failed_at
+    flow = run.deployed.process.flows.get(failed_at)
+    return flow.source if flow is not None else failed_at

@@ -1,0 +1,74 @@
+"""What the database said when it could not, in the engine's words."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from sqlalchemy.exc import DBAPIError, IntegrityError, InterfaceError, OperationalError
+from sqlalchemy.exc import TimeoutError as PoolTimeout
+
+from engine.errors import ConcurrentUpdate, DatabaseUnavailable, EngineError
+
+_FULL: Final = "Expected room on the database's disk, but it is full; nothing was changed."
+_BUSY: Final = "Expected the database within its time, but another writer holds it; nothing was changed."
+_READ_ONLY: Final = "Expected a database that can be written, but it is read-only."
+_SAID: Final = (
+    ("disk is full", "disk_full", _FULL),
+    ("No space left", "disk_full", _FULL),
+    ("53100", "disk_full", _FULL),
+    ("readonly", "read_only", _READ_ONLY),
+    ("read-only", "read_only", _READ_ONLY),
+    ("locked", "busy", _BUSY),
+    ("57014", "busy", _BUSY),  # the server has ended what took too long
+)
+_CONFLICTS: Final = frozenset({"40001", "40P01", "55P03"})  # serialization, deadlock, lock not available
+_SQLITE_ERROR: Final = 1  # what is wrong is the statement: its text, a table or a column that it names
+_WRONG_STATEMENT: Final = "42"  # the same, as a class of PostgreSQL's states
+_MISSING: Final = re.compile(
+    r'no such (?:table|column): [\w.]+|table \w+ has no column named \w+|(?:relation|column) [\w." ]+ does not exist'
+)
+_OURS: Final = re.compile(r'(?:table: |relation ")bpm_')
+
+
+def translate(error: DBAPIError | PoolTimeout) -> EngineError | None:
+    """Say in the engine's words what the database said; None for what is the host's own affair."""
+    if isinstance(error, PoolTimeout):
+        return DatabaseUnavailable("Expected a free connection, but all are in use; try again.", reason="pool")
+    text = str(error.orig)
+    state = getattr(error.orig, "sqlstate", None)
+    if state in _CONFLICTS:
+        return ConcurrentUpdate(reason=state)
+    if isinstance(error, IntegrityError):
+        table = getattr(getattr(error.orig, "diag", None), "table_name", None)  # one of the host may point at ours
+        return ConcurrentUpdate(reason="unique") if "bpm_" in (table or text) else None
+    return _of_a_statement(error) if _is_wrong_statement(error) else _of_the_database(error, text, state)
+
+
+def _of_a_statement(error: DBAPIError) -> EngineError | None:
+    """The database has answered; only where it misses a table of the engine is that no affair of the host."""
+    missing = what_is_missing(error)
+    if missing is None or _OURS.search(missing) is None:
+        return None
+    message = f"Expected the tables of the engine, but the database says: {missing}; restore it from a backup."
+    return DatabaseUnavailable(message, reason="damaged")
+
+
+def _of_the_database(error: DBAPIError, text: str, state: str | None) -> EngineError | None:
+    for sign, reason, message in _SAID:
+        if sign in text or sign == state:
+            return DatabaseUnavailable(message, reason=reason)
+    if error.connection_invalidated or isinstance(error, OperationalError | InterfaceError):
+        return DatabaseUnavailable(reason="unreachable")
+    return None
+
+
+def what_is_missing(error: DBAPIError) -> str | None:
+    """Return the words with which the database misses a table or column; they quote no value."""
+    found = _MISSING.match(str(error.orig)) if _is_wrong_statement(error) else None
+    return None if found is None else found[0]
+
+
+def _is_wrong_statement(error: DBAPIError) -> bool:
+    state = getattr(error.orig, "sqlstate", None) or ""
+    return state.startswith(_WRONG_STATEMENT) or getattr(error.orig, "sqlite_errorcode", None) == _SQLITE_ERROR
