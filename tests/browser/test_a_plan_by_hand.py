@@ -47,6 +47,7 @@ class Desk:
         self.page.get_by_role("button", name="รับงานนี้").click()
         form = self.page.locator("form[data-draft]")
         expect(form).to_be_visible()
+        expect(form.locator(":is(input, select, textarea):visible").first).to_be_focused()
         return form
 
     def send(self, button: str) -> None:
