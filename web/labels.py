@@ -31,6 +31,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PROPOSAL_WAITS: _l("A change of a process, or a repair, waits for your approval"),
     MessageKind.PROPOSAL_DECIDED: _l("What you have proposed was decided on"),
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
+    MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
     MessageKind.NEW_PASSWORD: _l("A link for a new password"),
@@ -303,7 +304,7 @@ INPUT_STATES: dict[str, LazyString] = {
     "received": _l("received"),
     "addendum": _l("late, to be considered as an addendum"),
     "accepted": _l("addendum taken into this edition"),
-    "carried_over": _l("carried over to the next edition"),
+    "carried_over": _l("kept for an addendum or the next edition"),
 }
 
 

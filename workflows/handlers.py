@@ -144,6 +144,8 @@ class Handlers:
         signed = dict(mapping(signature)) | ({} if left_out else {"outcome": Outcome.SIGN})
         decisions.record(context.session, about, signed, actor=context.actor, now=context.now)
         documents.submit(context.session, document, edition, signature, now=context.now)
+        if document.level == Level.CLUSTER:
+            inputs.keep_what_came_after(context.session, document, now=context.now)
         return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}
 
     def keep_unchanged(self, context: HandlerContext) -> Answer:
@@ -151,7 +153,7 @@ class Handlers:
         _, document = _plan(context)
         signature = context.variables.get("signature")
         documents.keep_unchanged(context.session, document, signature, now=context.now)
-        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
+        endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
     def note_outcome(self, context: HandlerContext) -> Answer:
@@ -160,7 +162,7 @@ class Handlers:
         review = mapping(context.variables.get("review"))
         answered = context.headers.get("rejection") == "answered"  # else the plan ends with it
         decisions.note_outcome(context.session, document, review, answered=answered)
-        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
+        endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         if review.get("outcome") == Outcome.RETURN or (answered and review.get("outcome") == Outcome.REJECT):
             sent_back(context, text(review, "comment"))
         return None
@@ -169,14 +171,14 @@ class Handlers:
         """Let a plan end that was not approved: its unit neither revises it nor objects."""
         _, document = _plan(context)
         documents.end(context.session, document)
-        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
+        endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
 
     def announce(self, context: HandlerContext) -> Answer:
         """Publish the approved plan."""
         _, document = _plan(context)
         documents.announce(context.session, document, context.variables.get("announcement"))
-        endings.wind_up(context.session, document, actor=context.actor, now=context.now)
+        endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
 
     # --- the cluster's inputs
@@ -201,7 +203,7 @@ class Handlers:
     def settle_addendum(self, context: HandlerContext) -> Answer:
         """Settle a late input."""
         _, document = _plan(context)
-        inputs.settle_addendum(context.session, document, context.variables.get("addendum"))
+        inputs.settle_addendum(context.session, document, context.variables.get("addendum"), now=context.now)
         return None
 
     # --- the consultation

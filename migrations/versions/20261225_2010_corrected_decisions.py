@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261225_2010"
-down_revision = "20261225_1910"
+down_revision = "20261225_1920"
 branch_labels = None
 depends_on = None
 

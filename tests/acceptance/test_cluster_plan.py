@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 
-from tests.acceptance.story import MEETING, NESDC, Story
+import pytest
+
+from tests.acceptance.story import LETTER, MEETING, NESDC, Story
 from workflows.plans import commands
+from workflows.plans.errors import InputTooLate
 from workflows.plans.queries.registers import inputs_to
 
 INPUT = {"projects": "เส้นทางเชื่อมสองจังหวัด", "summary": "ประโยชน์ร่วม"}
@@ -71,6 +74,47 @@ def test_a_late_input_becomes_an_addendum_that_neither_restarts_nor_blocks(story
     assert states(story) == {"TH-50": "received", "TH-52": "carried_over"}
 
 
+def with_a_late_input(story: Story, *, sealed_before: bool) -> None:
+    """Bring the cluster to its signature; Lampang's input comes after the cut-off, before or after the draft is sent."""
+    story.open_cycle("NU1", "TH-52")
+    story.do("decide_review", MEETING, "revise", unit="NU1")
+    story.clock.advance(days=31)
+    story.engine.run_due()
+    story.do("consolidate", {"note": "รวมแล้ว"}, unit="NU1")
+    acts = [
+        lambda: story.do("cluster_input", INPUT, unit="TH-52"),
+        lambda: story.do("draft", {"edition": story.upload("NU1"), "substance_changed": False}, unit="NU1"),
+    ]
+    for act in reversed(acts) if sealed_before else acts:
+        act()
+        story.clock.advance(days=1)
+    story.do("committee_resolution", MEETING, "approve", unit="NU1")
+
+
+@pytest.mark.parametrize(("sealed_before", "state"), [(False, "accepted"), (True, "carried_over")])
+def test_an_input_stays_taken_in_only_if_the_signed_files_can_hold_it(
+    story: Story, *, sealed_before: bool, state: str
+) -> None:
+    with_a_late_input(story, sealed_before=sealed_before)
+    story.do("settle_addendum", {}, "accept", unit="NU1")
+
+    story.do("sign_submission", LETTER, "sign", unit="NU1")
+
+    assert states(story) == {"TH-52": state}
+
+
+def test_a_signed_plan_takes_no_input_in_until_it_is_sent_back(story: Story) -> None:
+    with_a_late_input(story, sealed_before=True)
+    story.do("sign_submission", LETTER, "sign", unit="NU1")
+
+    with pytest.raises(InputTooLate):
+        story.do("settle_addendum", {}, "accept", unit="NU1")
+    story.do("screen", {}, "return", plan="NU1", comment="ไม่ครบ")
+    story.do("settle_addendum", {}, "accept", unit="NU1")
+
+    assert states(story) == {"TH-52": "accepted"}
+
+
 def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")
@@ -96,4 +140,4 @@ def test_a_cluster_that_changes_nothing_ends_though_inputs_may_still_come(story:
     (cluster,) = [one for one in story.engine.instances(limit=100) if one.process_id == "cluster-plan"]
     assert str(cluster.state) == "completed"
     story.do("cluster_input", INPUT, unit="TH-50")
-    assert states(story) == {"TH-50": "received"}
+    assert states(story) == {"TH-50": "carried_over"}

@@ -36,7 +36,7 @@ from workflows.organization.appointments import appoint, end_holding, register_p
 from workflows.organization.models import Absence, Holding
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.units import add_unit
-from workflows.plans import documents, files
+from workflows.plans import copies, documents, files
 from workflows.plans.models import Document, Observation
 from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
 from workflows.repairs import Sent, ask_for_act, ask_for_repair
@@ -266,7 +266,7 @@ def _plans(world: Walls) -> None:
             ("draft", LAMPANG, False), ("neighbour", LAMPHUN, False), ("far", KRABI, False), ("decided", FINISHED, True),
         ):  # fmt: skip
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
-            edition = documents.working_edition(session, document, actor=SYSTEM, now=now)
+            edition = copies.working_edition(session, document, actor=SYSTEM, now=now)
             file = files.add_file(
                 session, document, kept, name=f"{name}.pdf", role=FileRole.PLAN, edition=edition, actor=SYSTEM, now=now
             )

@@ -8,8 +8,10 @@ from pathlib import Path
 import pytest
 from lxml import html
 
+from tests.support.by_forms import Clerks, Page, words
 from tests.support.product import Product
-from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft, upload
+from tests.web.test_shown_editions import A_PDF, PLANNER, mark_of, to_the_draft, upload
+from workflows.plans import commands
 
 REASON, REMARK = "ตัวชี้วัดไม่มีข้อมูลฐาน", "ระบุพื้นที่เป้าหมายของโครงการแหล่งน้ำ"
 
@@ -59,3 +61,25 @@ def chosen(page: str) -> str:
     """Return the edition that the form has chosen."""
     (field,) = html.fromstring(page).xpath('//select[@name="v:edition"]')
     return str(field.value or "")
+
+
+def test_a_file_is_exchanged_once_and_copies_take_no_room(product: Product) -> None:
+    key = to_the_draft(product)
+    upload(product, key, "เล่มสอง.pdf")
+    product.act(key, "draft", {"edition": 1})
+    clerks = Clerks(product)
+    before = clerks.read(PLANNER, f"/plans/{key}?tab=documents")
+
+    def exchange(name: str) -> Page:
+        return clerks.send(
+            PLANNER, before, "/files", {"file": (A_PDF, name), "replaces": "ร่างแรก.pdf", "role": "forms"}
+        )
+
+    exchange("ร่างที่สอง.pdf")
+    again = exchange("ร่างที่สาม.pdf")
+
+    assert "ไม่อยู่ในฉบับนี้แล้ว" in words(again, "//*[@data-error-summary]")
+    assert words(again, "//*[@id='edition-2']//a[@download]") == "เล่มสอง.pdf ร่างที่สอง.pdf"
+    assert words(again, "//*[@id='edition-2']//li//*[@class='chip']") == "เล่มแผน สำเนาจากฉบับก่อน เล่มแผน"
+    with product.engine.unit_of_work() as uow:
+        commands.ensure_room(uow, key, coming=0, quota=3 * len(A_PDF))

@@ -228,6 +228,15 @@ ROUTES: Final[tuple[Route, ...]] = (
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
+        Route("POST", "plans.files.begin", _l("Begin an edition as a copy of the last one"), (
+            *written_lines(
+                {
+                    Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
+                },
+                *_PLANS,
+            ),
+            line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        )),
         Route("POST", "plans.files.remove", _l("Take a file out of a draft"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES), *_OF_A_PART,
         )),

@@ -19,7 +19,7 @@ from web.identity import SignedIn
 from web.notifications.letter_items import Item, Line, lines_of, write_plain
 from web.notifications.new_tasks import name_new_tasks, reason_of
 from web.notifications.wording import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
-from web.notifications.words import OWNER, act_of, due_of, say
+from web.notifications.words import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.panels import Subject
 from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind
 from workflows.notifications.dispatch import Parcel
@@ -145,7 +145,7 @@ def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
         (_("Plan"), said.about),
         (_("Unit"), subject.unit if subject is not None else ""),
         (_("Due"), due_of(message.facts)),
-        (_("Reason"), reason_of(message.facts) if message.kind is MessageKind.NEW_TASK else ""),
+        (_("Reason"), reason_of(message.facts) if message.kind in WITH_A_REASON else ""),
     )
     return Item(
         message, said, _address("notifications.follow", message_id=message.id), [pair for pair in pairs if pair[1]]

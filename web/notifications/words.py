@@ -12,10 +12,12 @@ from flask_babel import lazy_gettext as _l
 
 from web.formatting import bangkok_date, due_day, weekday_date
 from web.notifications.new_tasks import name_new_task, name_new_tasks, say_new_task, say_reason
+from web.notifications.results import name_result, say_result
 from web.panels import Subject
 from workflows.notifications import Channel, Message, MessageKind
 
 OWNER = "owner"
+WITH_A_REASON = frozenset({MessageKind.NEW_TASK, MessageKind.PLAN_RESULT})
 _OF_A_TASK = frozenset(
     {MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW},
 )
@@ -61,8 +63,8 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
         icon="exclamation-circle-fill" if late else "inbox" if message.kind is MessageKind.NEW_TASK else "clock",
         at=message.created_at,
         unread=message.read_at is None,
-        note=say_reason(message.facts) if message.kind is MessageKind.NEW_TASK else "",
-        brief=name_new_task(message.facts, unit) if message.kind is MessageKind.NEW_TASK else "",
+        note=say_reason(message.facts) if message.kind in WITH_A_REASON else "",
+        brief=_BRIEF[message.kind](message.facts, unit) if message.kind in _BRIEF else "",
     )
 
 
@@ -255,6 +257,7 @@ def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
+_BRIEF: dict[MessageKind, Sentence] = {MessageKind.NEW_TASK: name_new_task, MessageKind.PLAN_RESULT: name_result}
 _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.OVERDUE: _overdue,
     MessageKind.OVERDUE_BELOW: _overdue_below,
@@ -262,6 +265,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
     MessageKind.LEFT_OUT: _left_out,
+    MessageKind.PLAN_RESULT: say_result,
     MessageKind.ACTED_FOR: _acted_for,
     MessageKind.INVITATION: _of_account,
     MessageKind.NEW_PASSWORD: _of_account,

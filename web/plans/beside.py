@@ -25,6 +25,7 @@ from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
 from workflows.plans.enclosures import MEETING, SendingStep
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.inputs import is_signed
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.review import intake_now
@@ -41,10 +42,12 @@ def register(panels: Panels) -> None:
     panels.add_reference("file", lambda read, task: _options(file_choices, read, task))
     panels.add_proposal("edition", propose_edition)
     panels.add_news(REVIEW, "close_intake", _intake_now)
+    panels.add_news("cluster-plan", "settle_addendum", _signed_now)
     panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
     panels.add_panel(asked_panel, order=7)
+    panels.add_panel(inputs_panel, order=8)
     panels.add_panel(standing_panel, order=10)
     panels.add_panel(documents_panel, order=20)
     panels.add_panel(remarks_panel, order=30)
@@ -54,6 +57,14 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return who has sent a plan by now: much comes while the intake is open."""
     cycle = find_cycle(read.session, task.business_key or "")
     return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+
+
+def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return whether the cluster has signed by now: a late input may wait for days."""
+    cluster = find_document(read.session, task.business_key or "")
+    if cluster is None:
+        return {}
+    return {"cluster_input": {**mapping(task.variables.get("cluster_input")), "signed": is_signed(cluster)}}
 
 
 def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
@@ -111,6 +122,20 @@ def standing_panel(read: Reading, task: Task) -> Panel | None:
     if view is None:
         return None
     return Panel("standing", str(_("Where the plan stands")), "plans/_panel_standing.html", {"view": view})
+
+
+def inputs_panel(read: Reading, task: Task) -> Panel | None:
+    """What the members have sent, beside every task of a cluster; above the form where it is decided on."""
+    view = _view(read, task)
+    if view is None or not (view.page.inputs or view.page.kept_inputs):
+        return None
+    inputs, kept = view.page.inputs, view.page.kept_inputs
+    if task.element_id == "settle_addendum":
+        sender = text(mapping(task.variables.get("cluster_input")), "unit")
+        inputs, kept = tuple(row for row in inputs if row.province == sender), ()
+    first = task.element_id in {"settle_addendum", "consolidate", "decide_review"}
+    context = {"inputs": inputs, "kept": kept}
+    return Panel("inputs", str(_("Input of the provinces")), "plans/_panel_inputs.html", context, first=first)
 
 
 def documents_panel(read: Reading, task: Task) -> Panel | None:

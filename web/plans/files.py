@@ -76,8 +76,9 @@ def upload(cycle: str, unit: str) -> AnyResponse:
 
         def attach(uow: UnitOfWork) -> list[Uploaded]:
             commands.ensure_room(uow, key, coming=coming.size, quota=composition().settings.plan_quota)
+            kind = role if wanted.replaces is None else commands.give_way(uow, key, wanted.replaces)
             uploaded = [
-                commands.attach_file(uow, key, file.stored, name=name, role=role, to_edition=not whole)
+                commands.attach_file(uow, key, file.stored, name=name, role=kind, to_edition=not whole)
                 for name, file in coming.files
             ]
             coming.keep()
@@ -88,10 +89,32 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         except PlanClosed:
             told = _("This plan is finished and takes no more files.")
             return _refused(key, wanted, [UploadProblem("upload-file", told)])
+        except PlanNotFound:
+            told = _("The file that was to be replaced is no longer in the edition. Choose again.")
+            return _refused(key, wanted, [UploadProblem("upload-replaces", told)])
         except FileRefused as refused:
             return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
         coming.stay()
     return _accepted(key, uploaded)
+
+
+@files.post("/<cycle>/<unit>/editions")
+@signed_in
+def begin(cycle: str, unit: str) -> AnyResponse:
+    """Begin the next edition as a copy of the last one."""
+    key = plan_key(cycle, unit)
+    with reading() as read:
+        _to_draft(visible_document(read, current_user, key))
+    try:
+        number = transact(lambda uow: commands.begin_edition(uow, key))
+    except PlanClosed:
+        flash(_("This plan is finished and takes no more files."), "due")
+    except PlanNotFound:
+        flash(_("There is no edition yet; the first file begins one."), "due")
+    else:
+        flash(_("Edition %(number)s is begun. Exchange the files that change.", number=number), "done")
+        return redirect(_back(key, number), code=303)
+    return redirect(_back(key), code=303)
 
 
 @files.get("/<cycle>/<unit>/files/<int:file_id>")

@@ -25,6 +25,7 @@ from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import HEADS
 from workflows.organization.geography import areas_or_nation
+from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafters_of, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
@@ -74,6 +75,7 @@ class PlanView:
     tabs: list[Tab]
     hides_editions: bool  # some are not for this reader yet
     may_draft: bool
+    may_copy: bool  # no draft is begun, and there is an edition to begin it with
     may_see_readers: bool
     is_closed: bool
     names: dict[str, str]
@@ -161,6 +163,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         tabs=tabs_of(page),
         hides_editions=len(page.editions) < len(whole.editions),
         may_draft=may_draft(user, document),
+        may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),
         is_closed=document.state in FINAL_STATES,
         names=people.names_of(session, _people(page)),
@@ -225,6 +228,14 @@ def tabs_of(page: PlanPage) -> list[Tab]:
         Tab("diagram", _l("Diagram")),
         Tab("dates", _l("Due dates")),
     ]
+
+
+def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
+    if document.state in FINAL_STATES:
+        return False
+    if page.editions:
+        return page.editions[0].state != EditionState.DRAFT
+    return edition_in_force(read.session, document) is not None
 
 
 def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:

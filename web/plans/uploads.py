@@ -68,12 +68,18 @@ class Wanted:
 
     role: FileRole | None = FileRole.PLAN
     whole_plan: bool = False
+    replaces: int | None = None  # the file that gives way; those that come are of its kind
 
     @classmethod
     def from_form(cls) -> Wanted:
         """Read what was sent."""
         role = request.form.get("role", "")
-        return cls(FileRole(role) if role in set(FileRole) else None, request.form.get("keep") == "plan")
+        replaces = request.form.get("replaces", "")[:18]
+        return cls(
+            FileRole(role) if role in set(FileRole) else None,
+            request.form.get("keep") == "plan",
+            int(replaces) if replaces.isdecimal() else None,
+        )
 
     def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
         """Return what is missing or does not go together."""
@@ -85,6 +91,8 @@ class Wanted:
             found.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=most)))
         if self.role is None:
             found.append(UploadProblem("upload-role", _("Choose what the file is.")))
+        elif self.whole_plan and self.replaces is not None:
+            found.append(UploadProblem("upload-keep", _("A file that replaces another belongs to the same edition.")))
         elif self.whole_plan and self.role not in OF_THE_PLAN:
             found.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
         return found

@@ -27,7 +27,7 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
     if refused.code == "notice_too_short":
         return [_("Between today and the meeting there must be at least %(num)s days.", num=facts["days"])]
-    if refused.code == "reason_required" and facts.get("why") in {"returned", "older"}:
+    if refused.code == "reason_required" and facts.get("why") in {"returned", "older", "copy"}:
         return [_told_reason(refused, form)]
     return _told_plainly(refused)
 
@@ -37,6 +37,8 @@ def _told_plainly(refused: DomainError) -> list[str]:
         return [
             _("An outcome “with observations” needs at least one observation. Write it, or choose another outcome.")
         ]
+    if refused.code == "input_too_late":
+        return [_("The cluster has signed: this input cannot go into this edition. Keep it for the next one.")]
     text = TEXTS[status_of(refused)]
     return [str(text.happened), str(text.todo)]
 
@@ -49,6 +51,10 @@ def _told_reason(refused: DomainError, form: BoundForm | None) -> str:
             "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, "
             "or write in “%(field)s” why the older one goes.",
             **facts,
+        )
+    elif refused.facts["why"] == "copy":
+        told = _(
+            "Edition %(number)s is a copy of the returned one. Exchange a file, or say why in “%(field)s”.", **facts
         )
     else:
         told = _(

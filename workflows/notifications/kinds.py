@@ -28,6 +28,9 @@ class MessageKind(StrEnum):
 
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
 
+    `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
+    decision also `body` and `remarks` (how many came with it).
+
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
     down), `from` and `until` (moments; null without an end).
 
@@ -44,6 +47,7 @@ class MessageKind(StrEnum):
     PROPOSAL_WAITS = "proposal_waits"  # a change of a process, or a repair, waits for this person's approval
     PROPOSAL_DECIDED = "proposal_decided"  # what this person has proposed is approved, returned, in force
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
+    PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds
     INVITATION = "invitation"  # this person has an account, and a link by which to begin
     NEW_PASSWORD = "new_password"  # noqa: S105 (a kind): a link by which this person sets another password

@@ -12,7 +12,7 @@ from workflows.clocks import OrganizationPositions, keep_counts
 from workflows.files.store import StoredFile
 from workflows.organization.directory import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
-from workflows.plans import bundles, carrying, cycles, decisions, documents, files
+from workflows.plans import bundles, carrying, copies, cycles, decisions, documents, files
 from workflows.plans.cycles import NewCycle, get_cycle
 from workflows.plans.errors import IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
@@ -173,16 +173,42 @@ def attach_file(
         PlanNotFound: There is no such plan.
         PlanClosed: The plan has come to its end; what was published does not get further editions.
     """
-    document = documents.get_document(uow.session, plan_key)
-    if document.state in FINAL_STATES:
-        raise PlanClosed(f"Expected a plan at work, but {plan_key} is {document.state}.", state=document.state)
+    document = _at_work(uow, plan_key)
     edition = None
     if to_edition:
-        edition = documents.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+        edition = copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
     file = files.add_file(
         uow.session, document, stored, name=name, role=role, edition=edition, actor=uow.actor, now=uow.now
     )
     return Uploaded(file.id, edition.number if edition is not None else None, file.sha256, file.name)
+
+
+def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
+    """Begin the next edition as a copy of the last one, unless it is begun; returns its number.
+
+    Raises:
+        PlanNotFound: There is no such plan, or nothing to copy.
+        PlanClosed: The plan has come to its end.
+    """
+    return copies.begin_as_copy(uow.session, _at_work(uow, plan_key), actor=uow.actor, now=uow.now).number
+
+
+def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> FileRole:
+    """Take a file, or its copy, out of the working edition for another to come; returns what kind it is.
+
+    Raises:
+        PlanNotFound: There is no such plan, or the working edition holds no such file.
+        PlanClosed: The plan has come to its end.
+    """
+    document = _at_work(uow, plan_key)
+    named = files.get_file(uow.session, file_id)
+    edition = copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+    file = copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
+    if file is None:
+        raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)
+    role = FileRole(file.role)
+    files.remove_file(uow.session, file, now=uow.now)
+    return role
 
 
 def ensure_room(uow: UnitOfWork, plan_key: str, *, coming: int, quota: int) -> None:
@@ -239,6 +265,13 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
     """
     observation, document = _held_remark(uow, observation_id, plan_key)
     carrying.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
+
+
+def _at_work(uow: UnitOfWork, plan_key: str) -> Document:
+    document = documents.get_document(uow.session, plan_key)
+    if document.state in FINAL_STATES:
+        raise PlanClosed(f"Expected a plan at work, but {plan_key} is {document.state}.", state=document.state)
+    return document
 
 
 def _held_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:

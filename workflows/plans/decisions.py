@@ -14,6 +14,7 @@ from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.errors import ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
+from workflows.plans.results import tell_decided
 from workflows.plans.states import (
     NEEDS_REASON,
     Body,
@@ -93,6 +94,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
     if about.document is not None:
         for remark in remarks:
             observe(session, about, remark, decision=kept, now=now)
+        tell_decided(session, about.document, kept)
     return kept
 
 

@@ -99,20 +99,6 @@ def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.d
     return edition
 
 
-def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
-    """Return the draft that files may be added to; makes the next edition when the last one is sealed."""
-    last = session.scalar(
-        select(Edition)
-        .where(Edition.document_id == document.id)
-        .order_by(Edition.number.desc())
-        .limit(1)
-        .with_for_update()
-    )
-    if last is not None and last.state == EditionState.DRAFT:
-        return last
-    return add_edition(session, document, actor=actor, now=now)
-
-
 def ensure_draft(session: Session, edition: Edition) -> None:
     """Refuse to change what was sent on or decided; from now on nobody else seals it before this transaction ends.
 

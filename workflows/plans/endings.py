@@ -8,19 +8,27 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.organization.roles import group
 from workflows.plans.carrying import carry_the_rest
 from workflows.plans.inputs import carry_over_the_rest
 from workflows.plans.models import Decision, Document
+from workflows.plans.parties import Parties
+from workflows.plans.results import tell_ended
 from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState, Outcome
 
 _WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
 _ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED: Outcome.REJECT}
 
 
-def wind_up(session: Session, document: Document, *, actor: engine.Actor, now: dt.datetime) -> None:
-    """Hand on what a plan leaves that is announced, stays unchanged or was not approved; nothing while it goes on."""
-    if document.state in FINAL_STATES:
-        _hand_on(session, document, reason=_reason(session, document), actor=actor, now=now)
+def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:
+    """Hand on what a plan leaves that is announced, stays unchanged or was not approved, and tell all who took part."""
+    if document.state not in FINAL_STATES:
+        return
+    reason = _reason(session, document)
+    _hand_on(session, document, reason=reason, actor=actor, now=now)
+    offices = [*parties.owing_data(session, document.unit, now), *parties.of_consultation(session, document.unit, now)]
+    groups = {group(office.role, office.unit) for office in offices if office.unit}
+    tell_ended(session, document, groups, reason=reason, actor=actor, now=now)
 
 
 def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
@@ -35,7 +43,7 @@ def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
 def _hand_on(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
     why = _WHY.get(DocumentState(document.state), CarriedBy.END)
     carry_the_rest(session, document, why, reason=reason, actor=actor, now=now)
-    carry_over_the_rest(session, document)
+    carry_over_the_rest(session, document, now=now)
 
 
 def _reason(session: Session, document: Document) -> str:

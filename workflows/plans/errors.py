@@ -71,6 +71,12 @@ class ObservationNotDue(DomainError):
     code = "observation_not_due"
 
 
+class InputTooLate(DomainError):
+    """Expected an edition at work that a late input can go into, but the cluster has signed its plan."""
+
+    code = "input_too_late"
+
+
 class IntakeOpen(DomainError):
     """Expected a closed intake of a cycle under way, but plans are taken in already, or all are there."""
 

@@ -32,6 +32,8 @@ def add_file(
 ) -> PlanFile:
     """Attach a stored file to a draft edition, or to the plan as a whole; what is sent twice is there once.
 
+    It takes the place of a copy that has its kind and name.
+
     Raises:
         EditionFrozen: The edition does not change any more.
     """
@@ -44,9 +46,11 @@ def add_file(
         PlanFile.edition_id == place,
         PlanFile.role == role,
         PlanFile.name == clean,
-        PlanFile.sha256 == stored.sha256,
     )
-    known = session.scalar(same)
+    for copy in session.scalars(same.where(PlanFile.copied)).all():
+        session.delete(copy)
+    session.flush()
+    known = session.scalar(same.where(PlanFile.sha256 == stored.sha256))
     if known is not None:
         return known
     file = PlanFile(
@@ -113,7 +117,8 @@ def ensure_room(session: Session, document: Document, *, coming: int, quota: int
         FileRefused: There would be more.
     """
     session.refresh(document, with_for_update=True)
-    held = session.scalar(select(func.coalesce(func.sum(PlanFile.size), 0)).where(PlanFile.document_id == document.id))
+    sizes = select(func.coalesce(func.sum(PlanFile.size), 0))
+    held = session.scalar(sizes.where(PlanFile.document_id == document.id, ~PlanFile.copied))
     if int(held or 0) + coming > quota:
         raise FileRefused(
             f"Expected at most {quota} bytes of files with {document.plan_key}, but there would be more.",

@@ -4,17 +4,23 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
+from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.plans.cycles import due_row, units_of
-from workflows.plans.documents import find_document
+from workflows.plans.documents import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document
-from workflows.plans.states import InputState
-from workflows.plans.values import code, mapping, text
+from workflows.plans.results import tell_input
+from workflows.plans.sendings import sent_last
+from workflows.plans.states import FINAL_STATES, DocumentState, InputState
+from workflows.plans.values import mapping, text
+
+ACCEPT: Final = "accept"
+"""The outcome by which a late input is taken into the edition at work."""
 
 
 def ask_for_data(session: Session, document: Document, agencies: Sequence[Mapping[str, str]]) -> None:
@@ -83,22 +89,23 @@ def submit_input(
     values = mapping(given)
     closed = cluster.inputs_closed_at is not None
     due = due_row(session, cycle, "cluster_inputs", cluster.unit)
-    session.add(
-        ClusterInput(
-            document_id=cluster.id,
-            province=province.unit,
-            projects=text(values, "projects"),
-            summary=text(values, "summary"),
-            received_at=now,
-            sent_by=actor.id,
-            late=due is not None and now > due.due,
-            state=InputState.ADDENDUM if closed else InputState.RECEIVED,
-            comment="",
-        )
+    sent = ClusterInput(
+        document_id=cluster.id,
+        province=province.unit,
+        projects=text(values, "projects"),
+        summary=text(values, "summary"),
+        received_at=now,
+        sent_by=actor.id,
+        late=due is not None and now > due.due,
+        state=InputState.ADDENDUM if closed else InputState.RECEIVED,
+        comment="",
     )
+    session.add(sent)
     session.flush()
+    if cluster.state in FINAL_STATES:  # nobody is there any more to settle it
+        _settle(session, cluster, [sent], InputState.CARRIED_OVER, now=now)
     key = input_key(cluster.plan_key, province.unit)
-    return {"unit": province.unit, "name": home.name, "late": closed, "key": key}
+    return {"unit": province.unit, "name": home.name, "late": closed, "key": key, "signed": is_signed(cluster)}
 
 
 def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:
@@ -129,30 +136,54 @@ def missing_of(session: Session, cycle: Cycle, cluster: Document) -> list[CycleU
     return [unit for unit in _member_units(session, cycle, cluster) if unit.unit not in came]
 
 
-def settle_addendum(session: Session, cluster: Document, addendum: object) -> None:
-    """Take a late input into this edition, or carry it over to the next."""
+def is_signed(cluster: Document) -> bool:
+    """Tell whether a cluster's edition takes nothing in any more; one that a body has sent back does again."""
+    return cluster.state not in (DocumentState.PLANNED, DocumentState.DRAFTING, DocumentState.RETURNED)
+
+
+def settle_addendum(session: Session, cluster: Document, addendum: object, *, now: dt.datetime) -> None:
+    """Take a late input into this edition, or keep it for an addendum or the next; once it is signed, only that."""
     values = mapping(addendum)
-    state = InputState.ACCEPTED if values.get("outcome") == "accept" else InputState.CARRIED_OVER
-    waiting = session.scalars(
-        select(ClusterInput).where(
-            ClusterInput.document_id == cluster.id,
-            ClusterInput.province == text(values, "province"),
-            ClusterInput.state == InputState.ADDENDUM,
-        )
-    )
+    taken = values.get("outcome") == ACCEPT and not is_signed(cluster)
+    of_province = ClusterInput.province == text(values, "province")
+    waiting = _inputs(session, cluster, of_province & (ClusterInput.state == InputState.ADDENDUM))
     for row in waiting:
-        row.state = code(InputState, state)
         row.comment = text(values, "comment")
-    session.flush()
+    _settle(session, cluster, waiting, InputState.ACCEPTED if taken else InputState.CARRIED_OVER, now=now)
 
 
-def carry_over_the_rest(session: Session, cluster: Document) -> None:
-    """When the plan is published, late inputs that nobody settled belong to the next edition."""
-    waiting = session.scalars(
-        select(ClusterInput).where(ClusterInput.document_id == cluster.id, ClusterInput.state == InputState.ADDENDUM)
-    )
-    for row in waiting:
-        row.state = InputState.CARRIED_OVER
+def keep_what_came_after(session: Session, cluster: Document, *, now: dt.datetime) -> None:
+    """Keep for later what was to be taken in, but came when the files of the signed edition were sealed already."""
+    number = sent_last(session, cluster)
+    sealed_at = get_edition(session, cluster, number).sealed_at if number is not None else None
+    if sealed_at is None:
+        return
+    after = (ClusterInput.state == InputState.ACCEPTED) & (ClusterInput.received_at > sealed_at)
+    missed = _inputs(session, cluster, after)
+    for row in missed:
+        row.comment = ""  # it said why it was to be taken in
+    _settle(session, cluster, missed, InputState.CARRIED_OVER, now=now)
+
+
+def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime) -> None:
+    """When a plan has come to its end, the inputs that are in no announced edition belong to the next one."""
+    left = ClusterInput.state != InputState.CARRIED_OVER
+    if cluster.state == DocumentState.ANNOUNCED:
+        keep_what_came_after(session, cluster, now=now)
+        left = ClusterInput.state == InputState.ADDENDUM
+    _settle(session, cluster, _inputs(session, cluster, left), InputState.CARRIED_OVER, now=now)
+
+
+def _inputs(session: Session, cluster: Document, which: ColumnElement[bool]) -> Sequence[ClusterInput]:
+    return session.scalars(select(ClusterInput).where(ClusterInput.document_id == cluster.id, which)).all()
+
+
+def _settle(
+    session: Session, cluster: Document, inputs: Sequence[ClusterInput], state: InputState, *, now: dt.datetime
+) -> None:
+    for row in inputs:
+        row.state = state
+        tell_input(session, cluster, row, now=now)
     session.flush()
 
 

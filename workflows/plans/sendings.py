@@ -47,6 +47,12 @@ def send_on(
             last=last,
             why="older",
         )
+    if not reason and _is_a_returned_copy(session, document, edition):
+        raise ReasonRequired(
+            f"Expected a reason why edition {edition.number} is but a copy of the one that was returned, but got none.",
+            edition=edition.number,
+            why="copy",
+        )
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
@@ -142,6 +148,12 @@ def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
     return session.scalars(
         select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
     ).all()
+
+
+def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
+    if not all(file.copied for file in files_of(session, edition)):
+        return False
+    return session.scalar(_returns(document).where(Decision.edition_hash == edition.hash).limit(1)) is not None
 
 
 def _reason(event: engine.events.TaskCompleted) -> str:

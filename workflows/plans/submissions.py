@@ -13,7 +13,8 @@ from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
 from workflows.plans.enclosures import MEETING, SENDING_STEPS, SIGNING, SendingStep
-from workflows.plans.errors import CalendarRefused, NoticeTooShort, ReasonRequired
+from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
+from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
 from workflows.plans.states import Disposition, EditionState, Outcome
@@ -117,6 +118,12 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
         )
 
 
+def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    cluster = _document(session, event)
+    if cluster is not None and is_signed(cluster) and (event.outcome or text(event.variables, "outcome")) == ACCEPT:
+        raise InputTooLate
+
+
 def _answers(_session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     for row in rows(event.variables.get("answers")):
         code(Disposition, row.get("disposition"))
@@ -132,6 +139,7 @@ def _document(session: Session, event: engine.events.InstanceEvent) -> Document 
 _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted, dt.datetime], None]] = {
     ("planning-cycle", "draft_criteria"): _calendar,
     ("planning-cycle", "adopt_criteria"): _calendar,
+    ("cluster-plan", "settle_addendum"): _addendum,
     ("consultation", "plan_meeting"): _notice,
     ("consultation", "answer"): _answers,
 }

@@ -16,8 +16,9 @@ from workflows.files.errors import FileRefused
 from workflows.files.kinds import DOCX, PDF
 from workflows.files.limits import Limits
 from workflows.files.store import DirectoryStore
+from workflows.plans.copies import working_edition
 from workflows.plans.decisions import About, open_observations, record
-from workflows.plans.documents import add_edition, files_of, submit, working_edition
+from workflows.plans.documents import add_edition, files_of, submit
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.files import add_file, remove_file
 from workflows.plans.models import Cycle, Document, Edition, PlanFile

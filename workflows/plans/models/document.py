@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy import ForeignKey, UniqueConstraint, false
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
@@ -89,3 +89,4 @@ class PlanFile(Base):
     uploaded_at: Mapped[Moment]
     uploaded_by: Mapped[Txt]
     capacity: Mapped[Txt]
+    copied: Mapped[bool] = mapped_column(server_default=false())  # from the edition before: it takes no more room

@@ -28,6 +28,7 @@ from workflows.plans.queries.registers import (
     editions_of,
     files_of_plan,
     inputs_to,
+    kept_for,
     owed_to,
     returned_to,
     sendings_of,
@@ -76,6 +77,7 @@ class PlanPage:
     consultations: tuple[ConsultationView, ...]
     owed: tuple[OwedView, ...]
     inputs: tuple[InputView, ...]
+    kept_inputs: tuple[InputView, ...]  # by earlier plans, for this one
     sendings: tuple[SendingView, ...]
     returned: ReturnView | None
     submitted_at: dt.datetime | None
@@ -135,6 +137,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         consultations=consultations_of(session, document),
         owed=owed_to(session, document),
         inputs=inputs_to(session, document) if document.level == Level.CLUSTER else (),
+        kept_inputs=kept_for(session, document) if document.level == Level.CLUSTER else (),
         sendings=sendings_of(session, document),
         returned=returned_to(session, document),
         submitted_at=document.submitted_at,

@@ -15,6 +15,7 @@ from workflows.plans.models import (
     Attendance,
     ClusterInput,
     Consultation,
+    Cycle,
     CycleUnit,
     DataReturn,
     Decision,
@@ -28,8 +29,10 @@ from workflows.plans.models import (
 from workflows.plans.package import kept_with, package_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import AGAINST, Outcome, Presence, Sector
+from workflows.plans.states import AGAINST, DocumentState, InputState, Outcome, Presence, Sector
 from workflows.plans.verdicts import Verdict, verdicts_on
+
+_YEARS_BACK = 10
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +48,7 @@ class FileView:
     uploaded_at: dt.datetime
     uploaded_by: str
     edition: int | None
+    copied: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -317,11 +321,29 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     return tuple(views)
 
 
+def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
+    """Return the inputs that earlier plans of a cluster have kept, since the last one that was announced."""
+    year = select(Cycle.fiscal_year).where(Cycle.id == document.cycle_id).scalar_subquery()
+    earlier = session.scalars(
+        select(Document)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.unit == document.unit, Cycle.fiscal_year < year)
+        .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
+        .limit(_YEARS_BACK)
+    )
+    kept: list[InputView] = []
+    for plan in earlier.all():
+        kept += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
+        if plan.state == DocumentState.ANNOUNCED:
+            break
+    return tuple(kept)
+
+
 def _file(file: PlanFile, numbers: dict[int, int]) -> FileView:
     number = numbers.get(file.edition_id) if file.edition_id is not None else None
     return FileView(
         file.id, file.role, file.name, file.media_type, file.size, file.sha256, file.uploaded_at, file.uploaded_by,
-        number,
+        number, file.copied,
     )  # fmt: skip
 
 

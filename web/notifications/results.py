@@ -1,0 +1,51 @@
+"""Results in words: what was decided on a plan, why, and what follows for the reader."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web import labels
+from workflows.plans.results import Next
+from workflows.plans.states import DocumentState, InputState
+from workflows.plans.values import number, text
+
+_WITHOUT_A_BODY: dict[str, LazyString] = {
+    DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
+    DocumentState.UNCHANGED: _l("The plan of %(unit)s is not revised this year."),
+    DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
+    InputState.ACCEPTED: _l("%(unit)s takes the late input of your province into this edition."),
+    InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
+}
+_NEXT: dict[str, LazyString] = {
+    Next.REVISE: _l("The unit begins the revised edition."),
+    Next.SIGN_UNCHANGED: _l("The letter that says so is to be signed."),
+    Next.SIGN: _l("The plan is to be signed and handed in."),
+    Next.CORRECT: _l("The unit has to correct the plan and send it again."),
+    Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
+    Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
+    Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
+    Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
+    Next.FOLLOW: _l("Please let projects and budget requests follow it."),
+    Next.KEEP: _l("Please go on with the plan in force."),
+    Next.NOTHING: _l("You need not do anything."),
+}
+
+
+def name_result(facts: Mapping[str, object], unit: str) -> str:
+    """Return the result alone, short enough for the subject of a letter."""
+    body, outcome = text(facts, "body"), text(facts, "outcome")
+    if not body:
+        return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
+    said = {"body": labels.label(labels.BODIES, body), "outcome": labels.label(labels.OUTCOMES, outcome)}
+    return str(_("%(body)s on the plan of %(unit)s: “%(outcome)s”.", unit=unit, **said))
+
+
+def say_result(facts: Mapping[str, object], unit: str) -> str:
+    """Return the result with what follows from it."""
+    count = number(facts, "remarks")
+    remarks = ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count or 0)
+    return " ".join([name_result(facts, unit), str(_NEXT[text(facts, "next")]), *([remarks] if count else [])])

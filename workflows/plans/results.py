@@ -1,0 +1,140 @@
+"""Tells units and offices of each result: what was decided on a plan, why, and what they have to do."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.notifications import MessageKind, Notice, notify
+from workflows.organization.directory import holders_of_any
+from workflows.organization.roles import group
+from workflows.plans.documents import drafters_of
+from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
+from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
+
+
+class Next(StrEnum):
+    """What follows from a result for those who are told."""
+
+    REVISE = "revise"
+    SIGN_UNCHANGED = "sign_unchanged"
+    SIGN = "sign"
+    CORRECT = "correct"
+    ANSWER_REJECTION = "answer_rejection"
+    NEXT_MEETING = "next_meeting"
+    NEXT_BODY = "next_body"
+    ANNOUNCE = "announce"
+    FOLLOW = "follow"  # the announced plan
+    KEEP = "keep"  # the plan in force
+    NOTHING = "nothing"
+
+
+_OF_A_UNIT: Final = {
+    Level.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
+    Level.CLUSTER: ("cluster_office", "cluster_committee", "cluster_head"),
+}
+_BY_OUTCOME: Final[Mapping[str, Next]] = {
+    Outcome.REVISE: Next.REVISE,
+    Outcome.NO_CHANGE: Next.SIGN_UNCHANGED,
+    Outcome.RETURN: Next.CORRECT,
+    Outcome.REJECT: Next.ANSWER_REJECTION,
+    Outcome.DEFER: Next.NEXT_MEETING,
+}
+_BY_BODY: Final[Mapping[str, Next]] = {
+    Body.PROVINCE_COMMITTEE: Next.SIGN,
+    Body.CLUSTER_COMMITTEE: Next.SIGN,
+    Body.CABINET: Next.ANNOUNCE,
+}
+_AT_ONCE: Final = frozenset({Next.CORRECT, Next.ANSWER_REJECTION})
+
+
+def tell_decided(session: Session, document: Document, decision: Decision) -> None:
+    """Tell a unit what a body has decided on its plan; what sends it back does not wait for the morning."""
+    then = _next(decision)
+    remarks = session.scalar(
+        select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
+    )
+    said = {"body": decision.body, "outcome": decision.outcome, "reason": decision.comment, "remarks": remarks}
+    # Its drafters hear at once of their task, with the reason.
+    at_once = set(_of_unit(document.level, document.unit)) - {drafters_of(document)} if then in _AT_ONCE else set()
+    _tell(
+        session,
+        document,
+        _of_unit(document.level, document.unit),
+        said | {"next": then},
+        key=f"decision:{decision.id}",
+        by=decision.actor,
+        now=decision.at,
+        at_once=at_once,
+    )
+
+
+def tell_ended(
+    session: Session, document: Document, offices: Collection[str], *, reason: str, actor: Actor, now: dt.datetime
+) -> None:
+    """Tell a unit, its offices, and its cluster or members, which plan holds from now on."""
+    then = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
+    groups = [*_of_unit(document.level, document.unit), *_beside(session, document), *offices]
+    said = {"outcome": document.state, "reason": reason, "next": then}
+    _tell(session, document, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
+
+
+def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: dt.datetime) -> None:
+    """Tell a province whether its input is in this edition of its cluster's plan."""
+    said = {"outcome": sent.state, "reason": sent.comment, "next": Next.NOTHING}
+    groups = [group("province_strategy", sent.province)]
+    _tell(session, cluster, groups, said, key=f"input:{sent.id}:{sent.state}", by="", now=now)
+
+
+def _next(decision: Decision) -> Next:
+    if decision.outcome in _BY_OUTCOME:
+        return _BY_OUTCOME[decision.outcome]
+    if decision.subject == Subject.REVIEW:  # noted by the nation, or left out: then the plan is revised
+        return Next.NOTHING if decision.body == Body.CENTRAL_TEAM else Next.REVISE
+    return _BY_BODY.get(decision.body, Next.NEXT_BODY)
+
+
+def _of_unit(level: str, unit: str) -> list[str]:
+    return [group(role, unit) for role in _OF_A_UNIT[Level(level)]]
+
+
+def _beside(session: Session, document: Document) -> list[str]:
+    """Return those who write the plans beside one: of the members of a cluster, of the cluster of a province."""
+    if document.level == Level.PROVINCE:
+        cluster = session.get_one(CycleUnit, (document.cycle_id, document.unit)).cluster
+        return [group("cluster_office", cluster)] if cluster else []
+    members = select(CycleUnit.unit).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.cluster == document.unit)
+    return [group("province_strategy", member) for member in session.scalars(members)]
+
+
+def _tell(
+    session: Session,
+    document: Document,
+    groups: Collection[str],
+    said: Mapping[str, object],
+    *,
+    key: str,
+    by: str,
+    now: dt.datetime,
+    at_once: Collection[str] = (),
+) -> None:
+    """Tell each who acts in one of these positions once; nobody of their own act."""
+    positions = {holder.person: holder.position for holder in holders_of_any(session, groups, now)}
+    notices = [
+        Notice(
+            person_id=person,
+            kind=MessageKind.PLAN_RESULT,
+            key=f"result:{key}",
+            facts={**said, "business_key": document.plan_key, "group": position, "as": "concerned"},
+            urgent=position in at_once,
+        )
+        for person, position in sorted(positions.items())
+        if person != by
+    ]
+    notify(session, notices, now=now)
