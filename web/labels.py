@@ -315,8 +315,12 @@ def label(table: dict[str, LazyString], code: object) -> str:
 
 def decision_word(decision: DecisionView) -> str:
     """Return an outcome in the word that its body chose; where none was kept, in that of its shipped form."""
-    of_cabinet = decision.body == "cabinet" and decision.subject == "plan"
-    return decision.word or label(CABINET_OUTCOMES if of_cabinet else OUTCOMES, decision.outcome)
+    return word_of(decision.body if decision.subject == "plan" else "", decision.outcome, decision.word)
+
+
+def word_of(body: str, outcome: str, word: str) -> str:
+    """Return the same of what a body has said on a plan."""
+    return word or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
 
 
 def outcome_word(details: Mapping[str, object]) -> str:

@@ -131,6 +131,8 @@ def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted
     plan = bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-50')}?tab=all").text
     assert "คณะรัฐมนตรี: อนุมัติ" in text_of(plan, "//*[@class='edition-decision']")
     (address, _other) = corrections(bodies, cabinet)
+    assert "“อนุมัติ”" in bodies.browser("governor@TH-50").get("/notifications").text
+    assert "แก้ไขบันทึกผลการพิจารณาแผนของจังหวัดลำปาง" in bodies.browser("governor@TH-52").get("/notifications").text
     others = bodies.browser(NESDC).post(f"/tasks/{cabinet.id}{address}", MEETING | WHY | {"v:decision": "note"})
     assert others.status_code in {404, 409}
     bodies.do("circulate", LETTER)
@@ -143,6 +145,7 @@ def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(b
 
     recall(bodies, region)
     assert bodies.open("TH-52") == []
+    assert "ถอนผลการพิจารณาแผนของจังหวัดลำปาง" in bodies.browser("governor@TH-52").get("/notifications").text
     assert "ไม่ครบ" not in text_of(bodies.page(bodies.task("regional_review")).text, "//*[@data-list-row]")
     recall(bodies, region)
     assert agenda(bodies, "policy_resolution") == []

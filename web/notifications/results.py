@@ -10,7 +10,7 @@ from flask_babel import lazy_gettext as _l
 
 from web import labels
 from workflows.plans.results import Next
-from workflows.plans.states import DocumentState, InputState
+from workflows.plans.states import DocumentState, InputState, Outcome
 from workflows.plans.values import number, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
@@ -27,6 +27,7 @@ _NEXT: dict[str, LazyString] = {
     Next.CORRECT: _l("The unit has to correct the plan and send it again."),
     Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
     Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
+    Next.DECIDES_AGAIN: _l("The body will decide anew; until then the unit need not do anything."),
     Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
     Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
     Next.FOLLOW: _l("Please let projects and budget requests follow it."),
@@ -40,8 +41,13 @@ def name_result(facts: Mapping[str, object], unit: str) -> str:
     body, outcome = text(facts, "body"), text(facts, "outcome")
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
-    said = {"body": labels.label(labels.BODIES, body), "outcome": labels.label(labels.OUTCOMES, outcome)}
-    return str(_("%(body)s on the plan of %(unit)s: “%(outcome)s”.", unit=unit, **said))
+    said = {"body": labels.label(labels.BODIES, body), "unit": unit}
+    said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
+    if outcome == Outcome.RECALLED:
+        return str(_("%(body)s has taken back its result on the plan of %(unit)s.", **said))
+    if facts.get("corrected"):
+        return str(_("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said))
+    return str(_("%(body)s on the plan of %(unit)s: “%(outcome)s”.", **said))
 
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:

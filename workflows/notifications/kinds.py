@@ -29,7 +29,7 @@ class MessageKind(StrEnum):
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
 
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
-    decision also `body` and `remarks` (how many came with it).
+    decision also `body`, its own `word`, `remarks` (how many came with it) and whether it is `corrected`.
 
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
     down), `from` and `until` (moments; null without an end).

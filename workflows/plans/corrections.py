@@ -19,6 +19,7 @@ from workflows.plans.documents import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired, ValueRefused
 from workflows.plans.models import Carrying, Cycle, Decision, Observation, Step
 from workflows.plans.recorded import Recorded, recorded_in, steps_after
+from workflows.plans.results import tell_decided
 from workflows.plans.states import FORWARD, Body, ObservationState, Outcome, StepState, Subject
 from workflows.plans.values import code, day, lines, text
 
@@ -110,6 +111,7 @@ def add_version(uow: UnitOfWork, recorded: Recorded, changes: Mapping[str, objec
     uow.session.flush()
     if recorded.document is not None:
         _follow_remarks(uow, recorded, new)
+        tell_decided(uow.session, recorded.document, new)
 
 
 def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:

@@ -28,6 +28,7 @@ class Next(StrEnum):
     CORRECT = "correct"
     ANSWER_REJECTION = "answer_rejection"
     NEXT_MEETING = "next_meeting"
+    DECIDES_AGAIN = "decides_again"
     NEXT_BODY = "next_body"
     ANNOUNCE = "announce"
     FOLLOW = "follow"  # the announced plan
@@ -45,6 +46,7 @@ _BY_OUTCOME: Final[Mapping[str, Next]] = {
     Outcome.RETURN: Next.CORRECT,
     Outcome.REJECT: Next.ANSWER_REJECTION,
     Outcome.DEFER: Next.NEXT_MEETING,
+    Outcome.RECALLED: Next.DECIDES_AGAIN,
 }
 _BY_BODY: Final[Mapping[str, Next]] = {
     Body.PROVINCE_COMMITTEE: Next.SIGN,
@@ -60,14 +62,22 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
     remarks = session.scalar(
         select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
     )
-    said = {"body": decision.body, "outcome": decision.outcome, "reason": decision.comment, "remarks": remarks}
+    said = {
+        "body": decision.body,
+        "outcome": decision.outcome,
+        "word": decision.word,
+        "reason": decision.correction if then is Next.DECIDES_AGAIN else decision.comment,
+        "corrected": decision.corrects is not None,
+        "remarks": remarks,
+        "next": then,
+    }
     # Its drafters hear at once of their task, with the reason.
     at_once = set(_of_unit(document.level, document.unit)) - {drafters_of(document)} if then in _AT_ONCE else set()
     _tell(
         session,
         document,
         _of_unit(document.level, document.unit),
-        said | {"next": then},
+        said,
         key=f"decision:{decision.id}",
         by=decision.actor,
         now=decision.at,
