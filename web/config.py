@@ -14,6 +14,7 @@ from urllib.parse import urlsplit
 from web.hosts import is_public_name
 from web.providers import Provider, missing_beside
 from web.setting_values import MIN_SECRET, READERS
+from web.settings_file import MACHINE
 from web.settings_file import VARIABLE as FILE_VARIABLE
 from workflows.files.kinds import USUAL
 
@@ -83,6 +84,7 @@ class Settings:
     backups_kept: int = 14  # good ones, whatever their age
     log_level: str = "INFO"
     log_format: str = "json"  # or "text"
+    settings: Path | None = field(default=None, compare=False)  # the file that they were read from
 
     @classmethod
     def from_env(
@@ -141,6 +143,11 @@ class Settings:
         if re.fullmatch(r"[!-?A-~]+", sender.rpartition("@")[0]) and is_public_name(sender.rpartition("@")[2]):
             return f"mailto:{sender}"
         return f"https://{site.hostname}" if site.scheme == "https" and is_public_name(site.hostname or "") else ""
+
+    @property
+    def own_file(self) -> Path | None:
+        """The settings file of an installation in a folder of its own; None for that of the machine."""
+        return None if self.settings == MACHINE else self.settings
 
     def with_secret(self, secret_key: str) -> Settings:
         """Return these settings with a secret key."""

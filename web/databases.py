@@ -8,7 +8,7 @@ from contextlib import closing, contextmanager
 from pathlib import Path
 from typing import Final
 
-from sqlalchemy import inspect, make_url
+from sqlalchemy import Connection, inspect, make_url, text
 
 from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
 from web.service_account import may, own_account
@@ -43,8 +43,10 @@ def shown(database_url: str) -> str:
     return make_url(database_url).difference_update_query(_SECRETS).render_as_string(hide_password=True)
 
 
-def revision_at(database_url: str) -> str | None:
+def revision_at(database_url: str, *, patience: float | None = None) -> str | None:
     """Name the revision of a database, None where there is none or it is empty; nothing is made or changed by looking.
+
+    A server has `patience` seconds for each answer, where that is given.
 
     Raises:
         DatabaseUnavailable: This account may not use the file.
@@ -58,11 +60,18 @@ def revision_at(database_url: str) -> str | None:
             return None if row is None else str(row[0])
     if not is_kept(database_url):
         return None
-    database = open_database(database_url)
+    database = open_database(database_url, patience=patience)
     try:
         return current_revision(database)
     finally:
         database.dispose()
+
+
+def is_read_only(connection: Connection) -> bool:
+    """Tell whether a server refuses whatever is written: a standby does, and one that was set so."""
+    if connection.dialect.name != "postgresql":
+        return False
+    return bool(connection.scalar(text("SELECT current_setting('transaction_read_only') = 'on'")))
 
 
 def tables_at(database_url: str) -> set[str]:

@@ -10,6 +10,7 @@ from flask import Blueprint, Response, jsonify, request
 from engine import DatabaseUnavailable
 from web.access import public
 from web.composition import reading
+from web.databases import is_read_only
 from web.errors import RETRY_AFTER
 from web.operations.watching import look
 
@@ -22,24 +23,25 @@ _SILENT: Final = "worker_silent"
 def healthz() -> Response:
     """Answer 200 while the database can be read, else 503 with the reason; nothing about anybody.
 
-    A silent worker hinders nobody who is at work, so that it makes the answer `degraded` only; monitoring asks
-    `/healthz?worker=required`, which answers 503 then.
+    Beside a silent worker, or a database that takes no changes, the pages are still of use, so that these make the
+    answer `degraded` only; monitoring asks `/healthz?worker=required`, which answers 503 then.
     """
     try:
         with reading() as read:
             workers, now, due = look(read.session, read.now), read.now, read.jobs.earliest_due()
+            only_reads = is_read_only(read.session.connection())
     except DatabaseUnavailable as error:
         return _answer({"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"})
     age = round(workers[0].silence.total_seconds()) if workers else None
     alive = any(worker.lives for worker in workers)
     told: dict[str, object] = {
         "status": "ok",
-        "database": "ok",
+        "database": "read_only" if only_reads else "ok",
         "worker": {"heartbeat_age_seconds": age, "alive": alive},
         "oldest_due_seconds": max(0, round((now - due).total_seconds())) if due is not None else 0,
     }
-    if not alive:
-        told |= {"status": "degraded", "reason": _SILENT}
+    if only_reads or not alive:
+        told |= {"status": "degraded", "reason": "database_read_only" if only_reads else _SILENT}
         if request.args.get("worker") == "required":
             told["status"] = "unavailable"
     return _answer(told)

@@ -343,3 +343,10 @@ def cycle_date_words(date: CycleDate) -> str:
     if distance.number < 0:
         return str(_("%(days)s before “%(step)s”", days=days, step=step))
     return str(_("%(days)s after “%(step)s”", days=days, step=step))
+
+
+def trouble_in_words(trouble: str) -> str:
+    """Say what went wrong with a delivery, with the numbers that a mail server answered."""
+    code, _space, answer = trouble.partition(" ")
+    words = str(DELIVERY_TROUBLES.get(code, code))
+    return f"{words} ({answer})" if answer else words

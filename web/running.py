@@ -77,7 +77,9 @@ def _machine() -> str:
 
 
 def _mark(settings: Settings) -> str:
-    told = json.dumps(dataclasses.asdict(settings), default=_plain, sort_keys=True)
+    values = dataclasses.asdict(settings)
+    del values["settings"]  # by which way they came changes nothing
+    told = json.dumps(values, default=_plain, sort_keys=True)
     return hmac.new(settings.secret_key.encode() or b"none", told.encode(), hashlib.sha256).hexdigest()
 
 

@@ -25,6 +25,12 @@ def own_account() -> str:
     return _name_of(os.geteuid())
 
 
+def group_of(name: str) -> str:
+    """Name the group of an account; one that is still to be made gets a group of its own name."""
+    account = account_named(name)
+    return name if account is None else _group_name(account.pw_gid)
+
+
 def owner_of(path: Path) -> str:
     """Name the account to which a file belongs."""
     return _name_of(path.stat().st_uid)
@@ -106,10 +112,14 @@ def mending(path: Path, *, own: bool = False) -> str:
 
 
 def _own_group() -> str:
+    return _group_name(os.getegid())
+
+
+def _group_name(number: int) -> str:
     try:
-        return grp.getgrgid(os.getegid()).gr_name
+        return grp.getgrgid(number).gr_name
     except KeyError:
-        return str(os.getegid())
+        return str(number)
 
 
 def _name_of(number: int) -> str:

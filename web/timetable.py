@@ -15,6 +15,7 @@ from typing import Final
 
 from web import service_files
 from web.disks import is_shared
+from web.service_account import own_account
 
 BACKUP: Final = "backup"
 DOCTOR: Final = "doctor"
@@ -41,23 +42,28 @@ class Plan:
     mended_by: str = ""  # a command for root
 
 
-def plan_of(job: str, now: dt.datetime) -> Plan:
-    """Say when this machine will next run `saanphaen backup`, or `saanphaen doctor`, by itself."""
-    return _by_systemd(job) if service_files.SYSTEMD_RUNS.is_dir() else _by_cron(job, now)
+def plan_of(job: str, now: dt.datetime, *, own_file: Path | None) -> Plan:
+    """Say when this machine will next run `saanphaen backup`, or `saanphaen doctor`, for one installation.
+
+    That is the one with this settings file, or with None the machine's: the jobs of another do not count.
+    """
+    if service_files.SYSTEMD_RUNS.is_dir() and service_files.is_unit_of(own_file, f"saanphaen-{job}.service"):
+        return _by_systemd(job)
+    return _by_cron(job, now, own_file)
 
 
-def next_backup(folder: Path | None, now: dt.datetime) -> Plan | None:
+def next_backup(folder: Path | None, now: dt.datetime, *, own_file: Path | None) -> Plan | None:
     """Return what becomes of the backup; None where it is another machine's, or nobody has named a folder for any."""
-    if folder is None or service_files.is_for_workers_alone():
+    if folder is None or service_files.is_for_workers_alone(own_file):
         return None
-    plan = plan_of(BACKUP, now)
+    plan = plan_of(BACKUP, now, own_file=own_file)
     # On a shared disk another machine may make them: by their age one sees whether it does.
     return None if plan.state is State.MISSING and is_shared(folder) else plan
 
 
 def _by_systemd(job: str) -> Plan:
     timer = f"saanphaen-{job}.timer"
-    told = _ask_systemd(timer)
+    told = _ask("systemctl", "show", timer, "--property=ActiveState,NextElapseUSecRealtime")
     if "ActiveState=active" in told.splitlines():
         found = _NEXT.search(told)  # none while it is at work
         return Plan(State.PLANNED, dt.datetime.fromisoformat(f"{found[1]}+00:00") if found else None)
@@ -68,14 +74,14 @@ def _by_systemd(job: str) -> Plan:
     return Plan(State.MISSING, mended_by=start if is_there else f"saanphaen init && {start}")
 
 
-def _ask_systemd(timer: str) -> str:
-    """Return what systemd says of a timer, with times in UTC; nothing where it cannot be asked."""
-    program = shutil.which("systemctl")
+def _ask(name: str, *arguments: str) -> str:
+    """Return what a program of the machine says, with times in UTC; nothing where it cannot be asked."""
+    program = shutil.which(name)
     if program is None:
         return ""
     with suppress(subprocess.TimeoutExpired):
-        done = subprocess.run(  # noqa: S603 - systemd's own program, with a name of ours
-            [program, "show", timer, "--property=ActiveState,NextElapseUSecRealtime"],
+        done = subprocess.run(  # noqa: S603 - a program of the system, with words of ours
+            [program, *arguments],
             env=os.environ | {"TZ": "UTC", "LC_ALL": "C"},
             stdin=subprocess.DEVNULL,
             capture_output=True,
@@ -87,13 +93,13 @@ def _ask_systemd(timer: str) -> str:
     return ""
 
 
-def _by_cron(job: str, now: dt.datetime) -> Plan:
-    file = service_files.CRON
-    if not file.is_file():
-        return Plan(State.MISSING, mended_by="saanphaen init")
-    line = re.search(_LINE.format(job=job), file.read_text("utf-8"), re.MULTILINE)
+def _by_cron(job: str, now: dt.datetime, own_file: Path | None) -> Plan:
+    lines = service_files.cron_lines(own_file)
+    if own_file is not None:
+        lines += service_files.lines_of(own_file, _ask("crontab", "-u", own_account(), "-l"))
+    line = re.search(_LINE.format(job=job), "\n".join(lines), re.MULTILINE)
     if line is None:
-        return Plan(State.MISSING, mended_by=f"saanphaen init --print cron | grep 'saanphaen {job}' >>{file}")
+        return Plan(State.MISSING, mended_by=_writing_of(job, own_file))
     if not _cron_runs():
         return Plan(State.STOPPED, mended_by=service_files.start_of_cron())
     daily = _EACH_DAY.match(line[0])
@@ -102,6 +108,15 @@ def _by_cron(job: str, now: dt.datetime) -> Plan:
     here = now.astimezone()  # cron goes by the clock of the machine
     today = here.replace(minute=int(daily[1]), hour=int(daily[2]), second=0, microsecond=0)
     return Plan(State.PLANNED, today if today > here else today + dt.timedelta(days=1))
+
+
+def _writing_of(job: str, own_file: Path | None) -> str:
+    """Return the command that gives cron the line of a job."""
+    if own_file is not None:
+        return f"saanphaen init --print cron >{service_files.cron_file_of(own_file)}"
+    if not service_files.CRON.is_file():
+        return "saanphaen init"
+    return f"saanphaen init --print cron | grep 'saanphaen {job}' >>{service_files.CRON}"
 
 
 def _cron_runs() -> bool:

@@ -62,7 +62,7 @@ class Worker:
             if self._after_beat is not None:
                 self._after_beat(now)
             self.last_beat = now
-        except DatabaseUnavailable:
-            log.warning("worker_without_database", exc_info=True)
+        except DatabaseUnavailable as error:
+            log.warning("worker_without_database", extra={"reason": error.facts.get("reason", "")}, exc_info=True)
             return None
         return None if earliest is None else earliest - now

@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 import time
 from collections import deque
+from contextlib import suppress
 from typing import Final
 
 from sqlalchemy import Connection, Engine
@@ -67,10 +68,9 @@ class OpenConnections(MindsForks):
             self._door.release()
 
     def _take(self) -> Connection:
-        try:
+        with suppress(IndexError):
             return self._free.pop()
-        except IndexError:
-            return self._engine.connect()
+        return self._engine.connect()
 
     def take_back(self, connection: Connection) -> None:
         """Keep a connection for the next one, unless something is still going on in it."""

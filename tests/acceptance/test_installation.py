@@ -167,9 +167,9 @@ def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
 
 
 def _is_well(site: Installation) -> None:
-    """Let the doctor find nothing but that site and backups are on this machine alone."""
+    """Let the doctor find nothing but that site and backups are on this machine alone, where no timer is ours."""
     told = json.loads(site.run("saanphaen doctor --json", status=3))["checks"]
-    assert [one["check"] for one in told if one["status"] != "good"] == ["backups", "site_url"]
+    assert [one["check"] for one in told if one["status"] != "good"] == ["backups", "site_url", "nightly"]
 
 
 def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str) -> None:

@@ -162,3 +162,16 @@ def test_thai_labels_break_between_words_only(office: Office, address: str, desk
 
     assert "".join(lines) == label
     assert {"พิจารณา", "จังหวัด", "โครงการ"} <= set(lines)
+
+
+def test_many_positions_of_a_task_do_not_widen_its_page(
+    office: Office, address: str, desk: Page, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    title = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดเชียงใหม่, " * 4
+    monkeypatch.setattr(office.directory, "group_titles", lambda _session, groups: dict.fromkeys(groups, title))
+    sign_in(desk, address, "สมชาย ใจดี")
+
+    desk.goto(f"{address}/tasks/{office.start().id}")
+
+    expect(desk.locator(".chip", has_text="เชียงใหม่")).to_be_visible()
+    assert overflow(desk) <= 0

@@ -56,13 +56,14 @@ def test_only_what_is_surely_the_fault_of_address_or_letter_ends_it(
 
     sending.courier.deliver(EMAIL)
 
-    assert sending.log() == [(*log, 1)]
+    numbers = " ".join(word for word in answer.split() if word[0].isdigit())
+    assert sending.log() == [(log[0], f"{log[1]} {numbers}", 1)]
 
 
 @pytest.mark.parametrize(
     ("step", "answer", "trouble"),
     [
-        ("MAIL", "550 5.7.1 Sender not allowed", "sender_refused"),
+        ("MAIL", "550 5.7.1 Sender not allowed", "sender_refused 550 5.7.1"),
         ("MAIL", "452 4.3.1 Insufficient storage", "no_server"),
         ("greeting", "554 No service", "no_server"),  # RFC 5321, 3.1
     ],
@@ -159,3 +160,16 @@ def test_every_address_of_the_server_is_tried_until_one_greets(monkeypatch: pyte
         with pytest.raises(MailUnavailable) as refused:
             check(server, "plans@example.go.th")
     assert refused.value.reason == "sender_refused"
+
+
+@pytest.mark.parametrize(("answer", "is_told"), [("554 5.7.1 Relay access denied", True), ("450 4.2.0 Later", False)])
+def test_a_refusal_stands_above_the_messages_at_once(
+    sending: Sending, clerk: Clerk, caplog: pytest.LogCaptureFixture, answer: str, is_told: bool
+) -> None:
+    clerk.answers[ANN] = answer
+
+    sending.courier.deliver(EMAIL)
+
+    head = sending.office.browser("admin").get("/deliveries").text.partition("<h1>")[2].partition("<form")[0]
+    assert (f"({answer[:9]})" in head, "ไม่มีข้อความตกค้าง" in head) == (is_told, not is_told)
+    assert [vars(line)["answer"] for line in caplog.records if line.msg == "not_delivered"] == [answer[:9]]

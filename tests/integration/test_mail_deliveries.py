@@ -131,9 +131,9 @@ def test_each_answer_of_the_server_is_understood(sending: Sending, mail: PostOff
     assert sending.courier.deliver(EMAIL) == 1
 
     assert sending.log() == [
-        ("dead", "receiver_refused", 1),
-        ("waiting", "receiver_refused", 1),
-        ("dead", "message_refused", 1),
+        ("dead", "receiver_refused 550 5.1.1", 1),
+        ("waiting", "receiver_refused 452 4.2.2", 1),
+        ("dead", "message_refused 552 5.3.4", 1),
         ("sent", "", 1),
         ("dead", "no_address", 1),
     ]

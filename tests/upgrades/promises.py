@@ -131,7 +131,8 @@ def _routes(opened: engine.ProcessEngine) -> Told:
 def _settings() -> Told:
     # The words stand for what a setting that is not given means; a later version means the same.
     plain = Settings()
-    return {f"{PREFIX}{name.upper()}": _value(getattr(plain, name)) for name in Settings.__dataclass_fields__}
+    names = [name for name in Settings.__dataclass_fields__ if name != "settings"]  # the file, and no line of it
+    return {f"{PREFIX}{name.upper()}": _value(getattr(plain, name)) for name in names}
 
 
 def _value(value: object) -> str:

@@ -366,3 +366,23 @@ def test_the_doctor_reads_the_discovery_document_and_tries_the_emergency_account
     (finding,) = doctor.look(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
     assert finding.status is Status.FAILING  # it calls itself otherwise, so that no token of it would count
     assert site.provider.issuer in str(finding.message)
+
+
+def test_without_passwords_no_page_promises_one_or_misses_it(site: Site) -> None:
+    site.open_account(password=None)
+    admin = site.admin()
+    site.configure(emergency_account="admin", smtp_url="smtp://127.0.0.1:1", mail_from="plans@lampang.go.th")
+
+    users, steps = admin.get("/users").text, admin.get("/first-steps").text
+
+    assert ("ยังไม่เคยเข้าสู่ระบบ" in users, "ยังไม่มีรหัสผ่าน" in users) == (True, False)
+    assert ("เข้าสู่ระบบด้วยบัญชีของหน่วยงาน" in steps, "ตั้งรหัสผ่าน" in steps) == (True, False)
+
+
+def test_who_is_told_names_alone_hears_how_to_reach_them(site: Site) -> None:
+    before = site.visitor().get("/forgotten").text
+    site.configure(help_contact="โทร. 054 000 000")
+
+    after = site.visitor().get("/forgotten").text
+
+    assert ["หากไม่ทราบช่องทางติดต่อ" in page for page in (before, after)] == [True, False]

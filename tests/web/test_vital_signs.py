@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from tests.support.web import Office
 from web.operations import health_page
 from web.operations.life_signs import LATE_AFTER, TOLD_EVERY, LifeSign
 from web.operations.watching import Watch
+from web.settings_file import MACHINE
 from web.timetable import Plan, State
 from workflows.notifications.models import Delivery
 
@@ -88,12 +90,14 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     assert "ข้อความที่ส่งไม่สำเร็จ" in page
     assert "ไม่พบไฟล์สำรองข้อมูลบนเครื่องนี้" in page
     monkeypatch.setattr(health_page, "last_good", lambda _folder: dt.datetime(2026, 11, 23, 19, 15, tzinfo=dt.UTC))
+    parts = office.app.extensions["saanphaen"]
+    office.app.extensions["saanphaen"] = replace(parts, settings=replace(parts.settings, settings=MACHINE))
     night = Plan(State.PLANNED, dt.datetime(2026, 11, 24, 19, 15, tzinfo=dt.UTC))
-    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now: night)
+    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: night)
     page = office.browser("admin").get("/operations/health").text
     assert "<dd>24 พ.ย. 69 02:15 น.</dd>" in page
     assert "การสำรองข้อมูลครั้งต่อไป</dt><dd>25 พ.ย. 69 02:15 น.</dd>" in page
-    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now: Plan(State.STOPPED))
+    monkeypatch.setattr(health_page, "next_backup", lambda _folder, _now, **_whose: Plan(State.STOPPED))
     assert "จะไม่มีการสำรองข้อมูล" in office.browser("admin").get("/operations/health").text
 
 

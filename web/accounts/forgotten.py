@@ -74,6 +74,7 @@ def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
         return render_template(
             "accounts/forgotten.html",
             contact=whom_to_ask(read),
+            only_names=not settings.help_contact,
             passwords=not settings.emergency_account,
             is_sent=is_sent,
             login=request.form.get("login", ""),

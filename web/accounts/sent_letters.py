@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.labels import DELIVERY_STATES, DELIVERY_TROUBLES, MESSAGE_KINDS
+from web.labels import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
 from workflows.notifications.delivery_log import facts_of
 from workflows.notifications.models import Delivery
@@ -57,7 +57,7 @@ def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
             at=row.sent_at or row.created_at,
             state=DeliveryState(row.state),
             state_words=DELIVERY_STATES[DeliveryState(row.state)],
-            trouble=DELIVERY_TROUBLES.get(row.trouble, row.trouble),
+            trouble=trouble_in_words(row.trouble),
         )
         for row in rows
     ]

@@ -79,8 +79,9 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     """Write to the administrators where something is wrong, or always; where no letter can leave, say why."""
     from sqlalchemy.exc import SQLAlchemyError
 
-    from engine import DatabaseUnavailable, ProcessEngine
-    from web.doctor.letter import addresses_of_administrators, send_findings
+    from engine import DatabaseUnavailable
+    from web.doctor.letter import read_receivers, send_findings
+    from web.labels import DELIVERY_TROUBLES
     from web.mail import MailUnavailable
     from web.operations.words import NOBODY_IS_TOLD
 
@@ -92,22 +93,20 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     if not wrong and not always:
         return
     try:
-        engine = ProcessEngine.open(settings.database_url)
-        try:
-            with engine.reading() as read:
-                receivers = addresses_of_administrators(read.session, read.now)
-        finally:
-            engine.close()
+        receivers = read_receivers(settings)
         if not receivers:
             click.echo(f"No letter has left. {NOBODY_IS_TOLD}", err=True)
             return
-        send_findings(settings, receivers, wrong)
+        refused = send_findings(settings, receivers, wrong)
+        for receiver, refusal in refused.items():
+            click.echo(f"No letter has left for {receiver}: the mail server says {refusal.answer}.", err=True)
         if always:
-            click.echo(f"A letter has left for {', '.join(receivers)}.", err=True)
+            click.echo(f"A letter has left for {', '.join(one for one in receivers if one not in refused)}.", err=True)
     except (DatabaseUnavailable, SQLAlchemyError):
         click.echo("No letter has left: only the database knows the administrators.", err=True)
     except MailUnavailable as error:
-        click.echo(f"No letter has left: {error}", err=True)
+        why = DELIVERY_TROUBLES.get(error.reason, "") if error.answer else ""
+        click.echo(f"No letter has left: {error} {why}".rstrip(), err=True)
 
 
 def _chosen(name: str) -> struct_passwd:

@@ -53,7 +53,7 @@ def command(
     from web.cli.opening import named_file, read_settings
     from web.installing.beginning import begin
     from web.installing.interview import Interview
-    from web.installing.places import USUAL_ACCOUNT
+    from web.installing.places import usual_account
     from web.installing.services import FILES
     from web.service_account import owner_of_first
     from web.settings_file import place_for_new
@@ -62,7 +62,7 @@ def command(
     if shown is not None:
         settings = read_settings()
         owner = owner_of_first([settings.data_dir, path])
-        say(FILES[shown](path, settings, account or (USUAL_ACCOUNT if owner is None else owner.pw_name)).rstrip())
+        say(FILES[shown](path, settings, account or (usual_account(path) if owner is None else owner.pw_name)).rstrip())
         return
     with speaking(language):
         try:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import os
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import TYPE_CHECKING, Final
 
@@ -39,7 +40,7 @@ def read_settings(*, signs: bool = False) -> Settings:
         if name.startswith("PG") or name in _OF_LIBRARIES:
             os.environ.setdefault(name, setting.value)
     places = {name: file.place_of(name) for name in file.settings if name not in os.environ}
-    return Settings.from_env(add_file(os.environ, file), signs=signs, places=places)
+    return replace(Settings.from_env(add_file(os.environ, file), signs=signs, places=places), settings=file.path)
 
 
 def read_environment(*, signs: bool = False) -> Settings:

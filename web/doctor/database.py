@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import shlex
 import time
 from collections.abc import Iterator
 from typing import Final
@@ -27,16 +26,17 @@ from engine import (
 from web.anchoring.delivery import channels_of
 from web.anchoring.latest import is_anything_new, latest_anchor_at, undelivered
 from web.config import Settings
-from web.databases import revision_at, sqlite_file
-from web.doctor.findings import Finding, failing, good, warning
+from web.databases import is_read_only, revision_at
+from web.doctor.findings import Finding, Status, failing, good, warning
 from web.doctor.letter import addresses_of_administrators
 from web.doctor.providers import emergency_account
+from web.doctor.shut_out import shut_out
+from web.labels import trouble_in_words
 from web.operations.life_signs import LATE_AFTER
 from web.operations.models import WorkerSign
 from web.operations.unattended import unattended
-from web.operations.words import NOBODY_IS_TOLD, START_ONE
-from web.service_account import own_account
-from workflows.notifications.delivery_log import count_dead, waiting_since
+from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
+from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
 from workflows.organization.directory import filled
 from workflows.organization.last_administrator import administrators
 from workflows.organization.second_person import lowered
@@ -54,16 +54,14 @@ _SKEW_HARMFUL: Final = dt.timedelta(minutes=1)
 
 def look(settings: Settings) -> Iterator[Finding]:
     """Look at everything that the database tells; what cannot be asked is left out after the reason for it."""
+    patience = settings.database_patience.total_seconds()
     try:
-        if revision_at(settings.database_url) is None:
+        if revision_at(settings.database_url, patience=patience) is None:
             yield failing("database", _l("There is no installation in this database: `saanphaen init` begins one."))
             return
-        database = open_database(settings.database_url)
-    except DatabaseUnavailable as error:
-        yield _not_usable(settings, error)
-        return
-    except DBAPIError as error:
-        yield _silent(settings, error)
+        database = open_database(settings.database_url, patience=patience)
+    except (DatabaseUnavailable, DBAPIError) as error:
+        yield shut_out(settings, error)
         return
     except SQLAlchemyError:
         yield failing("database", _l("The address of the database cannot be used."))
@@ -71,38 +69,14 @@ def look(settings: Settings) -> Iterator[Finding]:
     try:
         yield from _look(settings, database)
     except (SQLAlchemyError, DatabaseUnavailable) as error:
-        yield _silent(settings, error)
+        yield shut_out(settings, error)
     finally:
         database.dispose()
 
 
-def _silent(settings: Settings, error: Exception) -> Finding:
-    words = _l("The database does not answer: see its file, which SAANPHAEN_DATABASE_URL names, and the disk.")
-    if sqlite_file(settings.database_url) is None:
-        words = _l(
-            "The database does not answer. On its server, “systemctl start postgresql” starts it; without systemd,"
-            " “pg_ctlcluster 15 main start” does. If it runs, see address and password in SAANPHAEN_DATABASE_URL."
-        )
-    return failing("database", words, kind=type(error).__name__)
-
-
-def _not_usable(settings: Settings, error: DatabaseUnavailable) -> Finding:
-    path = sqlite_file(settings.database_url)
-    if path is None or error.facts.get("reason") != "not_allowed":
-        return _silent(settings, error)
-    told = {"file": str(path.absolute()), "account": own_account()}
-    told["command"] = (
-        f"chown {told['account']}: {shlex.quote(str(path.absolute().parent))} {shlex.quote(told['file'])}*"
-    )
-    words = _l(
-        "The account %(account)s may not read and write the database %(file)s and its folder. As root: `%(command)s`",
-        **told,
-    )
-    return failing("database", words)
-
-
 def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
-    yield _answers(database)
+    answers = _answers(database)
+    yield answers
     revision, head = current_revision(database), head_revision()
     if revision != head:
         told = {"found": revision or "-", "wanted": head}
@@ -117,7 +91,8 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
     engine = ProcessEngine.open(settings.database_url)
     try:
         with engine.reading() as read:
-            yield _heartbeat(read.session, read.now)
+            if answers.status is not Status.FAILING:  # where nothing can be written no worker tells of itself
+                yield _heartbeat(read.session, read.now, how=how_to_start_a_worker(settings))
             yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
             yield _stuck(read)
             yield _messages(read.session, read.now)
@@ -149,7 +124,14 @@ def _answers(database: Engine) -> Finding:
         begun = time.perf_counter()
         connection.execute(text("SELECT 1"))
         took = time.perf_counter() - begun
+        only_reads = is_read_only(connection)
     facts = {"store": database.dialect.name, "seconds": round(took, 4)}
+    if only_reads:
+        words = _l(
+            "The database can be read, but nobody can save anything: its server is a standby, or has"
+            " default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or set that off."
+        )
+        return failing("database", words, cause="read_only", **facts)
     if took > _SLOW:
         return warning("database", _l("The database answers slowly."), **facts)
     return good("database", _l("The database answers."), **facts)
@@ -187,17 +169,17 @@ def _differs(seconds: float) -> LazyString:
     )
 
 
-def _heartbeat(session: Session, now: dt.datetime) -> Finding:
+def _heartbeat(session: Session, now: dt.datetime, *, how: LazyString) -> Finding:
     """Look for workers that live; a sign in the future is of before the clock was set back, and proves nothing."""
     told = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
     seen = session.scalars(told.limit(_MOST_WORKERS)).all()
     if not seen:
-        return failing("worker", _l("No worker has told of itself: what falls due is not done. %(how)s", how=START_ONE))
+        return failing("worker", _l("No worker has told of itself: what falls due is not done. %(how)s", how=how))
     age = max(now - seen[0], dt.timedelta())
     alive = sum(now - moment <= LATE_AFTER for moment in seen)
     facts = {"heartbeat_age_seconds": round(age.total_seconds()), "workers": alive}
     if age > LATE_AFTER:
-        words = _l("No worker has told of itself for %(time)s. %(how)s", time=_time_of(age), how=START_ONE)
+        words = _l("No worker has told of itself for %(time)s. %(how)s", time=_time_of(age), how=how)
         return failing("worker", words, **facts)
     return good("worker", _l("Workers that told of themselves lately: %(count)s.", count=alive), **facts)
 
@@ -262,6 +244,14 @@ def _messages(session: Session, now: dt.datetime) -> Finding:
     dead, since = count_dead(session), waiting_since(session, now)
     waits = now - since if since is not None else dt.timedelta()
     facts = {"dead_letters": dead, "oldest_waiting_seconds": round(waits.total_seconds())}
+    refused, trouble = refusals(session)
+    if refused:
+        told = _l(
+            "Messages that were refused, and are tried again: %(count)s. %(why)s",
+            count=refused,
+            why=LazyString(trouble_in_words, trouble),
+        )
+        return warning("messages", told, refused=refused, **facts)
     if dead:
         told = _l("Messages that did not reach their persons: %(count)s. See the page “Messages sent”.", count=dead)
         return warning("messages", told, **facts)

@@ -2,19 +2,26 @@
 
 from __future__ import annotations
 
+import re
+import shlex
 from collections.abc import Callable, Iterator
+from dataclasses import replace
 from functools import partial
+from pathlib import Path
 from typing import Final
 
+from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.config import Settings
-from web.doctor import database, in_force, machine, nightly, providers, scanner, sqlite, website
+from web.doctor import database, in_force, machine, mail, nightly, providers, scanner, sqlite, website
 from web.doctor.findings import Finding, failing
 from web.doctor.reading import certificates
 from web.service_account import own_account, unreadable_program
-from web.settings_file import MACHINE, SettingsFile
+from web.service_files import program_of
+from web.settings_file import SettingsFile
 
+_COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
     machine.secret_key,
     machine.pages,
@@ -25,7 +32,6 @@ _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
     sqlite.file_of_sqlite,
     machine.backups,
     website.site_url,
-    machine.mail,
     scanner.virus_scanner,
     machine.push,
     machine.anchors_key,
@@ -34,19 +40,30 @@ _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
 
 def examine(settings: Settings, file: SettingsFile | None = None) -> Iterator[Finding]:
     """Look over an installation, with the rights of the present account."""
+    own = settings.own_file
+    for found in _findings(settings, file):
+        yield found if own is None else replace(found, message=LazyString(_with_own_commands, found.message, own))
+
+
+def _with_own_commands(message: LazyString | str, own_file: Path) -> str:
+    """Let the commands that are advised name the settings: without, they would work on the machine's installation."""
+    return _COMMAND.sub(lambda _found: shlex.join(program_of(own_file)), str(message))
+
+
+def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding]:
     hidden = unreadable_program()
     if hidden is not None:  # nothing else could be looked at
         told = {"account": own_account(), "file": str(hidden)}
         yield failing("program", _l("The account %(account)s may not read %(file)s, a part of the program.", **told))
         return
-    yield from database.look(settings)
+    of_database = list(database.look(settings))
+    yield from of_database
     yield from providers.look(settings)
     yield from certificates()
     looks = [partial(look, settings) for look in _MACHINE]
+    looks.append(partial(mail.mail, settings, knows_receivers=any(one.check == "told" for one in of_database)))
     if file is not None:
-        looks.append(partial(machine.settings_file, file))
-        if file.path == MACHINE:  # for others `saanphaen init` leaves the timetable to whoever runs them
-            looks.append(partial(nightly.nightly, settings))
+        looks += [partial(machine.settings_file, file), partial(nightly.nightly, settings)]
     for look in looks:
         try:
             yield look()

@@ -18,7 +18,8 @@ def settings_in_force(settings: Settings) -> Finding:
     if not older:
         return good("settings_in_force", _l("Whatever runs here has the present settings."))
     numbers = " ".join(map(str, older))
-    if plan_of(DOCTOR, SystemClock().now()).state is State.MISSING:  # no services were written
+    # Only the machine's installation has services of known names, and only where they were written.
+    if settings.own_file is not None or plan_of(DOCTOR, SystemClock().now(), own_file=None).state is State.MISSING:
         words = _l(
             "Pages or workers still run with other settings: end them by `kill %(processes)s`, and start them again.",
             processes=numbers,

@@ -4,16 +4,17 @@ from __future__ import annotations
 
 import datetime as dt
 import socket
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from engine import ProcessEngine
 from web.accounts.models import Account, are_open
 from web.config import Settings
-from web.mail import read_address, send
+from web.mail import MailRefused, read_address, send
 from workflows.organization.models import Holding, Person, covers
 from workflows.organization.roles import ADMIN
 
@@ -32,8 +33,22 @@ def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]
     return [address for address in session.scalars(query) if address]
 
 
-def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[str]) -> None:
-    """Send what is wrong, a line each; without any it is a letter that tries the way.
+def read_receivers(settings: Settings) -> list[str]:
+    """Ask the database who gets the doctor's letters.
+
+    Raises:
+        DatabaseUnavailable: It does not answer.
+    """
+    engine = ProcessEngine.open(settings.database_url)
+    try:
+        with engine.reading() as read:
+            return addresses_of_administrators(read.session, read.now)
+    finally:
+        engine.close()
+
+
+def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[str]) -> Mapping[str, MailRefused]:
+    """Send what is wrong, a line each; without any it is a letter that tries the way. Returns for whom it was refused.
 
     Raises:
         MailUnavailable: The mail server does not take it.
@@ -48,4 +63,6 @@ def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[
             machine=machine,
         )
     text = "\n\n".join([about, *lines, settings.site_url]).rstrip() + "\n"
-    send(read_address(settings.smtp_url), sender=settings.mail_from, receivers=receivers, subject=count, text=text)
+    return send(
+        read_address(settings.smtp_url), sender=settings.mail_from, receivers=receivers, subject=count, text=text
+    )

@@ -1,4 +1,4 @@
-"""What the doctor looks at on the machine: keys, data folder, disk, mail, the built pages."""
+"""What the doctor looks at on the machine: keys, data folder, disk, the built pages."""
 
 from __future__ import annotations
 
@@ -21,7 +21,6 @@ from web.config import Settings
 from web.databases import sqlite_file
 from web.doctor.findings import Finding, Status, failing, good, warning
 from web.doctor.reading import denied
-from web.mail import MailUnavailable, check, read_address
 from web.notifications.push import PushNotInstalled, PushNotReady, signer
 from web.service_account import may, mending, own_account
 from web.service_files import is_for_workers_alone
@@ -93,7 +92,7 @@ def settings_file(file: SettingsFile) -> Finding:
 def backups(settings: Settings) -> Finding:
     """Look when the last good backup was made, by what really lies in the folder."""
     folder = settings.backup_dir
-    if is_for_workers_alone():
+    if is_for_workers_alone(settings.own_file):
         return good("backups", _l("This machine is for workers alone: another one makes the backups."))
     if folder is None:
         words = _l("No folder for backups is set, so that nobody sees whether there are any: see SAANPHAEN_BACKUP_DIR.")
@@ -163,24 +162,6 @@ def disk(settings: Settings) -> Finding:
     if usage.free < min(_LITTLE * usage.total, _LITTLE_BYTES):
         return warning("disk", _l("The disk of %(folder)s is filling up: %(megabytes)s MB are left.", **told), **facts)
     return good("disk", _l("%(megabytes)s MB are free on the disk of %(folder)s.", **told), **facts)
-
-
-def mail(settings: Settings) -> Finding:
-    """Ask the mail server for a sign of life, where one is set."""
-    if not settings.smtp_url:
-        return good("mail", _l("No mail server is set: nothing is sent by mail."), configured=False)
-    server = read_address(settings.smtp_url)
-    told = {"server": f"{server.host}:{server.port}", "sender": settings.mail_from}
-    try:
-        check(server, settings.mail_from)
-    except MailUnavailable as error:
-        words = _l("The mail server %(server)s does not take mail.", **told)
-        if error.reason == "sender_refused":
-            words = _l("The mail server %(server)s takes no mail from %(sender)s: see SAANPHAEN_MAIL_FROM.", **told)
-        if error.reason == "no_access":
-            words = _l("The mail server %(server)s does not accept name and password: see SAANPHAEN_SMTP_URL.", **told)
-        return failing("mail", words, configured=True, reason=error.reason)
-    return good("mail", _l("The mail server %(server)s answers.", **told), configured=True)
 
 
 def push(settings: Settings) -> Finding:

@@ -15,7 +15,8 @@ from web.timetable import DOCTOR, State, next_backup, plan_of
 def nightly(settings: Settings) -> Finding:
     """Look when the next backup is made, and whether somebody would hear of it if none is."""
     now = SystemClock().now()
-    backup, look = next_backup(settings.backup_dir, now), plan_of(DOCTOR, now)
+    backup = next_backup(settings.backup_dir, now, own_file=settings.own_file)
+    look = plan_of(DOCTOR, now, own_file=settings.own_file)
     for plan in (backup, look):
         if plan is not None and plan.state is State.STOPPED:
             words = _l(

@@ -13,32 +13,42 @@ from flask_babel import lazy_gettext as _l
 from web.config import Settings
 from web.doctor.findings import Finding, failing, good, warning
 from web.hosts import opens_here_only
-from web.operations.words import START_PAGES
+from web.operations.words import how_to_start_the_pages
 from web.outgoing import Answer, NoAnswer, get
 from web.service_files import is_for_workers_alone
 
 _PATIENCE: Final = 5  # seconds
+_TO_FIND_SILENCE: Final = 15  # seconds more, in which the pages greet a silent database and call it anew
 _LONGEST: Final = 10_000  # bytes of an answer
 _EVERYWHERE: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - who listens everywhere is asked here
 
 
 def website(settings: Settings) -> Finding:
-    """Ask the pages of this machine for a sign of life; what they say of the database is asked elsewhere."""
+    """Ask the pages of this machine for a sign of life; beside a database that hangs they take their time to say so."""
     host = _EVERYWHERE.get(settings.host, settings.host)
     told = {"address": f"http://{f'[{host}]' if ':' in host else host}:{settings.port}"}
     line = HTTPConnection(host, settings.port, timeout=_PATIENCE)
     try:
+        line.connect()
+        line.sock.settimeout(_time_to_answer(settings))
         line.request("GET", "/healthz")
         said = line.getresponse().read(_LONGEST)
     except (OSError, HTTPException) as error:
-        if is_for_workers_alone():
+        if is_for_workers_alone(settings.own_file):
             return good("website", _l("This machine is for workers alone: others have the pages."), **told)
-        words = _l("The pages do not answer at %(address)s. %(how)s", how=START_PAGES, **told)
+        words = _l("The pages do not answer at %(address)s. %(how)s", how=how_to_start_the_pages(settings), **told)
         return failing("website", words, kind=type(error).__name__, **told)
     finally:
         line.close()
     if not _is_ours(said):
         words = _l("Another program answers at %(address)s, where the pages should: see SAANPHAEN_PORT.", **told)
+        return failing("website", words, **told)
+    if str(json.loads(said).get("reason")).startswith("database_"):
+        words = _l(
+            "The pages run at %(address)s, but cannot use the database: see “database”. If that is well, they have"
+            " older settings or connections: start them anew.",
+            **told,
+        )
         return failing("website", words, **told)
     return good("website", _l("The pages answer at %(address)s.", **told), **told)
 
@@ -51,10 +61,10 @@ def site_url(settings: Settings) -> Finding:
     if opens_here_only(settings.site_url):
         words = _l("Links lead to %(address)s, which opens on this machine alone: see SAANPHAEN_SITE_URL.", **told)
         return warning("site_url", words)
-    if is_for_workers_alone():
+    if is_for_workers_alone(settings.own_file):
         return good("site_url", _l("Links lead to %(address)s.", **told))
     try:
-        said = _ask(settings.site_url)
+        said = _ask(settings.site_url, _time_to_answer(settings))
     except NoAnswer as error:
         return _silent(settings.site_url, str(error))
     if not _is_ours(said.body):
@@ -65,11 +75,15 @@ def site_url(settings: Settings) -> Finding:
     return good("site_url", _l("Links lead to %(address)s, where the pages answer.", **told))
 
 
-def _ask(site_url: str) -> Answer:
+def _time_to_answer(settings: Settings) -> float:
+    return settings.database_patience.total_seconds() + _TO_FIND_SILENCE
+
+
+def _ask(site_url: str, patience: float) -> Answer:
     host = (urlsplit(site_url).hostname or "").rstrip(".")
     address = f"{site_url.rstrip('/')}/healthz"
     trusts = ssl.create_default_context()
-    return get(address, allowed={host}, trusts=trusts, patience=_PATIENCE, whole_patience=2 * _PATIENCE)
+    return get(address, allowed={host}, trusts=trusts, patience=patience, whole_patience=patience + _PATIENCE)
 
 
 def _silent(address: str, kind: str) -> Finding:

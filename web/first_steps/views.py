@@ -56,6 +56,7 @@ def index() -> str | Response:
         "first_steps/index.html",
         standing=standing,
         provinces=[(code, name) for code, name in area_choices() if code in provinces()],
+        passwords=not composition().settings.emergency_account,
         sends_mail=has_mail(composition().settings),
     )
 

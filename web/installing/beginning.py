@@ -123,6 +123,14 @@ def _begin_work(
                 file=path,
             )
         )
+    if not settings.help_contact:
+        click.echo(
+            _(
+                "Who cannot sign in is told only the names of administrators: put a telephone number or an address"
+                " into SAANPHAEN_HELP_CONTACT in %(file)s.",
+                file=path,
+            )
+        )
     if not is_told:
         click.echo(NOBODY_IS_TOLD)
     if admitted is None and not is_told:
@@ -145,8 +153,7 @@ def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:
             raise InstallationRefused(f"Expected root: only root can begin an installation for {name}.")
     else:
         known = None if name else owner_of_first([path, data_dir])
-        usual = places.USUAL_ACCOUNT if path == MACHINE else pwd.getpwuid(0).pw_name
-        service = known or places.service_account(name or usual, home=data_dir)
+        service = known or places.service_account(name or places.usual_account(path), home=data_dir)
     with acting_as(service):
         hidden = unreadable_program()
     if hidden is not None:
@@ -166,6 +173,11 @@ def _let_in(wishes: Wishes, interview: Interview, service: pwd.struct_passwd) ->
         except OperationalError as error:
             if "password" not in str(error.orig) or not left:
                 raise
+            if not interview.asks and "no password supplied" not in str(error.orig):
+                raise InstallationRefused(
+                    f"Expected the server to accept the name and password for {shown(wishes.database_url)}, but it has"
+                    " rejected them: correct them in SAANPHAEN_DATABASE_URL, or leave --yes out to be asked."
+                ) from error
             if not interview.asks:
                 raise InstallationRefused(
                     f"Expected the password of {shown(wishes.database_url)}: leave --yes out to be asked for it, or put"

@@ -9,17 +9,23 @@ import subprocess
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from pwd import struct_passwd
+from pwd import getpwuid, struct_passwd
 from typing import Final
 
 from engine import SigningKey
 from web.installing.errors import InstallationRefused
 from web.service_account import account_named, acting_as, may, own_account, owner_of
+from web.settings_file import MACHINE
 
-USUAL_ACCOUNT: Final = "saanphaen"
+_USUAL_ACCOUNT: Final = "saanphaen"
 _FOR_ITSELF: Final = 0o700
 _SECRET: Final = 0o600
 _OURS: Final = re.compile(r"files|files\.lock|saanphaen.*\.(?:db|backup)(?:-.*|\..*)?|lost\+found")  # in its folders
+
+
+def usual_account(settings: Path) -> str:
+    """Name the account of services whose files all are root's: only the machine's installation gets one of its own."""
+    return _USUAL_ACCOUNT if settings == MACHINE else getpwuid(0).pw_name
 
 
 def service_account(name: str, home: Path) -> struct_passwd:

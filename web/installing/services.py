@@ -14,6 +14,7 @@ from web.config import Settings
 from web.databases import sqlite_file
 from web.installing import cron, systemd
 from web.installing.proxies import nginx_file, pgbouncer_file
+from web.service_account import group_of
 from web.settings_file import MACHINE
 
 BY_SYSTEMD: Final = (
@@ -72,10 +73,16 @@ def _units(path: Path, settings: Settings, account: str) -> str:
     return "\n".join(f"# {service_files.UNITS / name}\n{text}" for name, text in units.items())
 
 
+def _own_place(settings: Settings, account: str) -> cron.OwnPlace | None:
+    if settings.own_file is None:
+        return None
+    return cron.OwnPlace(account, group_of(account), settings.data_dir.absolute())
+
+
 FILES: Final[dict[str, Callable[[Path, Settings, str], str]]] = {
     "units": _units,
-    "cron": lambda path, _settings, _account: cron.cron_file(path),
-    "logrotate": lambda _path, _settings, _account: cron.rotation_file(),
+    "cron": lambda path, settings, account: cron.cron_file(path, own=_own_place(settings, account)),
+    "logrotate": lambda _path, settings, account: cron.rotation_file(_own_place(settings, account)),
     "nginx": lambda _path, settings, _account: nginx_file(settings),
     "pgbouncer": lambda _path, settings, _account: pgbouncer_file(settings),
 }

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Final
 
-from web.settings_file import MACHINE
+from web.service_files import program_of
 
 BACKUP_AT: Final = "02:15"  # in Thailand, wherever the machine believes to be
 DOCTOR_AT: Final = "07:45"
@@ -95,13 +95,6 @@ def write_units(folder: Path, service: Service) -> Iterator[tuple[Path, bool]]:
         if is_new:
             path.write_text(text, "utf-8")
         yield path, is_new
-
-
-def program_of(settings: Path) -> list[str]:
-    """Return the command `saanphaen` of this installation, wherever it is called."""
-    script = Path(sys.executable).with_name("saanphaen")
-    start = [str(script)] if script.exists() else [sys.executable, "-m", "web.cli"]
-    return [*start, *([] if settings == MACHINE else ["--settings", str(settings)])]
 
 
 def _unit(service: Service, description: str, start: str, *, also: Sequence[Path] = ()) -> str:

@@ -22,29 +22,34 @@ class MailUnavailable(Exception):
     """Expected the mail server to take mail, but it takes none at present; try again later.
 
     `reason` is a code: `no_server`, `no_access` (it does not let us sign in), `sender_refused`. `over_letter` says that
-    it happened over a letter, which may have arrived, or be the cause.
+    it happened over a letter, which may have arrived, or be the cause. `answer` is as that of `MailRefused`.
     """
 
-    def __init__(self, words: str, *, reason: str = "no_server", over_letter: bool = False) -> None:
-        self.reason, self.over_letter = reason, over_letter
+    def __init__(self, words: str, *, reason: str = "no_server", over_letter: bool = False, answer: str = "") -> None:
+        self.reason, self.over_letter, self.answer = reason, over_letter, answer
         super().__init__(words)
 
 
 class MailRefused(Exception):
-    """Expected the mail server to take a message, but it does not take this one; `final` says whether it ever will."""
+    """Expected the mail server to take a message, but it does not take this one; `final` says whether it ever will.
 
-    def __init__(self, code: str, *, final: bool) -> None:
-        self.code, self.final = code, final
+    `answer` are the numbers that the server said, such as `554 5.7.1`; never its words, which may name persons.
+    """
+
+    def __init__(self, code: str, *, final: bool, answer: str = "") -> None:
+        self.code, self.final, self.answer = code, final, answer
         super().__init__(code)
 
 
 def of_sender(code: int, text: bytes) -> MailRefused | MailUnavailable:
     """Read the refusal of a sender: it concerns all letters, unless this one is too large (RFC 1870)."""
     if _is_too_large(code, text):
-        return MailRefused("message_refused", final=True)
+        return MailRefused("message_refused", final=True, answer=_numbers(code, text))
     if code < _FOR_GOOD:
         return MailUnavailable("Expected the mail server to take mail, but it takes none for now.")
-    return MailUnavailable("Expected the mail server to take our sender, but it does not.", reason="sender_refused")
+    answer = _numbers(code, text)
+    words = f"Expected the mail server to take our sender, but it says {answer}."
+    return MailUnavailable(words, reason="sender_refused", answer=answer)
 
 
 def of_receiver(code: int, text: bytes) -> MailRefused | MailUnavailable:
@@ -63,13 +68,17 @@ def _read(reason: str, code: int, text: bytes, *, final: bool) -> MailRefused | 
         return MailUnavailable("Expected the mail server to take mail, but it is closing.", over_letter=True)
     number = _number(text)
     if code >= _FOR_GOOD and (number.startswith("5.7.") or number in _OF_THE_SENDER):
-        return MailRefused("mail_policy", final=False)
-    return MailRefused(reason, final=final and code >= _FOR_GOOD)
+        return MailRefused("mail_policy", final=False, answer=_numbers(code, text))
+    return MailRefused(reason, final=final and code >= _FOR_GOOD, answer=_numbers(code, text))
 
 
 def _is_too_large(code: int, text: bytes) -> bool:
     number = _number(text)
     return number in _TOO_LARGE or (code == _TOO_LARGE_WITHOUT and not number)
+
+
+def _numbers(code: int, text: bytes) -> str:
+    return f"{code} {_number(text)}".strip()
 
 
 def _number(text: bytes) -> str:

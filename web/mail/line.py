@@ -26,6 +26,7 @@ _FOR_AN_ANSWER: Final = 300.0
 _AT_THE_END: Final = 600.0  # it may look through the letter before it says that it has it
 _FOR_A_SIGN: Final = 30.0  # where somebody waits for it
 _TAKEN: Final = 250
+_REFUSED: Final = 500  # below it a server only asks to come again
 
 LONGEST_HAND_IN: Final = dt.timedelta(seconds=3 * _FOR_AN_ANSWER + 2 * _AT_THE_END)
 """What handing in one letter to one receiver may take."""
@@ -37,18 +38,21 @@ class Line:
     def __init__(self, server: Server, talk: smtplib.SMTP) -> None:
         self._server, self._talk = server, talk
 
-    def greet(self, sender: str = "") -> None:
-        """Ask for a sign of life, and whether letters of this sender would be taken; none is handed in.
+    def greet(self, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
+        """Ask for a sign of life, and return for whom letters of this sender would not be taken; none is handed in.
 
         Raises:
-            MailUnavailable: They would not.
+            MailUnavailable: It takes none of this sender.
         """
         self._talk.noop()
-        if sender:
-            code, text = self._talk.mail(sender)
-            self._talk.rset()
-            if code != _TAKEN:
-                raise of_sender(code, text)
+        if not sender:
+            return {}
+        code, text = self._talk.mail(sender)
+        if code != _TAKEN:
+            raise of_sender(code, text)
+        said = {receiver: self._talk.rcpt(receiver) for receiver in receivers if receiver.isascii()}
+        self._talk.rset()
+        return _refusals({receiver: answer for receiver, answer in said.items() if answer[0] >= _REFUSED})
 
     def hand_in(self, message: EmailMessage) -> Mapping[str, MailRefused]:
         """Hand in a message; when this returns, the server has taken it, except for the receivers that are returned.
@@ -69,8 +73,7 @@ class Line:
             raise MailRefused("no_address", final=True) from error  # written in letters that the server cannot read
         except (OSError, smtplib.SMTPException) as error:
             raise _unavailable(self._server, error, over_letter=True) from error
-        answers = {receiver: of_receiver(*answer) for receiver, answer in refused.items()}
-        return {receiver: answer for receiver, answer in answers.items() if isinstance(answer, MailRefused)}
+        return _refusals(refused)
 
 
 @contextmanager
@@ -98,14 +101,16 @@ def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[L
             talk.close()
 
 
-def check(server: Server, sender: str = "") -> None:
+def check(server: Server, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
     """Ask the server for a sign of life, signed in where there is a user, and whether it takes letters of a sender.
+
+    Returns those of the receivers for whom it refuses them.
 
     Raises:
         MailUnavailable: There is none, or it does not.
     """
     with connected(server, patience=_FOR_A_SIGN) as line:
-        line.greet(sender)
+        return line.greet(sender, receivers)
 
 
 def send(
@@ -128,7 +133,10 @@ def send(
             return line.hand_in(message)
     except MailRefused as error:
         raise MailUnavailable(
-            f"Expected {server.host} to take a message, but: {error.code}.", reason=error.code, over_letter=True
+            f"Expected {server.host} to take a message, but it says {error.answer or 'no'} ({error.code}).",
+            reason=error.code,
+            over_letter=True,
+            answer=error.answer,
         ) from error
 
 
@@ -160,6 +168,11 @@ def _dial(server: Server, patience: float) -> smtplib.SMTP:
         with suppress(OSError, smtplib.SMTPException):
             return _Talk(server, address, patience)
     return _Talk(server, last, patience)
+
+
+def _refusals(said: Mapping[str, tuple[int, bytes]]) -> Mapping[str, MailRefused]:
+    answers = {receiver: of_receiver(*answer) for receiver, answer in said.items()}
+    return {receiver: answer for receiver, answer in answers.items() if isinstance(answer, MailRefused)}
 
 
 def _gravest(answers: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:

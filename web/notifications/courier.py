@@ -21,6 +21,7 @@ from web.notifications.transports import Deliver, Refused, Target, Transport, Un
 from web.sealing import SealBroken
 from workflows.notifications import Channel
 from workflows.notifications.channels import OUTWARD
+from workflows.notifications.delivery_log import trouble_of
 from workflows.notifications.dispatch import (
     Parcel,
     close_channel,
@@ -131,13 +132,13 @@ class Courier:
             trouble, pause = "", dt.timedelta()
         except Unreachable as error:
             self._failures[channel] += 1
-            trouble, pause = str(error), self._pause(channel)
+            trouble, pause = trouble_of(str(error), error.answer), self._pause(channel)
             if in_hand is not None and error.over_letter:
                 with self._engine.unit_of_work() as uow:
                     put_off(uow.session, in_hand, trouble, now=uow.now)
             elif in_hand is not None:
                 waiting.append(in_hand)
-            log.warning("channel_unreachable", extra={"channel": channel, "reason": trouble})
+            log.warning("channel_unreachable", extra={"channel": channel, "reason": str(error), "answer": error.answer})
         except DatabaseUnavailable:
             raise
         except Exception as error:  # whatever it is, it is told beside the letter, and keeps no other waiting for long
@@ -195,16 +196,23 @@ class Courier:
         try:
             gone = hand_over(letter, targets)
         except Refused as error:
+            trouble = trouble_of(error.code, error.answer)
             with self._engine.unit_of_work() as uow:
                 if error.taken:
                     note_taken(uow.session, parcel, [target.id for target in error.taken])
-                is_dead = error.reached and put_off(uow.session, parcel, error.code, now=uow.now, final=error.final)
+                is_dead = error.reached and put_off(uow.session, parcel, trouble, now=uow.now, final=error.final)
                 if not error.reached:
                     wait(uow.session, parcel, error.code, now=uow.now)
                 _forget(uow.session, error.gone)
             log.warning(
                 "not_delivered",
-                extra={"channel": parcel.channel, "parcel": parcel.id, "reason": error.code, "final": is_dead},
+                extra={
+                    "channel": parcel.channel,
+                    "parcel": parcel.id,
+                    "reason": error.code,
+                    "answer": error.answer,
+                    "final": is_dead,
+                },
             )
             return False
         with self._engine.unit_of_work() as uow:

@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.access import requires_role
 from web.composition import Reading, composition, directory, reading, transact
-from web.labels import DELIVERY_STATES, DELIVERY_TROUBLES, MESSAGE_KINDS
+from web.labels import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from web.notifications.words import CHANNELS
 from web.page_forms import date_field, page_form, schema
 from web.panels import Subject
@@ -34,6 +34,7 @@ from workflows.notifications.delivery_log import (
     count_dead,
     facts_of,
     find_deliveries,
+    refusals,
     send_again,
 )
 from workflows.notifications.models import Delivery
@@ -181,6 +182,7 @@ def _day_field(_locale: str) -> FormSchema:
 def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
     found = find_deliveries(read.session, wanted.filter, limit=PAGE + 1, before=wanted.before)
     shown = found[:PAGE]
+    refused, trouble = refusals(read.session)
     names = directory().names_of(read.session, {row.person_id for row in shown} | {wanted.person} - {""})
     facts = facts_of(read.session, shown)
     subjects = composition().panels.subjects(read, sorted({str(each.get("business_key")) for each in facts.values()}))
@@ -195,7 +197,7 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
                 task=str(facts[row.notification_id].get("name") or ""),
                 channel=CHANNELS[Channel(row.channel)],
                 state=DELIVERY_STATES[DeliveryState(row.state)],
-                trouble=DELIVERY_TROUBLES.get(row.trouble, row.trouble),
+                trouble=trouble_in_words(row.trouble),
                 about=subjects.get(str(facts[row.notification_id].get("business_key"))),
                 is_final=row.kind in OF_ACCOUNTS,
                 is_held_up=row.due_at is not None and row.due_at < read.now - HELD_UP,
@@ -205,6 +207,8 @@ def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None 
         wanted=wanted,
         day=day,
         dead=count_dead(read.session),
+        refused=refused,
+        refusal=trouble_in_words(trouble),
         states=DELIVERY_STATES,
         channels={channel: CHANNELS[channel] for channel in OUTWARD},
         who=names.get(wanted.person, ""),

@@ -32,11 +32,13 @@ class Refused(Exception):
         code: str,
         *,
         final: bool = False,
+        answer: str = "",
         reached: bool = True,
         gone: Sequence[Target] = (),
         taken: Sequence[Target] = (),
     ) -> None:
         self.code, self.final = code, final
+        self.answer = answer  # the numbers that a mail server said
         self.reached = reached  # else nobody was asked, and it counts as no attempt
         self.gone = tuple(gone)  # addresses that no longer exist
         self.taken = tuple(taken)  # those of several that have it
@@ -49,8 +51,8 @@ class Unreachable(Exception):
     `over_letter` says that it happened over a letter, which may have arrived, or be the cause.
     """
 
-    def __init__(self, code: str, *, over_letter: bool = False) -> None:
-        self.over_letter = over_letter
+    def __init__(self, code: str, *, over_letter: bool = False, answer: str = "") -> None:
+        self.over_letter, self.answer = over_letter, answer
         super().__init__(code)
 
 
@@ -94,14 +96,14 @@ class Mail:
                     try:
                         line.hand_in(self._written(letter, targets))
                     except MailRefused as error:
-                        raise Refused(error.code, final=error.final) from error
+                        raise Refused(error.code, final=error.final, answer=error.answer) from error
                     except MailUnavailable as error:
-                        raise Unreachable(error.reason, over_letter=error.over_letter) from error
+                        raise Unreachable(error.reason, over_letter=error.over_letter, answer=error.answer) from error
                     return ()
 
                 yield deliver
         except MailUnavailable as error:
-            raise Unreachable(error.reason, over_letter=error.over_letter) from error
+            raise Unreachable(error.reason, over_letter=error.over_letter, answer=error.answer) from error
 
     def _written(self, letter: Letter, targets: Sequence[Target]) -> EmailMessage:
         return write(

@@ -10,7 +10,7 @@ from web.backups.keeping import last_good
 from web.composition import composition, reading
 from web.operations.views import ADMINISTRATOR, blueprint
 from web.operations.vital_signs import read_vital_signs, silent_since
-from web.operations.words import START_ONE
+from web.operations.words import how_to_start_a_worker
 from web.timetable import next_backup
 
 
@@ -21,8 +21,9 @@ def health() -> str:
     with reading() as read:
         signs = read_vital_signs(read)
         now = read.now
-    folder = composition().settings.backup_dir
-    following = next_backup(folder, now)
+    settings = composition().settings
+    folder = settings.backup_dir
+    following = next_backup(folder, now, own_file=settings.own_file) if settings.settings else None
     return render_template(
         "operations/health.html", signs=signs, backup=last_good(folder), following=following, now=now
     )
@@ -37,5 +38,9 @@ def watch() -> str:
     with reading() as read:
         silent, seen = silent_since(read.session, read.now)
         return render_template(
-            "operations/_watch.html", silent=silent, seen=seen, how_to_start=START_ONE, administrator=administrator
+            "operations/_watch.html",
+            silent=silent,
+            seen=seen,
+            how_to_start=how_to_start_a_worker(composition().settings),
+            administrator=administrator,
         )

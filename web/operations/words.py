@@ -2,15 +2,21 @@
 
 from __future__ import annotations
 
+import shlex
+from pathlib import Path
 from typing import Final
 
+from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-START_ONE: Final = _l(
+from web.config import Settings
+from web.service_files import program_of
+
+_START_ONE: Final = _l(
     "On the server, “systemctl start saanphaen-worker@1” starts one; without systemd,"
     " “rm -f /run/saanphaen.stopped; service cron start” does, within a minute."
 )
-START_PAGES: Final = _l(
+_START_PAGES: Final = _l(
     "On the server, “systemctl start saanphaen-web” starts them; without systemd,"
     " “rm -f /run/saanphaen.stopped; service cron start” does, within a minute."
 )
@@ -18,3 +24,17 @@ NOBODY_IS_TOLD: Final = _l(
     "No administrator has an e-mail address, so that nobody is told what goes wrong here: write it on the page of the"
     " person, under “Offices and people”."
 )
+
+
+def how_to_start_a_worker(settings: Settings) -> LazyString:
+    """Say how a worker of this installation is started."""
+    return _START_ONE if settings.own_file is None else _by_hand(settings.own_file, "worker")
+
+
+def how_to_start_the_pages(settings: Settings) -> LazyString:
+    """Say how the pages of this installation are started."""
+    return _START_PAGES if settings.own_file is None else _by_hand(settings.own_file, "serve")
+
+
+def _by_hand(own_file: Path, command: str) -> LazyString:
+    return _l("On the server, start it by “%(command)s”.", command=shlex.join([*program_of(own_file), command]))

@@ -88,6 +88,18 @@ def count_dead(session: Session) -> int:
     return int(session.scalar(dead) or 0)
 
 
+def trouble_of(code: str, answer: str) -> str:
+    """Return what is kept of a failure: its code, and after a space the numbers that a mail server said."""
+    return f"{code} {answer}".strip()
+
+
+def refusals(session: Session) -> tuple[int, str]:
+    """Count the waiting deliveries that were refused, not merely put off (4xx), and return the trouble of one."""
+    is_refused = _D.trouble.like(trouble_of("%", "5%")) | _D.trouble.in_(("mail_policy", "no_access"))
+    count, trouble = session.execute(select(func.count(), func.min(_D.trouble)).where(WAITING, is_refused)).one()
+    return count, trouble or ""
+
+
 def on_their_way(session: Session, now: dt.datetime) -> tuple[int, dt.datetime | None]:
     """Count the deliveries that should have arrived, tried before or not, and tell since when the oldest."""
     should_leave = func.coalesce(_D.packed_at, _D.due_at)

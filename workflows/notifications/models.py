@@ -69,7 +69,7 @@ class Delivery(Base):
     parcel: Mapped[Ref | None] = mapped_column(index=True)  # the first row of those that leave as one message
     packed_at: Mapped[Moment | None]
     sent_at: Mapped[Moment | None]
-    trouble: Mapped[Txt]  # the code of what went wrong last; empty when nothing did
+    trouble: Mapped[Txt]  # what went wrong last, see `delivery_log.trouble_of`; empty when nothing did
     texts: Mapped[Txt]  # which version of which text was sent
     again_of: Mapped[Ref | None]  # the parcel that was sent once more by this one
     asked_by: Mapped[Txt | None]  # the administrator who asked for that

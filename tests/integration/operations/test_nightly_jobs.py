@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import os
+import re
 import shutil
 import subprocess
 from pathlib import Path
@@ -11,11 +12,15 @@ from pathlib import Path
 import pytest
 
 from engine import SystemClock
-from web import disks, service_files
+from tests.integration.operations.conftest import Installation, checks
+from tests.support.web import Office
+from web import disks, service_files, timetable
 from web.config import Settings
 from web.doctor.findings import Finding
 from web.doctor.nightly import nightly
 from web.installing.cron import cron_file
+from web.installing.systemd import Service, write_units
+from web.service_account import own_account
 from web.settings_file import MACHINE
 from workflows.calendar.moments import BANGKOK
 
@@ -86,3 +91,43 @@ def test_systemd_is_asked_for_its_timers(machine: Path, monkeypatch: pytest.Monk
     (machine / "mounts").write_text(f"22 1 0:1 / {machine} rw - nfs4 files:/plans rw\n")
     monkeypatch.setattr(disks, "MOUNTS", machine / "mounts")
     assert "saanphaen-doctor.timer" in look(machine)[1]  # another machine may make the backups there
+
+
+def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
+    machine: Path, sqlite_url: str, no_pages: dict[str, str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(timetable, "_cron_runs", lambda: True)
+    file, data = machine / "own 100%" / "environment", machine / "data"
+    file.parent.mkdir()
+    file.write_text(f"SAANPHAEN_BACKUP_DIR={machine}\n")
+    own = Installation(sqlite_url, data, no_pages | {"SAANPHAEN_SETTINGS": str(file)})
+    (machine / "CRON").write_text(cron_file(MACHINE))
+    (machine / "CRON-other").write_text(cron_file(file.with_name("environment-2")))
+    office = Office(sqlite_url, backup_dir=machine, settings=file)
+    admin, place = office.browser("admin"), service_files.cron_file_of(file)
+
+    found = checks(own)
+    assert found["nightly"][0] == "warning"
+    assert found["nightly"][1].endswith(f"--settings '{file}' init --print cron >{place}`")
+    assert f"--settings '{file}' worker" in found["worker"][1]
+    assert f"--settings '{file}' serve" in found["website"][1]
+    assert "จะไม่มีการสำรองข้อมูล" in admin.get("/operations/health").text
+
+    place.write_text(own("init", "--print", "cron").stdout)
+    assert checks(own)["nightly"][0] == "good"
+    assert "02:15 น." in admin.get("/operations/health").text
+    office.close()
+    assert not re.search(r" /run/|>/var/log/", place.read_text())
+    assert f">>{data}/saanphaen.log" in place.read_text()
+    assert set(re.findall(r"User=(.*)", own("init", "--print", "units").stdout)) == {own_account()}
+
+
+def test_the_timers_of_another_installation_do_not_count(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(timetable, "_ask", lambda *_words: "ActiveState=active")
+    (machine / "SYSTEMD_RUNS").mkdir()
+    file, now = machine / "environment", SystemClock().now()
+    list(write_units(machine / "UNITS", Service(account="plans", settings=file, folders=[], backups=machine)))
+
+    states = [timetable.plan_of("backup", now, own_file=whose).state for whose in (file, machine / "other", None)]
+
+    assert states == ["planned", "missing", "missing"]

@@ -86,6 +86,7 @@ def test_it_ends_with_a_link_and_run_again_changes_nothing(machine: Machine) -> 
     begun = machine.begin()
     first = link_of(begun)
     assert "who signs in as somchai@example.go.th or somchai\n" in begun.stdout
+    assert f"SAANPHAEN_HELP_CONTACT in {machine.settings}" in begun.stdout
     until = re.search(r"until \d+ \w+ (\d{4});", begun.stdout)
     assert until is not None
     assert int(until[1]) - SystemClock().now().year in {0, 1}  # English counts years of the common era
