@@ -215,3 +215,27 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: B
     assert "ตามที่เสนอ" in text_of(bodies.page(bodies.task("cabinet_criteria")).text, "//*[@data-dossier]")
     recall(bodies, criteria)
     assert bodies.open() == ["criteria_resolution"]
+
+
+def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies: Bodies) -> None:
+    screened(bodies)
+    bodies.body("regional_review", "agree")
+    bodies.body("policy_resolution", "agree")
+    refusal = {"decision": "reject", "comment": "ซ้ำซ้อน"}
+    cabinet = bodies.task("cabinet_resolution")
+    bodies.body("cabinet_resolution", "approve", TH_52=refusal)
+    recall(bodies, cabinet)
+    assert bodies.open("TH-52") == []
+    bodies.body("cabinet_resolution", "approve", TH_52=refusal)
+
+    bodies.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")
+
+    assert "เป็นคนละพื้นที่" in text_of(bodies.page(bodies.task("cabinet_resolution")).text, "//details[@open]")
+    bodies.do("circulate", LETTER)
+    bodies.do("announce", {"announced_on": bodies.product.day()}, unit="TH-50")
+    in_force = bodies.key("TH-50")
+    bodies.open_cycle("TH-50", year=2571)
+    page = bodies.page(bodies.task("decide_review", "TH-50")).text
+    assert html.fromstring(page).xpath("//*[@data-dossier]//a/@href") == [f"/plans/{in_force}"]
+    recall(bodies, bodies.do("decide_review", HELD, "no_change", unit="TH-50", comment="กดผิด"))
+    assert bodies.open("TH-50") == ["decide_review"]
