@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 
@@ -13,11 +14,10 @@ from workflows.plans.errors import ObservationRequired
 FIRST, SECOND = "v:outcomes:s0", "v:outcomes:s1"
 
 
-@pytest.fixture(scope="module")
-def bodies(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Bodies]:
-    folder = tmp_path_factory.mktemp("product")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder)
-    bodies = Bodies(product, folder / "files")
+@pytest.fixture
+def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    product = Product(sqlite_url, tmp_path)
+    bodies = Bodies(product, tmp_path / "files")
     bodies.open_cycle("TH-50", "TH-52")
     for unit in ("TH-50", "TH-52"):
         bodies.to_review(unit)
