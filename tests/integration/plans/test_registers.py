@@ -116,7 +116,7 @@ def test_a_missing_member_is_named_and_its_late_input_becomes_an_addendum(
 
     assert (on_time["late"], late["late"]) == (False, True)
     assert closed["missing"] == [{"unit": "TH-52", "name": "ลำปาง"}]
-    inputs.settle_addendum(session, cluster, {"province": "TH-52", "outcome": "accept", "comment": ""})
+    inputs.settle_addendum(session, cluster, {"province": "TH-52", "outcome": "accept", "comment": ""}, now=NOW)
     assert {(row.province, row.state, row.late) for row in inputs_to(session, cluster)} == {
         ("TH-50", "received", False),
         ("TH-52", "accepted", True),
