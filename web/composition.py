@@ -11,6 +11,7 @@ from typing import TypeAlias, TypeVar
 from flask import Flask, current_app, g
 from flask_babel import gettext as _
 from flask_login import current_user
+from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.config import Settings
@@ -29,6 +30,8 @@ _SAVED = "saanphaen_saved"
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
 """Gets the transaction that has changed the addresses for mail of these people; answers what the page tells of it."""
+OwnerFinder: TypeAlias = Callable[[Session, Collection[str]], set[str]]
+"""Answers which of these people use an account."""
 
 Reading: TypeAlias = UnitOfWork  # the same services; a reading can change nothing
 
@@ -43,6 +46,7 @@ class Composition:
     files: DirectoryStore
     panels: Panels = field(default_factory=Panels)
     address_followers: list[AddressFollower] = field(default_factory=list)
+    owner_finders: list[OwnerFinder] = field(default_factory=list)
 
 
 def compose(app: Flask, settings: Settings, engine: ProcessEngine, people: Directory) -> Composition:
@@ -77,6 +81,11 @@ def directory() -> Directory:
 def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]:
     """Let other rooms follow people whose address for mail has just changed; returns what to tell of it."""
     return [told for follow in composition().address_followers for told in follow(uow, persons)] if persons else []
+
+
+def account_owners(read: Reading, persons: Collection[str]) -> set[str]:
+    """Return which of these people use an account: their address for mail is a way into it."""
+    return {one for find in composition().owner_finders for one in find(read.session, persons)} if persons else set()
 
 
 @contextmanager

@@ -5,9 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from functools import lru_cache
+from typing import Any
 
 from lxml import etree
 
+from engine import RepairAct
 from web.composition import Reading
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
@@ -37,6 +39,7 @@ class Standing:
     marks: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
+    skipped: frozenset[str]  # of these, what nobody has done: a repair went past it
 
 
 def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), first: str | None = None) -> Standing:
@@ -54,7 +57,19 @@ def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), 
     marks: list[dict[str, object]] = [
         {"element": element, "count": count, "late": element in late} for element, count in counts.items()
     ]
-    return Standing(marks, here, sorted(read.history.entered(instance_id) - here))
+    return Standing(marks, here, sorted(read.history.entered(instance_id) - here), _skipped(read, instance_id))
+
+
+def _skipped(read: Reading, instance_id: str) -> frozenset[str]:
+    """Return the steps that a repair has gone past, and that nobody has finished since."""
+    skipped: dict[str, int] = {}
+    for line in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
+        steps: Any = line.details.get("steps", ())
+        passed = (step for step in steps if step["act"] in {RepairAct.SKIP, RepairAct.LEAVE_OUT})
+        skipped |= {element: line.seq for step in passed for element in step.get("at", ())}
+    finished = read.history.latest(instance_id, kinds=("task_completed",)) if skipped else []
+    since = {line.element_id for line in finished if line.seq > skipped.get(line.element_id or "", line.seq)}
+    return frozenset(skipped.keys() - since)
 
 
 @lru_cache(maxsize=64)

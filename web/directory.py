@@ -12,6 +12,7 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
+from engine import SYSTEM
 from web.formatting import long_date
 from web.identity import Capacity
 from web.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
@@ -72,7 +73,11 @@ class OrganizationDirectory(Directory):
         order = session.get(ActingOrder, order_id) if order_id is not None else None
         if order is None:
             return title
-        return f"{title} ({_order_words(ActingKind(order.kind), order.number, order.dated)})"
+        words = _order_words(ActingKind(order.kind), order.number, order.dated)
+        issuer = self.names_of(session, [order.recorded_by]).get(order.recorded_by)
+        if order.recorded_by == SYSTEM.id or not issuer:
+            return f"{title} ({words})"
+        return f"{title} ({words} {_('entered by %(who)s', who=issuer)})"
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:

@@ -151,11 +151,13 @@ def done_words(details: Mapping[str, Any], names: Names) -> str:
     )
 
 
-def history_details(details: Mapping[str, Any], names: Names, people: Names) -> Iterator[tuple[str, list[str]]]:
-    """Yield what a line of history tells of a repair beside what was done: who asked, what ended and began."""
+def history_details(
+    details: Mapping[str, Any], names: Names, people: Names, *, by: str
+) -> Iterator[tuple[str, list[str]]]:
+    """Yield what a line of history tells of a repair: who asked and approved, what ended and began."""
     if asked_by := details.get("asked_by"):
         yield str(_("Asked for by")), [people.get(asked_by, asked_by)]
-        approval = _("the same person, as this installation allows") if details.get("alone") else _("a second person")
+        approval = _("Done alone, without a second person") if details.get("alone") else people.get(by, by)
         yield str(_("Approved by")), [str(approval)]
     for title, waits in ((_("Ended"), details.get("before", ())), (_("Begun"), details.get("after", ()))):
         if waits:

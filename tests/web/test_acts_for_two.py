@@ -77,7 +77,7 @@ def test_a_text_is_another_one_when_the_second_administrator_has_approved_it(
 def ask_for(browser: Browser, demand: str) -> int:
     """Ask for the plan book at the draft of a province as a page says that was opened before anything was changed."""
     name = "ask:provincial-plan/draft:plan"
-    return browser.post("/enclosures", {name: demand, f"was:{name}": "required"}).status_code
+    return browser.post("/enclosures", {name: demand, f"was:{name}": "required", "reason": "ตามมติ"}).status_code
 
 
 def test_which_files_a_step_asks_for_is_changed_by_two_and_not_over_the_change_of_another(

@@ -145,5 +145,5 @@ def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_ur
     put_right(admin, office, run, "skip")
 
     assert open_steps(office, run) == ["decide"]
-    assert "ผู้ขอเอง ตามที่ระบบนี้อนุญาต" in admin.get(f"/processes/runs/{run}").text
+    assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/runs/{run}").text
     office.close()

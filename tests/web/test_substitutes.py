@@ -43,7 +43,9 @@ def test_two_administrators_change_who_may_act_for_whom_from_a_day_on(two: Produ
     assert delegate(two, NEXT_WEEK) == 422
 
     asked = change(first, "governor", NEXT_WEEK, province_strategy="office")
-    assert "กลุ่มงานยุทธศาสตร์" in words(second.get(asked).text)
+    before, after = words(second.get(asked).text).split("เดิม:")[1].split("ตั้งแต่", 1)
+    assert ("กลุ่มงานยุทธศาสตร์" in before, "กลุ่มงานยุทธศาสตร์" in after) == (False, True)
+    assert "รองผู้ว่าราชการจังหวัด" in before
     assert delegate(two, NEXT_WEEK) == 422
     second.post(f"{asked}/approved")
 

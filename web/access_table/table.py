@@ -50,6 +50,7 @@ _OVERSEERS: Final = ADMINISTRATORS | AUDITORS
 _HEADS: Final = ADMINISTRATORS | {"governor", "province_office_head"}
 _NO_OFFICE: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS}, Answer.FORBIDDEN)
 _STAFFED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN), _NO_OFFICE)
+_NONE_TO_READ: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: _OVERSEERS}, Answer.FORBIDDEN)
 _STAFFED_CHECKED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN, answer=Answer.CHECKED), _NO_OFFICE)
 _OWN: Final = (
     line(Thing.OWN_RECORD, SIGNED_IN, Answer.UNKNOWN),
@@ -352,7 +353,7 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "processes.turn_trial_back", _l("Take back what was done in the own trial"), managed_lines()),
         Route("POST", "processes.keep_scenario", _l("Keep the own trial as a scenario of the draft"), managed_lines()),
         Route("POST", "processes.act_on_scenarios", _l("Play, accept or remove scenarios of a draft"), managed_lines()),
-        Route("GET", "processes.instance", _l("A run of a process"), managed_lines()),
+        Route("GET", "processes.instance", _l("A run of a process"), managed_lines(who=_OVERSEERS)),
         Route("POST", "processes.act_on_instance", _l("Pause a run, let it go on, or end it"), managed_lines()),
         Route("POST", "processes.choose", _l("Begin optional work of a run"), managed_lines()),
         Route("GET", "processes.repair", _l("What can be done to put a run right"), managed_lines()),
@@ -401,7 +402,9 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "ladders.ahead", _l("Who would be told on a day"), page_lines(_OVERSEERS)),
         Route("GET", "ladders.show", _l("A ladder with its versions"), managed_lines(who=_OVERSEERS)),
         Route("POST", "ladders.save", _l("Change a ladder"), managed_lines()),
-        Route("GET", "staffing.show", _l("Who holds a position and acts in it"), _STAFFED),
+        Route("GET", "staffing.show", _l("Who holds a position and acts in it"), (
+            line(Thing.KNOWN, _HEADS | AUDITORS | PLANNERS, Answer.FORBIDDEN), _NONE_TO_READ,
+        )),
         Route("POST", "staffing.change", _l("Appoint somebody, or let somebody act by order"), _STAFFED),
         Route("GET", "staffing.offices", _l("The office that one heads"), page_lines(SIGNED_IN)),
         Route("GET", "staffing.office", _l("An office with its people"), _STAFFED),
@@ -410,7 +413,9 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "staffing.create_office", _l("Add an office"), _STAFFED),
         Route("GET", "staffing.new_member", _l("The form for somebody who begins at an office"), _STAFFED),
         Route("POST", "staffing.add_member", _l("Let somebody begin at an office"), _STAFFED),
-        Route("GET", "staffing.person", _l("A person with every position"), _STAFFED),
+        Route("GET", "staffing.person", _l("A person with every position"), (
+            line(Thing.KNOWN, _HEADS | AUDITORS, Answer.FORBIDDEN), _NONE_TO_READ,
+        )),
         Route("POST", "staffing.change_person", _l("Correct a person, or let them move or leave"), _STAFFED),
         Route("GET", "staffing.people", _l("Search for a person"), _STAFFED),
         Route("POST", "staffing.found_people", _l("Who was found"), _STAFFED),

@@ -24,6 +24,7 @@ from web.accounts.own_factor import blueprint as own_factor
 from web.accounts.own_identities import blueprint as own_identities
 from web.accounts.own_password import blueprint as own_password
 from web.accounts.own_sessions import blueprint as own_sessions
+from web.accounts.owners import owners_among
 from web.accounts.readdressing import follow_addresses
 from web.accounts.security_log import note
 from web.accounts.sessions import CONFIRMED_FOR, EndReason, OpenSession, Stage
@@ -60,6 +61,7 @@ def install_accounts(app: Flask) -> None:
         app.register_blueprint(blueprint)
     parts: Composition = app.extensions[EXTENSION]
     parts.address_followers.append(follow_addresses)
+    parts.owner_finders.append(owners_among)
     keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))
     app.after_request(_work_on)
 

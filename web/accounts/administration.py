@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Callable, Sequence
+from typing import Final, TypeVar
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -21,17 +21,23 @@ from web.accounts.inviting import LONGEST_CODE, ask_about_address, slips_page
 from web.accounts.models import Account
 from web.accounts.names import address_of_person, names_of
 from web.accounts.own_sessions import ENDED_SHOWN, LARGEST_ID, REASONS
+from web.accounts.owners import tell_owners
 from web.accounts.posting import has_mail, post
 from web.accounts.security_log import note
 from web.accounts.sent_letters import letters_of, remedy_of
 from web.accounts.sessions import EndReason
 from web.accounts.standing import needs_second_factor
 from web.composition import Reading, composition, directory, reading, transact
+from web.for_two import author, transact_for_two, with_positions
 from web.page_forms import last_administrator_words
+from workflows.notifications.kinds import WayIn
 from workflows.organization.directory import capacities_of_any
 from workflows.organization.errors import AdministratorNeeded
 from workflows.organization.finding import Among, Others
+from workflows.organization.last_administrator import is_appointed
 from workflows.organization.words import LONGEST
+
+Result = TypeVar("Result")
 
 ADMINISTRATOR: Final = "system_admin"
 PAGE: Final = 50
@@ -80,6 +86,7 @@ def show(account_id: int) -> str:
             mail=has_mail(settings),
             letters=letters,
             remedy=remedy_of(letters),
+            is_administrator=is_appointed(read.session, account.person_id, read.now),
         )
 
 
@@ -109,11 +116,15 @@ def end_sessions(account_id: int) -> Response:
 @confirmed
 def reset_second_factor(account_id: int) -> Response:
     """Forget the second step of somebody who has lost it; all sessions of the account end."""
+    with reading() as read:
+        account = _account(read, account_id)
+        has_one = second_factor.find(read.session, account_id) is not None
 
     def act(uow: UnitOfWork) -> bool:
         return service.reset_second_factor(uow.session, _account(uow, account_id), now=uow.now)
 
-    if transact(act):
+    said = _("Reset the second step of %(name)s", name=_name(account))
+    if has_one and _open_way(account, WayIn.SECOND_STEP, [said], act):
         note("second_factor_reset", account=account_id, by=current_user.account_id)
         flash(_("The second step is reset, and all devices are signed out."), "done")
     else:
@@ -125,26 +136,30 @@ def reset_second_factor(account_id: int) -> Response:
 @requires_role(ADMINISTRATOR)
 @confirmed
 def set_closed(account_id: int) -> Response:
-    """Close an account, which ends all its sessions, or open it again; nobody closes the own one."""
-    closes = request.form.get("closed") == "1"
+    """Close an account, which ends all its sessions, or open it again; nobody closes the own one.
 
-    def act(uow: UnitOfWork) -> bool:
+    That of another administrator takes two: else whoever closes it would be the only one, and need nobody.
+    """
+    closes = request.form.get("closed") == "1"
+    with reading() as read:
+        known = _account(read, account_id)
+        takes_away = closes and known.disabled_at is None and is_appointed(read.session, known.person_id, read.now)
+    if closes and known.person_id == author().id:
+        flash(_("This is your own account: another administrator can close it."), "due")
+        return _back(account_id)
+
+    def act(uow: UnitOfWork) -> None:
         account = _account(uow, account_id)
-        if closes and account.id == current_user.account_id:
-            return False
         if closes:
             service.disable_account(uow.session, account, now=uow.now)
         else:
             service.enable_account(account)
-        return True
 
+    said = _("Close the account of the administrator %(name)s", name=_name(known))
     try:
-        done = transact(act)
+        transact_for_two("dismiss", [said], act, when=takes_away)
     except AdministratorNeeded:
         flash(last_administrator_words(), "due")
-        return _back(account_id)
-    if not done:
-        flash(_("This is your own account: another administrator can close it."), "due")
         return _back(account_id)
     note("account_closed" if closes else "account_opened", account=account_id, by=current_user.account_id)
     flash(_("The account is closed, and all devices are signed out.") if closes else _("The account is open."), "done")
@@ -158,12 +173,16 @@ def take_identity_off(account_id: int) -> Response:
     """Let an account of a provider open this one no longer; all sessions end."""
     chosen = request.form.get("identity", "")
     number = int(chosen) if chosen.isdecimal() and int(chosen) <= LARGEST_ID else 0
+    with reading() as read:
+        account = _account(read, account_id)
+        is_tied = any(one.id == number for one in identities.of_account(read.session, account))
 
     def act(uow: UnitOfWork) -> bool:
         return identities.take_off(uow.session, _account(uow, account_id).id, number, now=uow.now)
 
+    said = _("Take the office account off the account of %(name)s", name=_name(account))
     try:
-        done = transact(act)
+        done = is_tied and _open_way(account, WayIn.OFFICE_ACCOUNT, [said], act)
     except AdministratorNeeded:
         flash(last_administrator_words(), "due")
         return _back(account_id)
@@ -181,7 +200,8 @@ def take_identity_off(account_id: int) -> Response:
 def send_link(account_id: int) -> str | Response:
     """Give somebody a link for a password, by mail or on paper; the present one stays until it is used."""
     with reading() as read:
-        _account(read, account_id)
+        known = _account(read, account_id)
+        is_used = known.has_begun and known.is_open(read.now)
     if question := ask_about_address():
         return question
     settings, by_mail = composition().settings, request.form.get("way") == "mail"
@@ -199,7 +219,14 @@ def send_link(account_id: int) -> str | Response:
             post(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
         return admitted
 
-    admitted = transact(act) if has_mail(settings) or not by_mail else None
+    if is_used and not by_mail:
+        said = [
+            _("Make a slip with a link into the account of %(name)s", name=_name(known)),
+            _("Whoever has the slip can sign in as this person. It is shown once, to whoever approves."),
+        ]
+        admitted = _open_way(known, WayIn.SLIP, said, act)
+    else:
+        admitted = transact(act) if has_mail(settings) or not by_mail else None
     if admitted is None:
         flash(_("No letter can be sent. Make a slip of paper instead."), "due")
         return _back(account_id)
@@ -229,6 +256,27 @@ def clear_bucket() -> Response:
     note("waiting_cleared", by=current_user.account_id)
     flash(_("It may be tried again at once."), "done")
     return redirect(url_for("users.index"), code=303)
+
+
+def _open_way(account: Account, what: WayIn, says: Sequence[str], do: Callable[[UnitOfWork], Result]) -> Result:
+    """Do what would let somebody else into an account: by two, and its owner is told.
+
+    Raises:
+        WaitsForAnother: A second administrator has been asked.
+    """
+
+    def act(uow: UnitOfWork) -> Result:
+        if done := do(uow):
+            tell_owners(uow, [account.person_id], what, by=author().id)
+        return done
+
+    return transact_for_two("account_access", says, act)
+
+
+def _name(account: Account) -> str:
+    """Return whose account it is, with the positions: whoever approves sees what is at stake."""
+    with reading() as read:
+        return with_positions(read, account.person_id)
 
 
 def _list(read: Reading) -> str:

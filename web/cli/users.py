@@ -98,15 +98,19 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
 def set_password(*, login: str, from_stdin: bool) -> None:
     """Give LOGIN a new password; all open sessions end. A disabled account stays disabled."""
     from web.accounts import service
+    from web.accounts.owners import owners_among, tell_owners
     from web.accounts.passwords import hash_password
     from web.cli.opening import opened
+    from workflows.notifications.kinds import WayIn
 
     with opened() as engine:
         with engine.reading() as read:
             _find(read.session, login)
         hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
-            service.change_password(uow.session, _find(uow.session, login), hashed, must_choose=True, now=uow.now)
+            account = _find(uow.session, login)
+            tell_owners(uow, owners_among(uow.session, [account.person_id]), WayIn.PASSWORD, by=uow.actor.id)
+            service.change_password(uow.session, account, hashed, must_choose=True, now=uow.now)
     say(f"{login} has a new password; open sessions have ended.")
     say("The next sign-in asks for another password.")
 
@@ -212,11 +216,15 @@ def reset_totp(login: str) -> None:
     Make sure first that it is really this person who asks.
     """
     from web.accounts import service
+    from web.accounts.owners import tell_owners
     from web.cli.opening import opened
+    from workflows.notifications.kinds import WayIn
 
     with opened() as engine, engine.unit_of_work() as uow:
-        if not service.reset_second_factor(uow.session, _find(uow.session, login), now=uow.now):
+        account = _find(uow.session, login)
+        if not service.reset_second_factor(uow.session, account, now=uow.now):
             raise click.ClickException(f"Expected an account with a second factor, but {login!r} has none.")
+        tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id)
     say(f"{login} has no second factor any more; open sessions have ended.")
 
 

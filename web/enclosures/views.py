@@ -20,6 +20,7 @@ from web.composition import Reading, directory, reading
 from web.diagrams import steps_of
 from web.for_two import transact_for_two
 from web.labels import FILE_ROLES
+from web.typed_repairs import reason_problem
 from workflows.definitions import bundle
 from workflows.plans.enclosures import STEPS, Demand, Rule, RuleChanged, SendingStep, change_rule, rules_of
 from workflows.plans.states import FileRole
@@ -30,6 +31,7 @@ DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REASON: _l("without it only with a reason"),
     Demand.FREE: _l("not asked for"),
 }
+"""What a step can ask of a file, the strictest first."""
 PROCESSES: Final[dict[str, LazyString]] = {
     "provincial-plan": _l("Plan of a province"),
     "cluster-plan": _l("Plan of a cluster"),
@@ -70,6 +72,13 @@ def save() -> Response | tuple[str, int]:
         and after != before
     }
 
+    typed = {place: after for place, (_before, after) in chosen.items()}
+    reason = request.form.get("reason", "").strip()
+    strictness = list(DEMANDS)
+    asks_less = any(strictness.index(after) > strictness.index(before) for before, after in chosen.values())
+    if (asks_less or reason) and (problem := reason_problem(reason)):
+        return _page(typed, reason=reason, problem=problem), 422
+
     def change(uow: UnitOfWork) -> int:
         return sum(
             change_rule(uow.session, step, role, after, seen=before, actor=uow.actor, now=uow.now)
@@ -81,11 +90,12 @@ def save() -> Response | tuple[str, int]:
         f"{PROCESSES[step.process_id]} · {called[step]} · {FILE_ROLES[role]}: {DEMANDS[before]} → {DEMANDS[after]}"
         for (step, role), (before, after) in chosen.items()
     ]
+    said += [_("Reason: %(reason)s", reason=reason)] if reason else []
     try:
         changed = transact_for_two("enclosures", said, change, when=bool(chosen))
     except RuleChanged:
         flash(_("Somebody has changed some of this meanwhile. Look at it again, then save."), "late")
-        return _page({place: after for place, (_before, after) in chosen.items()}), 409
+        return _page(typed, reason=reason), 409
     if changed:
         flash(_("Saved. It holds for every edition that is sent on from now on."), "done")
     else:
@@ -93,12 +103,14 @@ def save() -> Response | tuple[str, int]:
     return redirect(url_for("enclosures.index"), code=303)
 
 
-def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand]) -> str:
+def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
     """Show what each step asks for, with what somebody has chosen anew but not saved."""
     with reading() as read:
         by_process = [(process, list(steps)) for process, steps in groupby(_asked(read), lambda asked: asked.process)]
     typed = {f"ask:{_key(step)}:{role}": demand for (step, role), demand in chosen.items()}
-    return render_template("enclosures/index.html", processes=by_process, demands=DEMANDS, typed=typed)
+    return render_template(
+        "enclosures/index.html", processes=by_process, demands=DEMANDS, typed=typed, reason=reason, problem=problem
+    )
 
 
 def _asked(read: Reading) -> list[Asked]:

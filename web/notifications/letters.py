@@ -16,6 +16,7 @@ from engine import TaskNotFound
 from web.composition import Reading, composition, directory
 from web.formatting import bangkok_date, long_date
 from web.identity import SignedIn
+from web.notifications.in_ones_name import IN_ONES_NAME, with_names
 from web.notifications.letter_items import Item, Line, lines_of, write_plain
 from web.notifications.new_tasks import name_new_tasks, reason_of
 from web.notifications.wording import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
@@ -56,7 +57,7 @@ def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
     keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
     subjects = composition().panels.subjects(read, keys)
     today = bangkok_date(read.now)
-    newest = {act_of(one): one for one in parcel.messages}  # who got a task last evening may stand on two rungs
+    newest = {act_of(one): one for one in with_names(read, parcel.messages)}  # a new task may stand on two rungs
     items = [_item(one, subjects.get(str(one.facts.get("business_key"))), today) for one in newest.values()]
     shape = _texts(parcel)[-1]
     values = _values(read, parcel, items, subjects)
@@ -140,8 +141,9 @@ def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
 
 def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
     said = say(message, subject, today=today)
+    name = None if message.kind in IN_ONES_NAME else message.facts.get("name")
     pairs = (
-        (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(message.facts.get("name") or "")),
+        (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
         (_("Plan"), said.about),
         (_("Unit"), subject.unit if subject is not None else ""),
         (_("Due"), due_of(message.facts)),
@@ -170,10 +172,15 @@ def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapp
 
 def _why(read: Reading, message: Message) -> str:
     """Say why this person is told, so that nobody wonders."""
-    if message.kind is MessageKind.PROPOSAL_WAITS:
-        return str(_("You are told because a second administrator has to approve changes of processes."))
-    if message.kind is MessageKind.PROPOSAL_DECIDED:
-        return str(_("You are told because you have proposed this change."))
+    by_kind = {
+        MessageKind.PROPOSAL_WAITS: _(
+            "You are told because a second administrator has to approve changes of processes."
+        ),
+        MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
+        **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
+    }
+    if message.kind in by_kind:
+        return str(by_kind[message.kind])
     by = str(message.facts.get("by") or "")
     if message.facts.get("how") == Arrival.HANDED_OVER and (name := directory().names_of(read.session, [by]).get(by)):
         return str(_("You are told because %(name)s has handed this task over to you.", name=name))

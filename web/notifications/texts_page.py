@@ -23,18 +23,21 @@ from web.for_two import transact_for_two
 from web.labels import MESSAGE_TEXTS
 from web.notifications import wording
 from web.notifications.account_letters import fill_account_letter
+from web.notifications.in_ones_name import IN_ONES_NAME
 from web.notifications.letters import Letter, fill_in
 from web.notifications.log import ADMINISTRATOR
 from web.notifications.wording import DIGEST, LANGUAGES, MESSAGE, NEW_TASKS, Text, TextProblem
 from workflows.calendar import day_of, read_calendar
 from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind
 from workflows.notifications.dispatch import Parcel
+from workflows.notifications.kinds import WayIn
 from workflows.notifications.wordings import WordingChanged, newest_wording, save_wording, wording_versions
 from workflows.organization.geography import NATION
+from workflows.organization.roles import ADMIN
 
 LONGEST_REASON: Final = 500
 LATE: Final = {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW}
-_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS  # they are about changing a process, or not about its work
+_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
 SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
 _EXAMPLES: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
@@ -130,7 +133,11 @@ def save() -> Response | str | tuple[str, int]:
     if not typed.problem:
         kept = Typed("", "", typed.seen, typed.reason) if is_back else typed
         try:
-            said = [str(MESSAGE_TEXTS[asked.name]), kept.subject, kept.body, kept.reason]
+            with reading() as read:
+                was = _present(read, asked)
+            anew = [kept.subject, kept.body] if kept.body else [_("the text that comes with the product")]
+            said = [str(MESSAGE_TEXTS[asked.name]), _("Until now:"), was.subject, was.body, _("From then on:"), *anew]
+            said.append(_("Reason: %(reason)s", reason=kept.reason))
             transact_for_two("texts", [*filter(None, said)], lambda uow: _save(uow, asked, kept), when=not asked.draft)
         except (WordingChanged, DraftChanged):
             with reading() as read:
@@ -239,6 +246,10 @@ def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
             facts = {"note": _("Time for a second reading"), "result": "approved"}
         if kind in OF_ACCOUNTS:
             facts = {"account": current_user.login, "until": due.isoformat(), "by": current_user.person_id}
+        if kind in IN_ONES_NAME:
+            me = current_user.person_id
+            facts = {"what": WayIn.SLIP, "person": me, "by": me, "approved_by": me, "group": ADMIN}
+            facts["from"], names = due.isoformat(), ["2145/2567"]
         messages = [
             Message(id=number, kind=kind, facts={**facts, "name": task}, created_at=read.now, read_at=None)
             for number, task in enumerate(names)

@@ -17,17 +17,20 @@ from engine import TaskList
 from web.access import background, signed_in
 from web.composition import Reading, composition, reading, unit_of_work
 from web.formatting import bangkok_date
+from web.notifications.in_ones_name import with_names
 from web.notifications.words import Said, act_of, is_owner, say, say_together
 from web.panels import Subject
 from workflows.notifications import (
     OF_ACCOUNTS,
     OF_PROCESSES,
     Message,
+    MessageKind,
     gathered_with,
     mark_all_read,
     mark_read,
     page,
 )
+from workflows.organization.roles import ADMIN
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 PAGE = 30
@@ -109,10 +112,13 @@ def _place_of(message: Message, *, whole: bool) -> str:
     With `whole` it is the list in which all new tasks stand that were told together.
     """
     facts, may_see = message.facts, _may_see_task(message)
-    if message.kind in OF_ACCOUNTS:
+    if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
-    if message.kind in OF_PROCESSES and may_see:
-        return _place_of_request(facts)
+    if message.kind is MessageKind.ACTED_FOR:
+        holds = any(facts["group"] in held.groups for held in current_user.capacities)
+        return url_for("staffing.show", position=facts["group"]) if holds else ""
+    if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not _administers())):
+        return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
     if not is_owner(message):
         with reading() as read:
             subject = _subjects(read, [message]).get(_key(message))
@@ -129,6 +135,10 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
     if "request" in facts:
         return url_for("processes.repair_request", request_id=facts["request"])
     return url_for("processes.draft", draft_id=facts["draft"])
+
+
+def _administers() -> bool:
+    return any(ADMIN in held.groups for held in current_user.capacities)
 
 
 def _may_see_task(message: Message) -> bool:
@@ -154,7 +164,7 @@ def _say_all(read: Reading, messages: Sequence[Message]) -> list[Said]:
         say(message, subjects.get(_key(message)))
         if message.gathered_at is None
         else say_together(others[message.gathered_at], subjects.get(_key(message)))
-        for message in messages
+        for message in with_names(read, messages)
     ]
 
 

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.formatting import bangkok_date, due_day, weekday_date
+from web.notifications.in_ones_name import say_acted_for, say_way_in
 from web.notifications.new_tasks import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.results import name_result, say_result
 from web.panels import Subject
@@ -240,14 +241,6 @@ def _left_out(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("The plan goes on without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said))
 
 
-def _acted_for(facts: Mapping[str, object], _unit: str) -> str:
-    start = weekday_date(dt.datetime.fromisoformat(_text(facts, "from")))
-    said = {"number": _text(facts, "name"), "date": start}
-    if not said["number"]:  # a colleague for some days
-        return str(_("Another colleague does your work while you are away, from %(date)s on.", date=start))
-    return str(_("By order %(number)s somebody else acts in your position from %(date)s on.", **said))
-
-
 def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
@@ -266,7 +259,8 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
     MessageKind.LEFT_OUT: _left_out,
     MessageKind.PLAN_RESULT: say_result,
-    MessageKind.ACTED_FOR: _acted_for,
+    MessageKind.ACTED_FOR: say_acted_for,
+    MessageKind.WAY_IN: say_way_in,
     MessageKind.INVITATION: _of_account,
     MessageKind.NEW_PASSWORD: _of_account,
 }

@@ -16,12 +16,12 @@ from engine import EngineError
 from web.access import opens, oversees, requires_role
 from web.approving import may_approve_repair
 from web.composition import directory, reading, transact
-from web.for_two import ACTS, do_as_sent
+from web.for_two import ACTS, OF_ACCOUNTS, do_as_sent
 from web.operations.views import ADMINISTRATOR, blueprint
 from web.typed_repairs import reason_problem
 from workflows.errors import DomainError
 from workflows.organization.words import LONGEST
-from workflows.repairs import RequestAnswered, RequestState, act_asked, acts_asked, close_act
+from workflows.repairs import ActAsked, RequestAnswered, RequestState, act_asked, acts_asked, close_act
 from workflows.thai import tidy
 
 ACTS_OF_PAGE: Final = 25
@@ -50,7 +50,7 @@ def asked_act(number: int) -> str:
 
 @blueprint.post("/approvals/<int:number>/<any(approved, refused, withdrawn):answer>")
 @requires_role(ADMINISTRATOR)
-def answer_act(number: int, answer: str) -> Response | tuple[str, int]:
+def answer_act(number: int, answer: str) -> str | Response | tuple[str, int]:
     """Do what was asked for, refuse it with a reason, or take it back."""
     state, note = RequestState(answer), request.form.get("note", "").strip()
     with reading() as read:
@@ -61,7 +61,7 @@ def answer_act(number: int, answer: str) -> Response | tuple[str, int]:
     if state is RequestState.APPROVED and not may:
         return _show(number, problem=_("Another administrator has to approve it: nobody approves their own.")), 403
     if state is RequestState.APPROVED and asked.is_waiting:
-        return _approve(number)
+        return _approve(asked)
     try:
         transact(lambda uow: close_act(uow, number, state, note=note))
     except RequestAnswered:
@@ -82,17 +82,25 @@ def _list(asked: MultiDict[str, str], text: str) -> str:
             every=every,
             text=text,
             longest=LONGEST,
-            names=directory().names_of(read.session, {one.asked_by for one in found}),
+            names=directory().names_of(
+                read.session, {who or "" for one in found for who in (one.asked_by, one.answered_by)}
+            ),
             acts=ACTS,
         )
 
 
-def _approve(number: int) -> Response | tuple[str, int]:
-    """Do it as it was sent; what can no longer be done like that stays undone, and is closed."""
-    with reading() as read:
-        asked = act_asked(read.session, number)
+def _approve(asked: ActAsked) -> str | Response:
+    """Do it as it was sent; what can no longer be done like that stays undone, and is closed.
+
+    What the act shows a single time, a slip with a link, is shown to whoever approves.
+    """
+    number, answer = asked.id, None
+    page = url_for("operations.asked_act", number=number)
+    if asked.sent.endpoint.startswith(OF_ACCOUNTS) and not current_user.confirmed:
+        flash(_("Nothing is done yet. Prove who you are, then approve it once more."), "due")
+        return redirect(url_for("own_password.confirm", next=page), code=303)
     with suppress(DomainError, EngineError, HTTPException):  # then it still waits
-        do_as_sent(asked)
+        answer = do_as_sent(asked)
     with reading() as read:
         asked = act_asked(read.session, number)
     if asked.is_waiting:
@@ -100,7 +108,9 @@ def _approve(number: int) -> Response | tuple[str, int]:
         flash(_("It fits no longer, and nothing was changed. Whoever asked has been told and can do it anew."), "late")
     elif asked.answered_by != current_user.person_id:
         flash(_("Somebody was faster: look at how it stands now."), "due")
-    return redirect(url_for("operations.asked_act", number=number), code=303)
+    elif isinstance(answer, str):
+        return answer
+    return redirect(page, code=303)
 
 
 def _show(number: int, *, note: str = "", problem: str = "") -> str:

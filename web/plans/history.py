@@ -94,7 +94,9 @@ def _steps(page: PlanPage) -> Iterator[Happening]:
             text=step.name,
             actor=step.actor or "",
             capacity=step.capacity or "",
-            outcome=step.outcome or "",
+            outcome=""
+            if step.outcome in {None, Outcome.SIGN}
+            else str(step.outcome),  # its name says that it is signed
             late_days=step.working_days_late,
             comment=sending.reason if sending is not None else "",
             edition=sending.edition if sending is not None else None,

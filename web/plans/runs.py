@@ -25,6 +25,7 @@ class Run:
     tokens: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
+    skipped: frozenset[str]
     steps: tuple[Step, ...]
 
 
@@ -54,5 +55,6 @@ def _run(read: Reading, instance: Instance) -> Run:
         tokens=standing.marks,
         here=standing.here,
         done=standing.done,
+        skipped=standing.skipped,
         steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
     )

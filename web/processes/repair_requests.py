@@ -12,7 +12,6 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import ObstacleCode, RepairRefused
-from web import labels
 from web.access import opens, oversees, requires_role
 from web.approving import may_approve_repair
 from web.composition import Reading, composition, directory, reading, transact
@@ -125,13 +124,12 @@ def _list(read: Reading, *, acts: Sequence[str] | None = None, reason: str = "",
     saved = rules(read.session, limit=RULES_SHOWN)
     alone = stands_alone(read.session, current_user.person_id, read.now)
     single = composition().settings.single_administrator and not alone
-    people = {one.asked_by for one in found} | {one.saved_by for one in saved}
+    people = {who or "" for one in found for who in (one.asked_by, one.answered_by)} | {one.saved_by for one in saved}
     return render_template(
         "processes/repairs.html",
         lines=[_line(read, one) for one in found[:REQUESTS_OF_PAGE]],
         next=found[REQUESTS_OF_PAGE - 1].id if len(found) > REQUESTS_OF_PAGE else None,
         every=every,
-        states=labels.REQUEST_STATES,
         names=directory().names_of(read.session, people),
         for_two=ACTS,
         lowered=lowered(read.session),
@@ -158,7 +156,6 @@ def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
             asked=asked,
             told=outcome,
             revision=verdict.revision if verdict is not None else 0,
-            states=labels.REQUEST_STATES,
             names=directory().names_of(read.session, people),
             capacity=directory().capacity_title(read.session, asked.capacity),
             may_approve=may_approve_repair(read, asked.asked_by),

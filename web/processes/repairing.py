@@ -31,6 +31,7 @@ from web.access import requires_role
 from web.approving import ask_second_person
 from web.composition import Reading, composition, directory, reading, transact
 from web.diagrams import Standing, Step, standing_of, steps_of
+from web.for_two import acts_alone
 from web.formatting import date_time
 from web.holders import holders_of
 from web.processes.blueprint import ADMINISTRATOR, blueprint
@@ -89,6 +90,7 @@ class RepairPage:
     told: Told | None
     revision: int
     asks_second: bool
+    is_alone: bool  # and there is none to ask
     decided: Sequence[str]  # the names of steps where it stands at which somebody decides
 
 
@@ -243,6 +245,7 @@ def _show(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdi
         told=told(read, typed.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
         asks_second=verdict is not None and needs_second(read.session, typed.plan(instance_id), current_user.person_id),
+        is_alone=acts_alone(read),
         decided=[names[one] for one in sorted(_decided(read, instance_id) & {token.element_id for token in tokens})],
     )
     seen = typed.seal(instance_id) if verdict is not None else ""

@@ -117,7 +117,8 @@ def _place(entry: HistoryEntry, known: _Known) -> str:
 
 def _more(entry: HistoryEntry, known: _Known) -> ToldData:
     if entry.kind in _BY_HAND:
-        return ToldData([ToldLine(*one) for one in history_details(entry.details, known.steps, known.people)], [])
+        told = history_details(entry.details, known.steps, known.people, by=entry.actor)
+        return ToldData([ToldLine(*one) for one in told], [])
     values = {name: value for name, value in entry.details.items() if name not in _QUIET and value}
     typed = values.pop("variables", None)
     data = told_data(typed, known.words.asked_at(entry.element_id)) if isinstance(typed, Mapping) else ToldData([], [])

@@ -1,4 +1,4 @@
-"""One run for administrators: where it stands, what it knows, what has happened, and pausing or ending it."""
+"""One run: where it stands, what it knows, what has happened; administrators pause or end it, auditors read."""
 
 from __future__ import annotations
 
@@ -28,7 +28,7 @@ from engine import (
     TaskFilter,
     UnitOfWork,
 )
-from web.access import requires_role
+from web.access import oversees, requires_role
 from web.approving import ask_second_person
 from web.composition import Reading, composition, directory, reading, transact
 from web.diagrams import Step, standing_of, steps_of
@@ -69,6 +69,7 @@ class RunPage:
     step_names: Mapping[str, str]
     tokens: Sequence[Mapping[str, object]]
     done: Sequence[str]
+    skipped: frozenset[str]
     here: frozenset[str]
     data: ToldData
     tasks: Sequence[tuple[Task, str, int | None]]  # with who has it, and working days to or since its due date
@@ -122,7 +123,7 @@ ACTS: Final[dict[str, Act]] = {
 
 
 @blueprint.get("/processes/runs/<instance_id>")
-@requires_role(ADMINISTRATOR)
+@oversees
 def instance(instance_id: str) -> str:
     """Show one run."""
     with reading() as read:
@@ -201,6 +202,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         step_names=names,
         tokens=standing.marks,
         done=standing.done,
+        skipped=standing.skipped,
         here=standing.here,
         data=told_data(found.variables, words.everywhere()),
         tasks=_open_tasks(read, instance_id),

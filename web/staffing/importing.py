@@ -21,7 +21,7 @@ from web.for_two import transact_for_two
 from web.intake import takes_files
 from web.list_words import finding_words, place_words, refusal_words
 from web.picking import heads_country
-from web.staffing.for_others import for_others, said_of_list
+from web.staffing.for_others import said_of_list
 from web.staffing.kept_lists import (
     KEPT_FOR,
     choice_of,
@@ -123,13 +123,14 @@ def list_change(province: str, list_id: int) -> Response:
     seen = Seen(before, request.form.get("seen", ""))
     try:
         with reading() as read:
-            kept = read.session.get(KeptList, list_id)
-            said = said_of_list(province, len(content_of(kept).lines)) if kept is not None else []
+            kept = _kept(read, province, list_id)
+            act, said = said_of_list(read, province, _compare(read, kept))
+            is_for_two = bool(said) and kept.taken_at is None
 
         def taken(uow: UnitOfWork) -> Sequence[str]:
             return _take(uow, _kept(uow, province, list_id), choice, seen)
 
-        for sentence in transact_for_two("appoint", said, taken, when=for_others()):
+        for sentence in transact_for_two(act, said, taken, when=is_for_two):
             flash(sentence, "due")
     except ListChanged:
         flash(_("The register has changed meanwhile. Look at the list again, then take it."), "due")

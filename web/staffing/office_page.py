@@ -16,9 +16,11 @@ from web.access import signed_in
 from web.areas import area_choices
 from web.composition import Reading, directory, reading, transact
 from web.effects import Question, transact_shown
+from web.for_two import Way, kept_as_alone, transact_for_two, way_of
 from web.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
 from web.picking import heads_country
 from web.preferences import select_locale
+from web.staffing.for_others import said_of_closing
 from web.staffing.meanwhile import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.office_view import view_of
 from web.staffing.views import POLICY, blueprint
@@ -128,7 +130,13 @@ def _transact(unit: str, act: str, bound: BoundForm) -> str:
         return transact(do)
     back = url_for("staffing.office", unit=unit)
     question = Question(str(_("Close this office?")), str(_("Close the office now")), back)
-    return transact_shown(do, further=partial(of_closed_office, unit), question=question)
+    with reading() as read:
+        said = said_of_closing(read, headed(read, unit), bound)
+        waits = bool(said) and way_of(read, "dismiss") is Way.TWO
+    if waits:  # the page of the request names who is there
+        return transact_for_two("dismiss", said, do)
+    closes = kept_as_alone("dismiss", said, do) if said else do
+    return transact_shown(closes, further=partial(of_closed_office, unit), question=question)
 
 
 def headed(read: Reading, unit: str) -> Unit:

@@ -30,7 +30,7 @@ from web.page_forms import (
 from web.picking import Positions
 from web.preferences import select_locale
 from web.staffing.arriving import email_field
-from web.staffing.for_others import for_others, said_of
+from web.staffing.for_others import ACTS as FOR_TWO
 from web.staffing.meanwhile import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.mending import (
     ACTS,
@@ -44,6 +44,7 @@ from web.staffing.mending import (
     term_changed_by,
 )
 from web.staffing.periods import begins, ends, first_day_field, known_days, last_day, last_day_field
+from web.staffing.person_acts import said_of_change, said_of_mending
 from web.staffing.shared_addresses import asks_sharing, check_address, sharing_field
 from web.staffing.terms import as_corrected, as_terms
 from web.staffing.views import POLICY, begun_words, blueprint, refusal, title_field
@@ -71,7 +72,7 @@ AT_ONCE: Final = "at_once"
 def person(person_id: str) -> str:
     """Show a person with every position, and the forms for changing it."""
     with reading() as read:
-        return _page(read, _known(read, person_id))
+        return _page(read, _known(read, person_id, only_reads=True))
 
 
 @blueprint.post("/people/<person_id>")
@@ -83,6 +84,7 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
         return _put_right(person_id, act)
     if act == AT_ONCE:
         return _leave_at_once(person_id)
+    act = act if act in {"move", "correct"} else "leave"
     with reading() as read:
         found = _known(read, person_id)
         form = (
@@ -99,9 +101,9 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
             return _page(read, found, {act: bound}), 422
     try:
         with reading() as read:
-            said = said_of(read, str(bound.values["position"]), bound, person=person_id) if act == "move" else []
+            said = said_of_change(read, _known(read, person_id), act, bound)
         done, *told = transact_for_two(
-            "appoint", said, lambda uow: _carry_out(uow, person_id, act, bound), when=for_others() and bool(said)
+            FOR_TWO[act], said, lambda uow: _carry_out(uow, person_id, act, bound), when=bool(said)
         )
     except DomainError as refused:
         with reading() as read:
@@ -159,8 +161,11 @@ def _put_right(person_id: str, act: str) -> str | tuple[str, int] | Response:
             bound = submit_correction(read, chosen_holding(read, found) or abort(403))
             if bound.errors:
                 return _page(read, found, {act: bound}), 422
+        said = said_of_mending(read, found, act, bound)
     try:
-        done = transact(lambda uow: mend(uow, _known(uow, person_id), act, bound))
+        done = transact_for_two(
+            FOR_TWO[act], said, lambda uow: mend(uow, _known(uow, person_id), act, bound), when=bool(said)
+        )
     except DomainError as refused:
         key, words = refusal(refused)
         if bound is None:
@@ -218,12 +223,13 @@ def _may_leave(read: Reading, found: Person) -> bool:
     return (found.left_at is None or found.left_at > read.now) and (not past or any(map(may, past)))
 
 
-def _known(read: Reading, person_id: str) -> Person:
-    """Return a person who has or had a position where the signed-in person heads; others are refused."""
+def _known(read: Reading, person_id: str, *, only_reads: bool = False) -> Person:
+    """Return a person who has or had a position where the signed-in person heads; auditors read of everybody."""
     session, who = read.session, current_user.actor
     held = session.scalars(select(Holding.position).where(Holding.person_id == person_id))
     units = {NATION, *(split_group(position)[1] for position in held)}
-    if not any(POLICY.heads(session, unit, who, read.now) for unit in units):
+    audits = only_reads and POLICY.audits(session, who, read.now)
+    if not audits and not any(POLICY.heads(session, unit, who, read.now) for unit in units):
         abort(403)
     return session.get(Person, person_id) or abort(404)
 
@@ -314,6 +320,7 @@ def _page(read: Reading, found: Person, bound: Mapping[str, BoundForm] | None = 
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
         may=may,
+        audits=POLICY.audits(session, current_user.actor, read.now),
         can_move="move" in bound or (bool(options["holdings"]) and bool(places.find("").options)),
         can_leave="leave" in bound or _may_leave(read, found),
         leaves_tonight=_leaves_tonight(read, found),

@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import gettext as _
 
+from engine import SYSTEM
 from web import labels
 from web.composition import Reading, directory
 from web.formatting import bangkok_date, long_date, short_date
@@ -40,11 +41,14 @@ class Term:
     never: bool  # called off before it began, or a mistake
     ended: bool  # because somebody said so, which can be taken back
     noted: Sequence[str]  # when first and last day were written, where that was later
+    by: Sequence[str]  # who has entered an order, and who has ended it or a holding
 
 
 def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]:
     """Return holdings and orders as pages show them: what goes on first, then what comes, then what was."""
-    names = directory().names_of(read.session, {row.person_id for row in rows})
+    names = directory().names_of(
+        read.session, {who or "" for row in rows for who in (row.person_id, row.recorded_by, row.ended_by)}
+    )
     terms = []
     for row in rows:
         never = row.valid_to is not None and row.valid_to <= row.valid_from
@@ -60,6 +64,7 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
                 row.id, "order" if by_order else "holding", row.person_id, names.get(row.person_id, row.person_id),
                 row.position, words, row.valid_from, row.valid_to, not over and row.valid_from <= read.now, over,
                 row.end_reason, never, row.ended_by is not None, () if never else tuple(_noted(row)),
+                tuple(_by(row, names)),
             )
         )  # fmt: skip
     return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
@@ -71,6 +76,13 @@ def _noted(row: Holding | ActingOrder) -> Iterator[str]:
         yield str(_("beginning entered on %(date)s", date=short_date(row.recorded_at)))
     if row.acted_until is not None:
         yield str(_("end entered on %(date)s", date=short_date(row.acted_until)))
+
+
+def _by(row: Holding | ActingOrder, names: Mapping[str, str]) -> Iterator[str]:
+    if isinstance(row, ActingOrder) and row.recorded_by != SYSTEM.id:
+        yield str(_("entered by %(who)s", who=names.get(row.recorded_by, row.recorded_by)))
+    if row.ended_by is not None and row.ended_by != SYSTEM.id:
+        yield str(_("ended by %(who)s", who=names.get(row.ended_by, row.ended_by)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,7 +16,7 @@ from engine import UnitOfWork
 from web.access import signed_in
 from web.areas import area_choices
 from web.composition import Reading, directory, reading
-from web.for_two import transact_for_two
+from web.for_two import author, transact_for_two
 from web.formatting import bangkok_date, long_date, period
 from web.page_forms import (
     add_error,
@@ -32,7 +32,8 @@ from web.page_forms import (
 )
 from web.picking import anybody, heads_country, holders_of
 from web.preferences import select_locale
-from web.staffing.for_others import ACTS, for_others, said_of
+from web.staffing.by_others import done_by_others
+from web.staffing.for_others import ACTS, for_others, said_of, said_of_term, said_reason
 from web.staffing.parts import AT_ONCE, part_of
 from web.staffing.periods import begins, ends, known_days, period_fields
 from web.staffing.terms import Term, as_terms
@@ -42,7 +43,7 @@ from workflows.errors import DomainError
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding, get_position
-from workflows.organization.authority import AUDITOR, Authority
+from workflows.organization.authority import Authority
 from workflows.organization.directory import Directory
 from workflows.organization.errors import (
     AdministratorNeeded,
@@ -76,7 +77,7 @@ def index() -> str:
     """Show the positions of an office with those who are in them; administrators choose any office."""
     with reading() as read:
         home = current_user.capacity.unit if current_user.capacity else ""
-        reads_all = AUDITOR in current_user.roles or heads_country(read)
+        reads_all = POLICY.audits(read.session, current_user.actor, read.now) or heads_country(read)
         unit = request.args.get("unit", "") if reads_all else ""
         unit = unit or home or NATION
         inside = select(Unit.code).where(Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES))
@@ -98,7 +99,7 @@ def index() -> str:
             terms=terms,
             counts=counts,
             part=part,
-            may={code for code in codes if _may(read, code, delegating=True)},
+            may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
             lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
             runs=POLICY.heads(read.session, unit, current_user.actor, read.now),
             choosing=area_choices(clusters_too=True) if reads_all else (),
@@ -110,7 +111,7 @@ def index() -> str:
 def show(position: str) -> str:
     """Show who holds a position and acts in it, now, later and before, with the forms for changing it."""
     with reading() as read:
-        check_position(read, position)
+        check_position(read, position, only_reads=True)
         return _page(read, position)
 
 
@@ -118,20 +119,20 @@ def show(position: str) -> str:
 @signed_in
 def change(position: str) -> str | tuple[str, int] | Response:
     """Appoint somebody, let somebody act by order, or let either end."""
-    act = request.form.get("act", "")
+    act = act if (act := request.form.get("act", "")) in {"appoint", "order"} else "end"
     with reading() as read:
         check_position(read, position)
         if act in {"appoint", "order"} and not _may(read, position, delegating=act == "order"):
             abort(403)
-        form = _forms(read, position)[act if act in {"appoint", "order"} else "end"]
+        form = _forms(read, position)[act]
         bound = form.submit(known_days(read), request.form.to_dict(flat=False))
         if bound.errors:
             return _page(read, position, {act: bound}), 422
     try:
         with reading() as read:
-            said = said_of(read, position, bound) if act in ACTS else []
+            said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
         done = transact_for_two(
-            ACTS.get(act, ""), said, lambda uow: _carry_out(uow, position, act, bound), when=for_others() and bool(said)
+            ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_others() and bool(said)
         )
     except DomainError as refused:
         add_error(bound, *refusal(refused))
@@ -156,28 +157,40 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
             return begun_words(uow, person, position, start)
         order = make_order(
             uow.session, person, position, kind=ActingKind(str(values["kind"])), number=str(values["number"]),
-            dated=as_day(values["dated"]), start=start, end=end, actor=who, now=uow.now,
+            dated=as_day(values["dated"]), start=start, end=end, actor=author(), now=uow.now,
         )  # fmt: skip
         tell_of_order(uow.session, order, now=uow.now)
         name = directory().names_of(uow.session, [person])[person]
         return str(_("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(start)))
-    what, _colon, number = request.form.get("which", "").partition(":")
-    key = int(number) if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID else 0
-    row = uow.session.get(Holding, key) if what == "holding" else uow.session.get(ActingOrder, key)
-    if row is None or row.position != position:
-        abort(404)
-    if what == "holding" and not POLICY.may_staff(uow.session, position, who, uow.now):
+    row = _term_to_end(uow, position)
+    if isinstance(row, Holding) and not POLICY.may_staff(uow.session, position, who, uow.now):
         abort(403)
     end = max(row.valid_from, uow.now)
     reason = str(values["reason"])
     name = directory().names_of(uow.session, [row.person_id])[row.person_id]
-    if what == "holding":
-        end_holding(uow.session, row.id, end=end, reason=reason, actor=who)
+    if isinstance(row, Holding):
+        end_holding(uow.session, row.id, end=end, reason=reason, actor=author())
     else:
-        withdraw_order(uow.session, row.id, end=end, reason=reason, actor=who)
+        withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author())
     if end > uow.now:
         return str(_("What was entered for %(who)s is called off.", who=name))
     return str(_("%(who)s is out of this position. Open tasks go back to it.", who=name))
+
+
+def _term_to_end(read: Reading, position: str) -> Holding | ActingOrder:
+    """Return the holding or order of this position that the form names."""
+    what, _colon, number = request.form.get("which", "").partition(":")
+    key = int(number) if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID else 0
+    row = read.session.get(Holding, key) if what == "holding" else read.session.get(ActingOrder, key)
+    return row if row is not None and row.position == position else abort(404)
+
+
+def _said_of_end(read: Reading, position: str, bound: BoundForm) -> list[str]:
+    """Return in words what ends; nothing where people give up what is their own, or it is over."""
+    row = _term_to_end(read, position)
+    if row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
+        return []
+    return [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]
 
 
 def begun_words(read: Reading, person: str, position: str, start: dt.datetime) -> str:
@@ -196,9 +209,10 @@ def _may(read: Reading, position: str, *, delegating: bool = False) -> bool:
     return POLICY.may_staff(read.session, position, current_user.actor, read.now, delegating=delegating)
 
 
-def check_position(read: Reading, position: str) -> None:
-    """Let only those in who may change something there; to the others every position is as good as none."""
-    if not _may(read, position, delegating=True):
+def check_position(read: Reading, position: str, *, only_reads: bool = False) -> None:
+    """Let only those in who may change something there, or read it; to the others every position is as good as none."""
+    asking = read.session, current_user.actor, read.now
+    if not (POLICY.reading(*asking) if only_reads else POLICY.staffing(*asking, delegating=True))(position):
         abort(403)
     try:
         get_position(read.session, position)
@@ -211,6 +225,7 @@ def _page(read: Reading, position: str, bound: dict[str, BoundForm] | None = Non
     today = {"start": bangkok_date(read.now).isoformat()}
     part = part_of("page", count_terms(read.session, position))
     terms = as_terms(read, terms_in(read.session, position, read.now, limit=AT_ONCE, skip=part.skip))
+    may_appoint, (done, done_part) = _may(read, position), done_by_others(read, position)
     return render_template(
         "staffing/position.html",
         position=position,
@@ -218,7 +233,11 @@ def _page(read: Reading, position: str, bound: dict[str, BoundForm] | None = Non
         terms=terms,
         part=part,
         sole=role_of(split_group(position)[0]).sole,
-        may_appoint=_may(read, position),
+        done=done,
+        done_part=done_part,
+        may_appoint=may_appoint,
+        may_order=_may(read, position, delegating=True),
+        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
         appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
         ordering=bound.get("order") or forms["order"].open(today),

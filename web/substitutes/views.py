@@ -99,13 +99,15 @@ def change(role: str) -> Response | tuple[str, int]:
         change_rule(uow.session, role, able, start=start, seen=seen, reason=reason, actor=uow.actor, now=uow.now)
         return begins
 
-    said = _said(role, able)
+    with reading() as read:
+        before = substitutes_at(read.session, [role], max(read.now, moment_of(day, dt.time())))[role]
     lines = [
-        _("For %(role)s", role=said.name),
-        _("People of the office: %(roles)s", roles=", ".join(said.office)),
-        _("Where there is nobody else: %(roles)s", roles=", ".join(said.above) or _("nobody else")),
-        _("From %(date)s on", date=long_date(day)),
-        reason,
+        _("For %(role)s", role=role_words(role)),
+        _("Until now:"),
+        *_lines(_said(role, before)),
+        _("From %(date)s on", date=long_date(day)) + ":",
+        *_lines(_said(role, able)),
+        _("Reason: %(reason)s", reason=reason),
     ]
     try:
         begins = transact_for_two("substitutes", [str(line) for line in lines], act)
@@ -161,6 +163,13 @@ def _may(able: Substitutes, other: str) -> May:
 def _said(role: str, able: Substitutes, start: dt.datetime | None = None) -> Said:
     office, above = ([role_words(other) for other in others] for others in (able.office, able.above))
     return Said(role, role_words(role), [str(_("who holds it too")), *office], above, start)
+
+
+def _lines(said: Said) -> list[str]:
+    return [
+        _("People of the office: %(roles)s", roles=", ".join(said.office)),
+        _("Where there is nobody else: %(roles)s", roles=", ".join(said.above) or _("nobody else")),
+    ]
 
 
 def _said_of(rule: SubstituteRule) -> Said:

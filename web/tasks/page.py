@@ -282,6 +282,7 @@ def _own_panels(read: Reading, task: Task) -> list[Panel]:
                 "url": url_for("tasks.diagram", task_id=task.id),
                 "tokens": standing.marks,
                 "done": standing.done,
+                "skipped": standing.skipped,
                 "steps": steps,
                 "here": standing.here,
             },

@@ -32,7 +32,10 @@ class MessageKind(StrEnum):
     decision also `body`, its own `word`, `remarks` (how many came with it) and whether it is `corrected`.
 
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
-    down), `from` and `until` (moments; null without an end).
+    down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end).
+
+    `way_in` has `what` (`WayIn`), `by` (a person id; empty for the operator) and `approved_by` (the same, where one
+    person did it).
 
     Those about an account have `account` (the name under which the person signs in), `until` (the moment at which the
     enclosed link ends), `to` (the address to which the letter goes) and `by` (the person who sends it, or empty).
@@ -49,6 +52,7 @@ class MessageKind(StrEnum):
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds
+    WAY_IN = "way_in"  # somebody else has opened a way into the account of this person
     INVITATION = "invitation"  # this person has an account, and a link by which to begin
     NEW_PASSWORD = "new_password"  # noqa: S105 (a kind): a link by which this person sets another password
 
@@ -62,6 +66,16 @@ class Arrival(StrEnum):
     GIVEN_BACK = "given_back"  # to those who may take it
     REOPENED = "reopened"  # what had ended it was taken back
     WAITING = "waiting"  # it was there before this person came into the position
+
+
+class WayIn(StrEnum):
+    """How somebody else than its owner could get into an account."""
+
+    SLIP = "slip"  # a link on paper
+    PASSWORD = "password"  # noqa: S105 (a kind): one that somebody else has set
+    SECOND_STEP = "second_step"  # it was reset
+    ADDRESS = "address"  # links go to another one
+    OFFICE_ACCOUNT = "office_account"  # it was taken off, and another one can be tied
 
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED})

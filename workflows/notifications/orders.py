@@ -23,6 +23,7 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
         "as": "concerned",
         "person": order.person_id,
         "by": order.recorded_by,
+        "how": order.kind,
         "from": order.valid_from.isoformat(),
         "until": order.valid_to.isoformat() if order.valid_to is not None else None,
     }

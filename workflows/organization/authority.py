@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Task, TaskAlreadyClaimed
-from workflows.organization.directory import Directory, is_active
+from workflows.organization.directory import Directory, capacities_of, is_active
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
 from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
@@ -148,15 +148,31 @@ class Authority:
         """Return what tells of each of many positions whether somebody may say who holds it.
 
         Heads do so for those below them; whoever heads a province or its office also for every office in the province.
+        In their own position only its holders delegate: whoever acts in it by an order cannot pass that on.
         """
         groups = self._directory.groups_of(session, actor, at)
         heads = {group for group in groups if split_group(group)[0] in HEADS}
+        capacities = capacities_of(session, actor.id, at) if delegating and heads else ()
+        held = heads & {one.position for one in capacities if one.order is None}
 
         def may(position: str) -> bool:
-            chain = [*superiors_of(position), *_heads_around(position)]
-            return ADMIN in groups or not heads.isdisjoint(chain if delegating else chain[1:])
+            above = [*superiors_of(position), *_heads_around(position)][1:]
+            return ADMIN in groups or position in held or not heads.isdisjoint(above)
 
         return may
+
+    def reading(self, session: Session, actor: Actor, at: dt.datetime) -> Callable[[str], bool]:
+        """Return what tells of each of many positions whether somebody reads who was in it, and by which orders.
+
+        Auditors do, whoever staffs it, and whoever is in it in any of their capacities.
+        """
+        staffs, audits = self.staffing(session, actor, at), self.audits(session, actor, at)
+        own = self._directory.groups_of(session, Actor(actor.id), at)
+        return lambda position: audits or position in own or staffs(position)
+
+    def audits(self, session: Session, actor: Actor, at: dt.datetime) -> bool:
+        """Tell whether somebody acts as auditor: they read who had which authority everywhere, and change none."""
+        return any(split_group(group)[0] == AUDITOR for group in self._directory.groups_of(session, actor, at))
 
     def heads(self, session: Session, unit: str, actor: Actor, at: dt.datetime) -> bool:
         """Tell whether somebody heads a unit, or the province in which an office lies; administrators head all."""

@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, Select, bindparam, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, Text, bindparam, cast, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
@@ -49,6 +49,12 @@ def split_capacity(capacity: str) -> tuple[str, int | None]:
     if mark and not order.isdecimal():
         return "", None
     return position, int(order) if mark else None
+
+
+def capacities_by_order(position: str) -> Select[str]:
+    """Return the question for the capacities of all acting orders that a position ever had."""
+    capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
+    return select(capacity).where(ActingOrder.position == position)
 
 
 class Directory:

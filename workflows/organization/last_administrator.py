@@ -52,6 +52,13 @@ def stands_alone(session: Session, person_id: str, at: dt.datetime) -> bool:
     return administrators(session, at) == [person_id]
 
 
+def is_appointed(session: Session, person_id: str, at: dt.datetime) -> bool:
+    """Tell whether somebody is an administrator, or will be."""
+    lasts = or_(Holding.valid_to.is_(None), Holding.valid_to > at)
+    held = select(Holding.id).where(Holding.person_id == person_id, Holding.position == ADMIN, lasts)
+    return session.scalar(held.limit(1)) is not None
+
+
 def administrators(session: Session, at: dt.datetime | None) -> list[str]:
     """Return administrators who can sign in, two at most: whether there is one, and whether there is a second.
 
@@ -70,7 +77,9 @@ def _who_can_sign_in(session: Session, *are_there: ColumnElement[bool]) -> Selec
     there = select(Holding.person_id).distinct().join(Person, Person.id == Holding.person_id)
     there = there.where(Holding.position == ADMIN, Person.left_at.is_(None), *are_there)
     who_signs_in = _WHO_SIGNS_IN.get(session.connection().engine)
-    return there if who_signs_in is None else there.where(Holding.person_id.in_(who_signs_in))
+    if who_signs_in is None:
+        return there
+    return there.where(who_signs_in.where(who_signs_in.selected_columns[0] == Holding.person_id).exists())
 
 
 def take_turns(session: Session) -> None:

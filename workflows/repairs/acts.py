@@ -55,6 +55,11 @@ class ActAsked:
         """Whether nobody has answered yet."""
         return self.state is RequestState.WAITING
 
+    @property
+    def was_alone(self) -> bool:
+        """Whether it is done, and no second person has had a part in it."""
+        return self.state is RequestState.APPROVED and self.answered_by == self.asked_by
+
 
 def ask_for_act(uow: UnitOfWork, act: str, says: str, sent: Sent) -> ActAsked:
     """Ask a second person for an act, and tell all who may approve it; the same one is asked for once."""
@@ -69,7 +74,7 @@ def ask_for_act(uow: UnitOfWork, act: str, says: str, sent: Sent) -> ActAsked:
 
 
 def note_alone(uow: UnitOfWork, act: str, says: str) -> None:
-    """Keep that the only administrator has done alone what is for two."""
+    """Keep that somebody has done alone what is usually for two."""
     _insert(uow, act, says, _written(Sent("", {}, {})), RequestState.APPROVED)
 
 

@@ -71,6 +71,11 @@ class RepairRequested:
         """Whether nobody has answered yet."""
         return self.state is RequestState.WAITING
 
+    @property
+    def was_alone(self) -> bool:
+        """Whether it is done, and no second person has had a part in it."""
+        return self.state is RequestState.APPROVED and self.answered_by == self.asked_by
+
 
 def ask_for_repair(uow: UnitOfWork, plan: RepairPlan, *, reason: str) -> RepairRequested:
     """Ask a second person for a repair, and tell all who may approve it; the same one is asked for once.

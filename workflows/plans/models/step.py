@@ -17,6 +17,7 @@ class Step(Base):
     __table_args__ = (
         Index("ix_plan_step_cycle_id_state", "cycle_id", "state", "document_id", "stage", "due", "working_days_late"),
         Index("ix_plan_step_element", "process_id", "element_id", "state", "id"),  # how long the latest of a kind took
+        Index("ix_plan_step_capacity", "capacity", "done_at"),  # what was done by an acting order
     )
 
     id: Mapped[Key]

@@ -1,0 +1,34 @@
+"""What others have done in a position by acting orders, as its page lists it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from web.composition import Reading, composition, directory
+from web.panels import Subject
+from web.staffing.parts import AT_ONCE, Part, part_of
+from workflows.plans.queries.by_order import DoneByOrder, count_done_by_order, done_by_order
+
+
+@dataclass(frozen=True, slots=True)
+class DoneLine:
+    """A step with its plan, who did it, and by which order."""
+
+    step: DoneByOrder
+    subject: Subject | None  # none that the reader sees
+    who: str
+    order: str
+
+
+def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Part]:
+    """Return the page of that list which the address asks for."""
+    part = part_of("done", count_done_by_order(read.session, position))
+    if not part.count:
+        return (), part
+    steps = done_by_order(read.session, position, limit=AT_ONCE, skip=part.skip)
+    subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
+    names = directory().names_of(read.session, {one.actor for one in steps})
+    orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
+    lines = [DoneLine(one, subjects.get(one.business_key), names[one.actor], orders[one.capacity]) for one in steps]
+    return lines, part
