@@ -105,7 +105,8 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert "ฉบับแรกถูกต้องกว่า" in decided(page)
     finished = story.page(first)
     assert decided(finished).startswith("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 2")
-    assert not {"หนึ่ง.pdf", "สาม.pdf"} & set(files(finished))
+    assert set(files(finished)) == {"หนึ่ง.pdf", "แผน.pdf"}
+    assert "สำเนาจากฉบับก่อน" in files(finished)["หนึ่ง.pdf"]
 
     story.do("sign_submission", {}, "return", unit=LAMPANG, comment="ส่งผิดฉบับ")
     plan = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=all")
