@@ -35,9 +35,9 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
     product.close()
 
 
-def add(story: Bodies, name: str, role: str = "plan", **more: str) -> None:
+def add(story: Bodies, name: str, role: str = "plan", *, text: str = "", **more: str) -> None:
     story.clock.advance(minutes=1)
-    sent = {"role": role, "file": (io.BytesIO(A_PDF + f"%{name}\n".encode()), name), **more}
+    sent = {"role": role, "file": (io.BytesIO(A_PDF + f"%{name}{text}\n".encode()), name), **more}
     answer = story.browser(PLANNER).post(f"/plans/{story.key(LAMPANG)}/files", sent, content_type="multipart/form-data")
     assert answer.status_code == 303
     story.clock.advance(minutes=1)
@@ -162,6 +162,37 @@ def test_nobody_seals_files_that_her_page_did_not_show(story: Bodies) -> None:
     again = story.post(task, "/complete", fields_of(refused))
     assert "“แนบ.pdf”" in refusal(again)
     assert story.post(task, "/complete", fields_of(again)).status_code == 303
+
+
+def test_a_better_book_is_not_sealed_beside_the_old_one_without_a_word(story: Bodies) -> None:
+    add(story, "แผนลำปาง.pdf")
+    add(story, "แผนลำปาง.pdf", text="ดีกว่า")
+    task, sent = opened(story, "draft")
+
+    refused = story.post(task, "/complete", sent | {"v:comment": "ร่างแรก"})
+
+    assert "ไฟล์ชื่อซ้ำกัน: แผนลำปาง.pdf" in refusal(refused)
+    take_out(story, "แผนลำปาง.pdf")
+    assert "ฉบับนี้มี" not in story.page(task).text
+    add(story, "แผนลำปาง ใหม่.pdf")
+    assert "เล่มแผนมากกว่าหนึ่งไฟล์: แผนลำปาง.pdf, แผนลำปาง ใหม่.pdf" in story.page(task).text
+    assert story.send(task, {}).status_code == 303
+
+
+def test_a_file_of_the_plan_as_a_whole_is_taken_out_beside_the_task_until_it_has_gone_on(story: Bodies) -> None:
+    add(story, "ไปแล้ว.pdf", "survey", keep="plan")
+    to_the_signature(story)
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
+    story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
+    add(story, "ผิด.pdf", "minutes", keep="plan")
+    task = story.task("correct", LAMPANG)
+    page = story.page(task)
+
+    (form,) = (one for one in html.fromstring(page.text).forms if one.action.endswith("/remove"))
+    answer = story.browser(PLANNER).post(form.action, dict(form.form_values()))
+
+    assert answer.location.startswith(f"/tasks/{task.id}")
+    assert list(files(story.page(task))) == ["หนึ่ง.pdf", "ไปแล้ว.pdf"]
 
 
 def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies) -> None:

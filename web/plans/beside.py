@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 
-from flask import g, url_for
+from flask import g, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy.orm import Session
@@ -152,7 +152,7 @@ def documents_panel(read: Reading, task: Task) -> Panel | None:
         "view": view,
         "limit": composition().settings.upload_limit,
         "wanted": Wanted(),
-        "back": here(),
+        "back": here() if request.method == "GET" else url_for("tasks.show", task_id=task.id),  # a refused form
     }
     return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)
 

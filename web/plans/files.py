@@ -161,22 +161,23 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Take a file out of a draft."""
     key = plan_key(cycle, unit)
 
-    def detach(uow: UnitOfWork) -> str:
+    def detach(uow: UnitOfWork) -> tuple[str, bool]:
         document = visible_document(uow, current_user, key)
         _to_draft(document)
         file = get_file(uow.session, file_id)
         if file.document_id != document.id:
             raise PlanNotFound(f"Expected a file of {key}, but {file_id} is another's.", file=file_id)
-        name = file.name
+        taken = file.name, file.edition_id is None
         commands.detach_file(uow, file_id)
-        return name
+        return taken
 
     try:
-        name = transact(detach)
+        name, of_the_plan = transact(detach)
     except EditionFrozen:
         flash(_("Meanwhile this edition was handed in or decided on; its files stay as they are."), "due")
     else:
-        flash(_("“%(name)s” was taken out of the draft.", name=name), "done")
+        of_draft = _("“%(name)s” was taken out of the draft.", name=name)
+        flash(_("“%(name)s” was taken out of the plan.", name=name) if of_the_plan else of_draft, "done")
     return redirect(_back(key), code=303)
 
 

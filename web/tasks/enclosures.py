@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -13,7 +13,9 @@ from web.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
 from workflows.plans.documents import find_document, find_edition
+from workflows.plans.doubles import named_twice, rival_books
 from workflows.plans.enclosures import Demand, SendingStep, missing_at
+from workflows.plans.models import Edition
 from workflows.plans.states import FileRole
 
 
@@ -49,6 +51,12 @@ def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> 
     return str(_("Still missing: %(names)s. Write in “%(field)s” why it goes without, or return the plan.", **facts))
 
 
+def told_twice(names: Sequence[str]) -> str:
+    """Return which names stand twice in an edition, and what to do."""
+    told = _("This edition holds more than one file called: %(names)s. Leave one, then send.", names=", ".join(names))
+    return str(told)
+
+
 def reason_field(form: BoundForm | None) -> str:
     """Return what the field is called in which somebody gives a reason."""
     known = (control.field.label for control in form.walk() if control.field.key == "comment") if form else iter(())
@@ -72,4 +80,13 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> str:
         return ""
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
     missing = missing_at(read.session, SendingStep(task.process_id, task.element_id), document, edition)
-    return told_missing(missing, form) if missing else ""
+    lines = [told_missing(missing, form) if missing else "", _doubles(read, edition) if edition is not None else ""]
+    return " ".join(filter(None, lines))
+
+
+def _doubles(read: Reading, edition: Edition) -> str:
+    if names := named_twice(read.session, edition):
+        return told_twice(names)
+    books = ", ".join(rival_books(read.session, edition))
+    told = _("This edition holds several plan documents: %(names)s. All go on; take an old one out first.", names=books)
+    return str(told) if books else ""

@@ -8,8 +8,9 @@ from flask_babel import ngettext
 from web.errors import TEXTS, status_of
 from web.formatting import date_time
 from web.task_forms import BoundForm
-from web.tasks.enclosures import edition_choice, reason_field, told_missing
+from web.tasks.enclosures import edition_choice, reason_field, told_missing, told_twice
 from workflows.errors import DomainError
+from workflows.plans.doubles import NamedTwice
 from workflows.plans.enclosures import EnclosuresMissing
 from workflows.plans.showing import Difference, ShownChanged
 
@@ -33,6 +34,8 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
 
 
 def _told_plainly(refused: DomainError) -> list[str]:
+    if isinstance(refused, NamedTwice):
+        return [told_twice(refused.names)]
     if refused.code == "observation_required":
         return [
             _("An outcome “with observations” needs at least one observation. Write it, or choose another outcome.")

@@ -97,11 +97,14 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
 
 def went_with_an_edition(session: Session, file: PlanFile) -> bool:
     """Tell whether a file of the plan as a whole was there when the plan was sent on."""
-    document = session.get(Document, file.document_id, with_for_update=True)
-    if document is not None and document.submitted_at is not None and file.uploaded_at <= document.submitted_at:
-        return True
-    sealed = select(Edition.id).where(Edition.document_id == file.document_id, Edition.sealed_at >= file.uploaded_at)
-    return session.scalar(sealed.limit(1)) is not None
+    until = sealed_until(session, session.get_one(Document, file.document_id, with_for_update=True))
+    return until is not None and file.uploaded_at <= until
+
+
+def sealed_until(session: Session, document: Document) -> dt.datetime | None:
+    """Return when a plan was last sealed or signed: what was with it as a whole by then stays."""
+    sealed = session.scalar(select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id))
+    return max(filter(None, (sealed, document.submitted_at)), default=None)
 
 
 def ensure_room(session: Session, document: Document, *, coming: int, quota: int) -> None:

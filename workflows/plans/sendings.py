@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.files.errors import FileRefused
 from workflows.plans.documents import files_of, seal
+from workflows.plans.doubles import ensure_named_once
 from workflows.plans.enclosures import SENDING_STEPS, SendingStep, ensure_enclosed
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, Sending, Step
@@ -25,11 +26,13 @@ def send_on(
 
     Raises:
         FileRefused: It has no files.
+        NamedTwice: Some of its files cannot be told apart.
         EnclosuresMissing: It lacks what the step asks for.
         ReasonRequired: A body has returned it, or a newer one was sent last, and nobody says why it goes on.
     """
     if not files_of(session, edition):
         raise FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
+    ensure_named_once(session, edition)
     reason = _reason(event)
     step = SendingStep(event.process_id, event.element_id)
     missing = ensure_enclosed(session, step, document, edition, reason=reason)

@@ -5,12 +5,13 @@ from __future__ import annotations
 import datetime as dt
 from collections import Counter
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
+from workflows.plans.files import sealed_until
 from workflows.plans.models import (
     Attendance,
     ClusterInput,
@@ -49,6 +50,7 @@ class FileView:
     uploaded_by: str
     edition: int | None
     copied: bool
+    went_out: bool = False  # of the plan as a whole, and there when an edition was sent on
 
 
 @dataclass(frozen=True, slots=True)
@@ -233,7 +235,11 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
     """Return the files that hang on the plan as a whole."""
-    return tuple(_file(file, {}) for file in kept_with(session, document))
+    until = sealed_until(session, document)
+    return tuple(
+        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until)
+        for file in kept_with(session, document)
+    )
 
 
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:

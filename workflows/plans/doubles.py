@@ -1,0 +1,50 @@
+"""Files of a draft that may have been meant to replace each other: found before it is sealed with all of them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from workflows.errors import DomainError
+from workflows.plans.documents import files_of
+from workflows.plans.models import Edition
+from workflows.plans.states import EditionState, FileRole
+
+
+class NamedTwice(DomainError):
+    """Expected one file of a kind and name in an edition, but there are more; take the others out."""
+
+    code = "named_twice"
+
+    def __init__(self, names: Sequence[str]) -> None:
+        super().__init__(names=list(names))
+        self.names = tuple(names)
+
+
+def named_twice(session: Session, edition: Edition) -> list[str]:
+    """Return the names that several files of one kind have in a draft; what is sealed stays as it is."""
+    if edition.state != EditionState.DRAFT:
+        return []
+    counted = Counter((file.role, file.name) for file in files_of(session, edition))
+    return [name for (_role, name), count in counted.items() if count > 1]
+
+
+def rival_books(session: Session, edition: Edition) -> list[str]:
+    """Return the plan books of a draft that are of the same type as another: volumes, or an old one left behind."""
+    if edition.state != EditionState.DRAFT:
+        return []
+    books = [file for file in files_of(session, edition) if file.role == FileRole.PLAN]
+    types = Counter(file.media_type for file in books)
+    return [file.name for file in books if types[file.media_type] > 1]
+
+
+def ensure_named_once(session: Session, edition: Edition) -> None:
+    """Refuse to seal files that no reader can tell apart.
+
+    Raises:
+        NamedTwice: There are such.
+    """
+    if names := named_twice(session, edition):
+        raise NamedTwice(names)
