@@ -161,15 +161,14 @@ def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
         site.start(start)
         site.run(first_backup)
         site.browser("phaen@lampang.example").sign_in(NEXT_PASSWORD)
-        site.run("saanphaen backup")
-        _is_well(site)
+        _is_well(site, but=["stuck"])  # the other provinces of the region have nobody yet
     return there
 
 
-def _is_well(site: Installation) -> None:
+def _is_well(site: Installation, but=()) -> None:
     """Let the doctor find nothing but that site and backups are on this machine alone, where no timer is ours."""
     told = json.loads(site.run("saanphaen doctor --json", status=3))["checks"]
-    assert [one["check"] for one in told if one["status"] != "good"] == ["backups", "site_url", "nightly"]
+    assert [one["check"] for one in told if one["status"] != "good"] == [*but, "backups", "site_url", "nightly"]
 
 
 def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str) -> None:

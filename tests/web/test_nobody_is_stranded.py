@@ -57,7 +57,7 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     product.act(plan, "work_plan", {})
     admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
     assert "ไม่มีสิ่งใดติดขัด" in admin.get("/operations").text
-    *_, vacant, uninvited = (task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data"))
+    vacant, *_, uninvited = (task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data"))
     with product.engine.unit_of_work() as uow:
         for held in uow.session.scalars(select(Holding).where(Holding.position == vacant)):
             end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)

@@ -61,16 +61,14 @@ class Mover:
 def movers(read: UnitOfWork, filled: Filled, *, cycle: str | None = None) -> list[Mover]:
     """Return for each running plan, of one cycle or of all, what moves it on."""
     of_cycles = select(Cycle).where(Cycle.state == CycleState.ISSUED, Cycle.code == cycle if cycle else true())
-    found = [mover for one in read.session.scalars(of_cycles).all() for mover in _of_cycle(read, one)]
-    asked = {group for mover in found if mover.by is By.TASK for group in mover.groups}
+    found = [ways for one in read.session.scalars(of_cycles).all() for ways in _of_cycle(read, one)]
+    asked = {group for ways in found for mover in ways for group in mover.groups}
     there = set(filled(read.session, asked, read.now)) if asked else set()
-    return [
-        replace(mover, by=By.VACANT) if mover.by is By.TASK and not _can(read, mover, there) else mover
-        for mover in found
-    ]
+    return [_first_that_can(read, ways, there) for ways in found]
 
 
-def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Mover]:
+def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Sequence[Mover]]:
+    """Yield for each running plan all that could move it on."""
     running = (Document.cycle_id == cycle.id, Document.state.not_in(FINAL_STATES))
     documents = read.session.scalars(select(Document).where(*running).order_by(Document.unit)).all()
     own: dict[int | None, list[Step]] = {}
@@ -80,10 +78,12 @@ def _of_cycle(read: UnitOfWork, cycle: Cycle) -> Iterator[Mover]:
     bodies = _of_bodies(read, cycle, handed_in) if handed_in else {}
     for document in documents:
         if document.state == DocumentState.SUBMITTED:
-            yield _told(cycle, document, bodies.get(document.plan_key), By.NOBODY)
+            yield [_told(cycle, document, bodies.get(document.plan_key), By.NOBODY)]
             continue
         steps = [one for one in own.get(document.id, ()) if document.level == Level.CLUSTER or one.stage != _INPUTS]
-        yield _told(cycle, document, steps[0] if steps else None, _by_itself(read, document))
+        yield [_told(cycle, document, step, By.TASK) for step in steps] or [
+            _told(cycle, document, None, _by_itself(read, document))
+        ]
 
 
 def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) -> Mapping[str, Step]:
@@ -124,9 +124,11 @@ def _told(cycle: Cycle, document: Document, step: Step | None, otherwise: By) ->
     return Mover(*whose, By.TASK, step.name, step.task_id, groups, step.opened_at)
 
 
-def _can(read: UnitOfWork, mover: Mover, there: Collection[str]) -> bool:
-    """Tell whether somebody is there for a task: in one of its positions, or named for it."""
-    if any(group in there for group in mover.groups):
-        return True
-    task = read.tasks.get(mover.task_id)
-    return bool(task.assignee or task.candidate_users)
+def _first_that_can(read: UnitOfWork, ways: Sequence[Mover], there: Collection[str]) -> Mover:
+    """Return the first for whose task somebody is there: in one of its positions, or named for it."""
+    for mover in ways:
+        if mover.by is not By.TASK or any(group in there for group in mover.groups):
+            return mover
+    tasks = read.tasks.named([mover.task_id for mover in ways])
+    named = (mover for mover in ways if tasks[mover.task_id].assignee or tasks[mover.task_id].candidate_users)
+    return next(named, replace(ways[0], by=By.VACANT))
