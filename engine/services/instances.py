@@ -20,11 +20,11 @@ from engine.execution.run import Run, lock_run
 from engine.execution.stepper import SpiffProcess, StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
+from engine.services.checked_variables import checked_variables
 from engine.services.commands import Commands
 from engine.services.ids import number
 from engine.services.pages import bounded
 from engine.services.starting import find_version, plain_start, start_run
-from engine.services.tasks import checked_variables
 from engine.states import INSTANCE_TRANSITIONS, InstanceState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow
 from engine.store.incident import OPEN as OPEN_INCIDENT

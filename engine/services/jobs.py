@@ -18,11 +18,11 @@ from engine.execution.run import Run, lock_run, lock_run_or_skip
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
+from engine.services.checked_variables import checked_variables
 from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
 from engine.services.job_kinds import run_alone, run_in_instance
 from engine.services.pages import bounded
-from engine.services.tasks import checked_variables
 from engine.services.unserved_work import UnservedWork
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import JobRow

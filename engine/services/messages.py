@@ -17,11 +17,11 @@ from engine.execution.run import Run
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM
 from engine.services.authority import check
+from engine.services.checked_variables import checked_variables
 from engine.services.commands import Commands
 from engine.services.gathering import Arrival, gather, part_of
 from engine.services.pages import bounded
 from engine.services.starting import start_run
-from engine.services.tasks import checked_variables
 from engine.store import SubscriptionRow
 from engine.views import Awaited, Message
 from engine.words import storable

@@ -20,11 +20,11 @@ from engine.execution.transaction import Transaction
 from engine.migration import Obstacle, ObstacleCode
 from engine.repair import RepairAct, RepairPlan, RepairStep, RepairVerdict
 from engine.services.authority import approves_alone, check
+from engine.services.checked_variables import checked_variables
 from engine.services.ids import number
 from engine.services.incidents import Incidents
 from engine.services.instances import Instances
 from engine.services.task_lists import TaskLists
-from engine.services.tasks import checked_variables
 from engine.states import InstanceState
 from engine.store import InstanceRow
 from engine.views import Instance

@@ -8,13 +8,11 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
 
-from engine import codec
 from engine.errors import (
     ConcurrentUpdate,
     EngineError,
     ExpressionError,
     InvalidArgument,
-    LimitExceeded,
     NotAuthorized,
     StateConflict,
     TaskAlreadyClaimed,
@@ -39,6 +37,7 @@ from engine.execution.task_ids import one_ahead
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM, Actor, FinishedTask
 from engine.services.authority import ask_ahead, check_task
+from engine.services.checked_variables import checked_variables
 from engine.services.commands import Commands
 from engine.services.due_moves import DueMove, lock_tasks, move_due
 from engine.services.ids import number
@@ -389,21 +388,3 @@ class Tasks(TaskLists):
         run.save()
         self._tx.dispatch()
         return self._view(run, row)
-
-
-def checked_variables(tx: Transaction, variables: Mapping[str, object] | None) -> dict[str, object]:
-    """Return variables as they will be stored.
-
-    Raises:
-        InvalidVariables: Some cannot be stored exactly.
-        LimitExceeded: They are larger than the engine takes.
-    """
-    if not variables:
-        return {}
-    data = codec.dumps_variables(variables)
-    if len(data) > tx.config.max_variables_bytes:
-        raise LimitExceeded(
-            f"Expected at most {tx.config.max_variables_bytes} bytes of variables, but got {len(data)}.", size=len(data)
-        )
-    stored: dict[str, object] = codec.loads(data)
-    return stored

@@ -11,7 +11,8 @@ from tests.integration.plans.conftest import NOW, PLANNER
 from workflows.plans import consultations, inputs
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Attendance, Consultation, Cycle, Document
-from workflows.plans.queries.registers import consultations_of, inputs_to, owed_to
+from workflows.plans.queries.registers import inputs_to, owed_to
+from workflows.plans.queries.rounds import consultations_of
 
 MEETING = {
     "date": dt.date(2025, 7, 22),

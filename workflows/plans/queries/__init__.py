@@ -20,17 +20,9 @@ from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanR
 from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.path import StageView, StepView
 from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
-from workflows.plans.queries.registers import (
-    ConsultationView,
-    DecisionView,
-    EditionView,
-    FileView,
-    InputView,
-    OpinionView,
-    OwedView,
-    SectorCount,
-)
+from workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
 from workflows.plans.queries.remarks import ObservationView, observations
+from workflows.plans.queries.rounds import ConsultationView, OpinionView, SectorCount
 
 __all__ = [
     "ACTIVE",

@@ -15,7 +15,6 @@ from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
 from workflows.plans.queries.path import StageState, StageView, StepView, path_of, step_view
 from workflows.plans.queries.registers import (
-    ConsultationView,
     DecisionView,
     EditionView,
     FileView,
@@ -23,7 +22,6 @@ from workflows.plans.queries.registers import (
     OwedView,
     ReturnView,
     SendingView,
-    consultations_of,
     decisions_of,
     editions_of,
     files_of_plan,
@@ -34,6 +32,7 @@ from workflows.plans.queries.registers import (
     sendings_of,
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
+from workflows.plans.queries.rounds import ConsultationView, consultations_of
 from workflows.plans.states import Level, StepState
 
 

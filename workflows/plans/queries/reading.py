@@ -8,7 +8,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.models import Document
 from workflows.plans.queries.plan import PlanPage
-from workflows.plans.queries.registers import ConsultationView
+from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.reach import KNOWS_SPEAKERS, READS, Reader, reached, read_editions
 
 

@@ -1,9 +1,8 @@
-"""The registers of a plan as pages show them: editions with files, decisions, consultations, inputs."""
+"""The registers of a plan as pages show them: editions with files, decisions, inputs."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
@@ -13,24 +12,20 @@ from sqlalchemy.orm import Session
 from workflows.organization.name_order import name_order
 from workflows.plans.files import sealed_until
 from workflows.plans.models import (
-    Attendance,
     ClusterInput,
-    Consultation,
     Cycle,
     CycleUnit,
     DataReturn,
     Decision,
     Document,
     Edition,
-    Invitation,
-    Opinion,
     PlanFile,
     Sending,
 )
 from workflows.plans.package import kept_with, package_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import AGAINST, DocumentState, InputState, Outcome, Presence, Sector
+from workflows.plans.states import AGAINST, DocumentState, InputState, Outcome
 from workflows.plans.verdicts import Verdict, verdicts_on
 
 _YEARS_BACK = 10
@@ -127,60 +122,6 @@ class SendingView:
     actor: str
     capacity: str
     at: dt.datetime
-
-
-@dataclass(frozen=True, slots=True)
-class OpinionView:
-    """One opinion and its answer."""
-
-    id: int
-    sector: str
-    speaker: str
-    on_what: str
-    text: str
-    channel: str
-    given_at: dt.datetime
-    disposition: str | None
-    reason: str
-
-
-@dataclass(frozen=True, slots=True)
-class SectorCount:
-    """How many of a sector were invited, and how many came."""
-
-    sector: str
-    invited: int
-    came: int
-
-
-@dataclass(frozen=True, slots=True)
-class PartyView:
-    """Somebody invited or present: `came_as` where another name was written down, `presence` once it was held."""
-
-    sector: str
-    name: str
-    came_as: str
-    presence: str
-
-
-@dataclass(frozen=True, slots=True)
-class ConsultationView:
-    """One round of consultation."""
-
-    id: int
-    round: int
-    edition: int | None
-    amended: int | None
-    meeting_date: dt.date | None
-    held_on: dt.date | None
-    place: str
-    channel: str
-    letter_number: str
-    summary: str
-    closed_at: dt.datetime | None
-    sectors: tuple[SectorCount, ...]
-    parties: tuple[PartyView, ...]
-    opinions: tuple[OpinionView, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -282,14 +223,6 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
     return ReturnView(found.body, found.comment, found.edition_number, found.actor, found.capacity, found.at, remarks)
 
 
-def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
-    """Return the rounds of consultation on a plan with their registers."""
-    found = session.scalars(
-        select(Consultation).where(Consultation.document_id == document.id).order_by(Consultation.round)
-    )
-    return tuple(_consultation(session, row) for row in found)
-
-
 def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     """Return who was asked for data; who has not answered comes first."""
     found = session.scalars(
@@ -351,52 +284,3 @@ def _file(file: PlanFile, numbers: dict[int, int]) -> FileView:
         file.id, file.role, file.name, file.media_type, file.size, file.sha256, file.uploaded_at, file.uploaded_by,
         number, file.copied,
     )  # fmt: skip
-
-
-def _consultation(session: Session, row: Consultation) -> ConsultationView:
-    asked = session.scalars(
-        select(Invitation).where(Invitation.consultation_id == row.id).order_by(Invitation.id)
-    ).all()
-    noted = session.scalars(
-        select(Attendance).where(Attendance.consultation_id == row.id).order_by(Attendance.id)
-    ).all()
-    invited = Counter(one.sector for one in asked)
-    came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
-    opinions = session.scalars(select(Opinion).where(Opinion.consultation_id == row.id).order_by(Opinion.id))
-    return ConsultationView(
-        id=row.id,
-        round=row.round,
-        edition=row.edition_number,
-        amended=row.amended_number,
-        meeting_date=row.meeting_date,
-        held_on=row.held_on,
-        place=row.place,
-        channel=row.channel,
-        letter_number=row.letter_number,
-        summary=row.summary,
-        closed_at=row.closed_at,
-        sectors=tuple(
-            SectorCount(sector, invited[sector], came[sector]) for sector in Sector if invited[sector] or came[sector]
-        ),
-        parties=_parties(asked, noted),
-        opinions=tuple(
-            OpinionView(
-                one.id, one.sector, one.speaker, one.on_what, one.text, one.channel, one.given_at, one.disposition,
-                one.reason,
-            )
-            for one in opinions
-        ),
-    )  # fmt: skip
-
-
-def _parties(asked: Sequence[Invitation], noted: Sequence[Attendance]) -> tuple[PartyView, ...]:
-    """Return everybody by sector and name: the invited with what became of them, and who came uninvited."""
-    by_invitation = {one.invitation_id: one for one in noted if one.invitation_id is not None}
-    found = []
-    for invitation in asked:
-        there = by_invitation.get(invitation.id)
-        other = there.name if there is not None and there.name != invitation.name else ""
-        found.append(PartyView(invitation.sector, invitation.name, other, there.presence if there else ""))
-    found += [PartyView(one.sector, one.name, "", one.presence) for one in noted if one.invitation_id is None]
-    order = {str(sector): place for place, sector in enumerate(Sector)}
-    return tuple(sorted(found, key=lambda party: (order.get(party.sector, len(order)), name_order(party.name))))

@@ -1,0 +1,132 @@
+"""The rounds of consultation on a plan as pages show them: who was invited, who came, what was said and answered."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.organization.name_order import name_order
+from workflows.plans.models import (
+    Attendance,
+    Consultation,
+    Document,
+    Invitation,
+    Opinion,
+)
+from workflows.plans.states import Presence, Sector
+
+
+@dataclass(frozen=True, slots=True)
+class OpinionView:
+    """One opinion and its answer."""
+
+    id: int
+    sector: str
+    speaker: str
+    on_what: str
+    text: str
+    channel: str
+    given_at: dt.datetime
+    disposition: str | None
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class SectorCount:
+    """How many of a sector were invited, and how many came."""
+
+    sector: str
+    invited: int
+    came: int
+
+
+@dataclass(frozen=True, slots=True)
+class PartyView:
+    """Somebody invited or present: `came_as` where another name was written down, `presence` once it was held."""
+
+    sector: str
+    name: str
+    came_as: str
+    presence: str
+
+
+@dataclass(frozen=True, slots=True)
+class ConsultationView:
+    """One round of consultation."""
+
+    id: int
+    round: int
+    edition: int | None
+    amended: int | None
+    meeting_date: dt.date | None
+    held_on: dt.date | None
+    place: str
+    channel: str
+    letter_number: str
+    summary: str
+    closed_at: dt.datetime | None
+    sectors: tuple[SectorCount, ...]
+    parties: tuple[PartyView, ...]
+    opinions: tuple[OpinionView, ...]
+
+
+def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
+    """Return the rounds of consultation on a plan with their registers."""
+    found = session.scalars(
+        select(Consultation).where(Consultation.document_id == document.id).order_by(Consultation.round)
+    )
+    return tuple(_consultation(session, row) for row in found)
+
+
+def _consultation(session: Session, row: Consultation) -> ConsultationView:
+    asked = session.scalars(
+        select(Invitation).where(Invitation.consultation_id == row.id).order_by(Invitation.id)
+    ).all()
+    noted = session.scalars(
+        select(Attendance).where(Attendance.consultation_id == row.id).order_by(Attendance.id)
+    ).all()
+    invited = Counter(one.sector for one in asked)
+    came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
+    opinions = session.scalars(select(Opinion).where(Opinion.consultation_id == row.id).order_by(Opinion.id))
+    return ConsultationView(
+        id=row.id,
+        round=row.round,
+        edition=row.edition_number,
+        amended=row.amended_number,
+        meeting_date=row.meeting_date,
+        held_on=row.held_on,
+        place=row.place,
+        channel=row.channel,
+        letter_number=row.letter_number,
+        summary=row.summary,
+        closed_at=row.closed_at,
+        sectors=tuple(
+            SectorCount(sector, invited[sector], came[sector]) for sector in Sector if invited[sector] or came[sector]
+        ),
+        parties=_parties(asked, noted),
+        opinions=tuple(
+            OpinionView(
+                one.id, one.sector, one.speaker, one.on_what, one.text, one.channel, one.given_at, one.disposition,
+                one.reason,
+            )
+            for one in opinions
+        ),
+    )  # fmt: skip
+
+
+def _parties(asked: Sequence[Invitation], noted: Sequence[Attendance]) -> tuple[PartyView, ...]:
+    """Return everybody by sector and name: the invited with what became of them, and who came uninvited."""
+    by_invitation = {one.invitation_id: one for one in noted if one.invitation_id is not None}
+    found = []
+    for invitation in asked:
+        there = by_invitation.get(invitation.id)
+        other = there.name if there is not None and there.name != invitation.name else ""
+        found.append(PartyView(invitation.sector, invitation.name, other, there.presence if there else ""))
+    found += [PartyView(one.sector, one.name, "", one.presence) for one in noted if one.invitation_id is None]
+    order = {str(sector): place for place, sector in enumerate(Sector)}
+    return tuple(sorted(found, key=lambda party: (order.get(party.sector, len(order)), name_order(party.name))))
