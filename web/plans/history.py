@@ -26,6 +26,7 @@ class Happening:
     capacity: str = ""
     outcome: str = ""
     word: str = ""  # of the outcome, where a body chose it
+    remarks: Sequence[str] = ()
     correction: str = ""  # why it replaces an earlier version
     is_replaced: bool = False
     comment: str = ""
@@ -59,6 +60,7 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             capacity=decision.capacity,
             outcome=decision.outcome,
             word=labels.decision_word(decision),
+            remarks=decision.remarks,
             correction=decision.correction,
             is_replaced=decision.is_replaced,
             comment=decision.comment,
