@@ -6,7 +6,8 @@ PORT ?= 8000
 unexport PYTHONDONTWRITEBYTECODE
 VENV := .venv
 BIN := $(VENV)/bin
-PYTHON ?= $(shell command -v python3.11 || command -v python3)
+# The system's own Python where it can make environments: installations run on it, and it is faster than a plain build.
+PYTHON ?= $(shell /usr/bin/python3.11 -c 'import ensurepip, sys; print(sys.executable)' 2>/dev/null || command -v python3.11 || command -v python3)
 
 .PHONY: help
 help: ## list the targets
