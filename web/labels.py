@@ -8,6 +8,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from engine import SYSTEM
 from workflows.calendar import Unit
 from workflows.notifications import MessageKind
 from workflows.notifications.states import DeliveryState
@@ -204,6 +205,10 @@ PLAN_STATES: dict[str, LazyString] = {
     "unchanged": _l("kept unchanged"),
     "rejected": _l("not approved"),
 }
+PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
+    "resolved": _l("passed, waiting for the circular"),
+    "refused": _l("not approved, back with its unit"),
+}
 CYCLE_STATES: dict[str, LazyString] = {
     "preparing": _l("being prepared"),
     "issued": _l("under way"),
@@ -322,6 +327,13 @@ def decision_word(decision: DecisionView) -> str:
 def word_of(body: str, outcome: str, word: str) -> str:
     """Return the same of what a body has said on a plan."""
     return word or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
+
+
+def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS) -> str:
+    """Return what a line of history tells; the system repairs a run by itself only when a body recalls a decision."""
+    if kind == "instance_repaired" and actor == SYSTEM.id:
+        return str(_("A decision was taken back, to be decided again"))
+    return label(kinds, kind)
 
 
 def outcome_word(details: Mapping[str, object]) -> str:

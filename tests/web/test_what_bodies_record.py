@@ -150,6 +150,9 @@ def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(b
     recall(bodies, region)
     assert agenda(bodies, "policy_resolution") == []
     assert agenda(bodies, "regional_review") == [["TH-50"], ["TH-52"]]
+    history = bodies.page(region).text
+    assert "มีการถอนผลการพิจารณาเพื่อบันทึกใหม่" in history
+    assert "ผู้ดูแลระบบปรับแก้" not in history
 
     bodies.decide("regional_review", "agree")
     bodies.decide("regional_review", "return", comment="แก้ตัวชี้วัด")
@@ -180,10 +183,19 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
 
-    cabinet = bodies.decide("cabinet_resolution", "approve", "approve")
+    cabinet = bodies.decide("cabinet_resolution", "approve_with_observations", "approve", observations="เร่งเบิกจ่าย")
     recall(bodies, cabinet)
+    plan = text_of(bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-50')}").text, "//main")
+    assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in plan
+    assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ ?“หนังสือแจ้งมติ”", plan)
+    circular = bodies.task("circulate")
+    listed = text_of(bodies.page(circular).text, "//*[@data-circular]")
+    assert all(said in listed for said in ("เชียงใหม่", "อนุมัติ", "เร่งเบิกจ่าย"))
+    assert "ลำปาง" not in listed
     bodies.do("circulate", LETTER)
     recall(bodies, bodies.decide("cabinet_resolution", "note"))
+    assert text_of(bodies.page(circular).text, "//*[@data-circular]") == listed
+    assert f"ตามหนังสือที่ {LETTER['document_number']}" in bodies.page(bodies.task("announce", "TH-50")).text
 
     assert (bodies.open("TH-50"), bodies.open("TH-52")) == (["announce"], [])
     assert agenda(bodies, "cabinet_resolution") == [["TH-52"]]
@@ -227,6 +239,10 @@ def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies
     recall(bodies, cabinet)
     assert bodies.open("TH-52") == []
     bodies.body("cabinet_resolution", "approve", TH_52=refusal)
+    badge = text_of(
+        bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-52')}").text, "//h1/following-sibling::p/span[1]"
+    )
+    assert badge == "ไม่ได้รับความเห็นชอบ รอหน่วยเจ้าของแผนดำเนินการ"
 
     bodies.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")
 

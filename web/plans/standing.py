@@ -14,7 +14,8 @@ from web import labels
 from web.formatting import bangkok_date, clock_time, long_date, weekday_date
 from workflows.plans.queries import DueView, PlanPage, StepView
 from workflows.plans.queries.path import StageState
-from workflows.plans.states import Body, DocumentState, ReviewStage
+from workflows.plans.queries.registers import last_word
+from workflows.plans.states import NATIONAL, Body, DocumentState, ReviewStage
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 """Working days after the day of one moment up to that of a later one."""
@@ -23,13 +24,13 @@ TitleOf = Callable[[str], str]
 """A candidate group in words."""
 
 INTAKE = "cluster_inputs"
-NATIONAL = frozenset({Body.CENTRAL_TEAM, Body.REGIONAL_SUBCOMMITTEE, Body.POLICY_COMMITTEE, Body.CABINET})
 _REVIEWS: Mapping[str, tuple[LazyString, str, str]] = {
     ReviewStage.AWAITED: (_l("screening"), "central_team@TH", "central_screening"),
     ReviewStage.ARRIVED: (_l("screening"), "central_team@TH", "central_screening"),
     ReviewStage.SCREENED: (_l("review of the region"), "regional_subcommittee@{region}", "regional_review"),
     ReviewStage.REGIONAL: (_l("resolution of ก.น.บ."), "policy_committee@TH", "policy_committee"),
     ReviewStage.POLICY: (_l("resolution of cabinet"), "cabinet@TH", "cabinet"),
+    ReviewStage.FINAL: (_l("circular of the resolution"), "nesdc@TH", "notification"),
 }
 """Whom a plan that was handed in waits for, and until which step of the calendar; the tasks are the cycle's."""
 
@@ -125,7 +126,13 @@ def pressing_first(waits: Iterable[Wait]) -> list[Wait]:
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
     """Return the sentence that answers where the plan stands."""
     if waits:
-        return sentence_of_wait(waits[0], now=now)
+        waiting = sentence_of_wait(waits[0], now=now)
+        cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
+        if cabinet is None or not cabinet.consents:
+            return waiting
+        return str(
+            _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
+        )
     state, handed_in = page.summary.state, long_date(page.submitted_at)
     ends: dict[str, str] = {
         DocumentState.PLANNED: _("Not begun yet."),

@@ -92,7 +92,7 @@ def run_history(
 
 
 def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
-    text = labels.label(KINDS, entry.kind)
+    text = labels.history_words(entry.kind, entry.actor, KINDS)
     about = _BY_HAND[entry.kind](entry.details, known.steps) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
     return RunLine(

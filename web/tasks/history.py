@@ -48,7 +48,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
             HistoryLine(
                 at=entry.at,
                 text=": ".join(
-                    filter(None, [labels.label(labels.HISTORY_KINDS, entry.kind), " · ".join(filter(None, about))])
+                    filter(None, [labels.history_words(entry.kind, entry.actor), " · ".join(filter(None, about))])
                 ),
                 who=" · ".join(filter(None, who)),
                 outcome=labels.outcome_word(entry.details),

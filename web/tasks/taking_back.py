@@ -107,7 +107,7 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
     element = process.elements.get(str(facts.get("element_id") or ""))
     step = (element.name or "") if element is not None else ""
     who = directory().names_of(read.session, [by]).get(by, "")
-    what = ": ".join(filter(None, [str(labels.label(labels.HISTORY_KINDS, kind)), step]))
+    what = ": ".join(filter(None, [labels.history_words(kind, by), step]))
     told = " · ".join(filter(None, [what, who, date_time(at)]))
     return str(_("This can no longer be taken back, because something has come of it: %(what)s.", what=told))
 

@@ -15,7 +15,7 @@ from engine import Actor
 from workflows.errors import DomainError
 from workflows.organization.last_administrator import take_turns
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
-from workflows.plans.states import FileRole
+from workflows.plans.states import FileRole, Level
 
 
 class Demand(StrEnum):
@@ -98,6 +98,11 @@ def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
         else Rule(shipped.get(role, Demand.FREE))
         for role in FileRole
     }
+
+
+def signing_of(document: Document) -> SendingStep:
+    """Return the step at which a plan is signed and handed in."""
+    return SendingStep("cluster-plan" if document.level == Level.CLUSTER else "provincial-plan", SIGNING)
 
 
 def change_rule(

@@ -2,21 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.plans.documents import files_of
+from workflows.plans.enclosures import Demand, rules_of, signing_of
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import FileRole
 
-MEMBERS = {
+NAMES = {
     FileRole.PLAN: "เล่มแผน",
     FileRole.FORMS: "แบบฟอร์ม จ.1 และ จ.1-1",
     FileRole.MINUTES: "รายงานการประชุม",
     FileRole.SURVEY: "รายงานผลการสำรวจ",
+    FileRole.ATTACHMENT: "เอกสารประกอบ",
 }
 ALSO_OF_THE_PLAN = frozenset({FileRole.MINUTES, FileRole.SURVEY})
 """Members that may hang on the plan as a whole instead of on one edition."""
@@ -37,10 +39,21 @@ def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
     return session.scalars(kept.order_by(PlanFile.id)).all()
 
 
+def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ...]:
+    """Return the plan itself, and what the table of enclosures asks for at its signature."""
+    rules = rules_of(session, signing_of(document))
+    return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
+
+
+def missing_of(asked: Iterable[FileRole], files: Iterable[PlanFile]) -> tuple[str, ...]:
+    """Return the names of what is asked for and not among the files."""
+    there = {file.role for file in files}
+    return tuple(NAMES[role] for role in asked if role not in there)
+
+
 def package_of(session: Session, document: Document, edition: Edition) -> Package:
     """Return the package of an edition; a partial one names what it lacks."""
-    files = list(files_of(session, edition))
-    files += [file for file in kept_with(session, document) if file.role in ALSO_OF_THE_PLAN]
-    roles = {file.role for file in files}
-    missing = tuple(name for role, name in MEMBERS.items() if role not in roles)
-    return Package(tuple(files), missing, FileRole.PLAN in roles)
+    own, kept = files_of(session, edition), kept_with(session, document)
+    files = (*own, *(file for file in kept if file.role in ALSO_OF_THE_PLAN))
+    missing = missing_of(asked_in_package(session, document), (*own, *kept))
+    return Package(files, missing, any(file.role == FileRole.PLAN for file in own))

@@ -77,6 +77,10 @@ class Body(StrEnum):
     CABINET = "cabinet"
 
 
+NATIONAL: Final = frozenset({Body.CENTRAL_TEAM, Body.REGIONAL_SUBCOMMITTEE, Body.POLICY_COMMITTEE, Body.CABINET})
+"""The bodies of the national review."""
+
+
 class Outcome(StrEnum):
     """The verbs of resolutions."""
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter, defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -12,8 +12,8 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
-from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.states import DocumentState, Outcome, Presence, Subject
+from workflows.plans.queries.registers import DecisionView, decision_views, last_word
+from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
 
 MOST_OF_A_PLAN: Final = 500
 """So many rows of a register are read for each plan."""
@@ -70,6 +70,22 @@ class Dossier:
     def is_objected(self) -> bool:
         """Whether the edition that was not approved is here again."""
         return any(one.outcome == Outcome.REJECT and one.edition == self.edition for one in self.decisions)
+
+
+@dataclass(frozen=True, slots=True)
+class Resolved:
+    """A plan with the last word of cabinet on it."""
+
+    plan_key: str
+    title: str
+    decision: DecisionView | None
+
+
+def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Resolved]:
+    """Return plans with what cabinet has decided on each."""
+    documents = session.scalars(select(Document).where(Document.plan_key.in_(plan_keys)).order_by(Document.unit)).all()
+    decisions = _decisions(session, [document.id for document in documents])
+    return [Resolved(one.plan_key, one.title, last_word(decisions[one.id], {Body.CABINET})) for one in documents]
 
 
 def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> list[Dossier]:

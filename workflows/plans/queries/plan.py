@@ -27,13 +27,14 @@ from workflows.plans.queries.registers import (
     files_of_plan,
     inputs_to,
     kept_for,
+    last_word,
     owed_to,
     returned_to,
     sendings_of,
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.states import Level, StepState
+from workflows.plans.states import NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,6 +51,12 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
+    awaits_circular: bool = False  # it has passed cabinet, of which its unit hears by circular
+
+    @property
+    def standing(self) -> str:
+        """Its state, or `resolved` between cabinet and the circular."""
+        return "resolved" if self.awaits_circular else self.state
 
     @property
     def unit_title(self) -> str:
@@ -84,6 +91,12 @@ class PlanPage:
     announced_on: dt.date | None
     url: str | None
     emenscr_code: str | None
+
+    @property
+    def standing(self) -> str:
+        """That of its summary, or `refused` while a plan that was not approved is with its unit."""
+        last = last_word(self.decisions, NATIONAL) if self.summary.state == DocumentState.RETURNED else None
+        return "refused" if last is not None and last.outcome == Outcome.REJECT else self.summary.standing
 
 
 def plan_summaries(
@@ -160,4 +173,5 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit) -> PlanSummary
         cycle=cycle.code,
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
+        awaits_circular=document.state == DocumentState.SUBMITTED and document.review_stage == ReviewStage.FINAL,
     )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 
 from sqlalchemy import select
@@ -22,7 +22,7 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
-from workflows.plans.package import kept_with, package_of
+from workflows.plans.package import asked_in_package, kept_with, missing_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
 from workflows.plans.states import AGAINST, DocumentState, InputState, Outcome
@@ -149,6 +149,11 @@ class InputView:
     comment: str
 
 
+def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> DecisionView | None:
+    """Return the last decision that stands of any of these bodies."""
+    return next((one for one in reversed(decisions) if one.stands and one.body in bodies), None)
+
+
 def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]:
     """Return the editions, newest first."""
     found = session.scalars(
@@ -156,7 +161,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
     ).all()
     files = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id).order_by(PlanFile.id)).all()
     numbers = {edition.id: edition.number for edition in found}
-    verdicts = verdicts_on(session, document, found)
+    verdicts, asked = verdicts_on(session, document, found), asked_in_package(session, document)
     return tuple(
         EditionView(
             number=edition.number,
@@ -168,7 +173,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             created_by=edition.created_by,
             capacity=edition.capacity,
             files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
-            missing=package_of(session, document, edition).missing,
+            missing=missing_of(asked, (file for file in files if file.edition_id in {edition.id, None})),
         )
         for edition in found
     )
