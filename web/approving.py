@@ -15,6 +15,7 @@ from workflows.repairs import (
     RepairRequested,
     acts_asked,
     approve_request,
+    as_it_stands,
     ask_for_repair,
     request_of,
     requests,
@@ -61,7 +62,8 @@ def waiting_repairs(read: Reading) -> list[RepairRequested]:
     """Return the repairs that wait for the signed-in person, the newest first; none for who is no administrator."""
     if ADMIN not in current_user.actor.groups:
         return []
-    return [asked for asked in requests(read.session, waiting=True) if may_approve_repair(read, asked.asked_by)]
+    found = (asked for asked in requests(read.session, waiting=True) if may_approve_repair(read, asked.asked_by))
+    return [asked for asked in found if as_it_stands(read, asked).is_waiting]
 
 
 def waiting_acts(read: Reading) -> list[ActAsked]:

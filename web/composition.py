@@ -30,6 +30,8 @@ _SAVED = "saanphaen_saved"
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
 """Gets the transaction that has changed the addresses for mail of these people; answers what the page tells of it."""
+NameFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], None]
+"""Gets the transaction that has changed the names of these people."""
 OwnerFinder: TypeAlias = Callable[[Session, Collection[str]], set[str]]
 """Answers which of these people use an account."""
 
@@ -46,6 +48,7 @@ class Composition:
     files: DirectoryStore
     panels: Panels = field(default_factory=Panels)
     address_followers: list[AddressFollower] = field(default_factory=list)
+    name_followers: list[NameFollower] = field(default_factory=list)
     owner_finders: list[OwnerFinder] = field(default_factory=list)
 
 
@@ -81,6 +84,12 @@ def directory() -> Directory:
 def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]:
     """Let other rooms follow people whose address for mail has just changed; returns what to tell of it."""
     return [told for follow in composition().address_followers for told in follow(uow, persons)] if persons else []
+
+
+def follow_names(uow: UnitOfWork, persons: Collection[str]) -> None:
+    """Let other rooms follow people whose name has just changed."""
+    for follow in composition().name_followers if persons else ():
+        follow(uow, persons)
 
 
 def account_owners(read: Reading, persons: Collection[str]) -> set[str]:

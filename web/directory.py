@@ -15,12 +15,14 @@ from typing_extensions import override
 from engine import SYSTEM
 from web.formatting import long_date
 from web.identity import Capacity
+from web.names_then import NamesThen
 from web.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
 from web.texts import language
 from workflows.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from workflows.cast import people
 from workflows.organization import directory, finding
 from workflows.organization.acting import ActingKind
+from workflows.organization.corrections import called
 from workflows.organization.directory import Holder
 from workflows.organization.finding import Among, Candidate
 from workflows.organization.geography import NATION, areas_or_nation, province_of
@@ -45,6 +47,10 @@ class OrganizationDirectory(Directory):
     @override
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
         return dict(directory.names_of(session, person_ids))
+
+    @override
+    def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
+        return NamesThen(called(session, person_ids))
 
     @override
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:

@@ -22,7 +22,7 @@ from web.access import opens
 from web.composition import Reading, composition, directory, reading, transact
 from web.sent_forms import CARRIED
 from workflows.organization.last_administrator import stands_alone
-from workflows.organization.second_person import acts_for_two
+from workflows.organization.second_person import ALWAYS, acts_for_two
 from workflows.repairs import ActAsked, Sent, approve_act, ask_for_act, note_alone
 
 Result = TypeVar("Result")
@@ -41,6 +41,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "texts": _l("Change the texts of messages"),
     "enclosures": _l("Change which files a step asks for"),
     "substitutes": _l("Change who may act for whom"),
+    "lower_rule": _l("Ask a second person for less"),
 }
 """For what a second person can be asked, as the policy names it."""
 
@@ -48,6 +49,7 @@ OF_ACCOUNTS: Final = "users."
 """How the endpoints begin that ask for a fresh proof of identity: of whoever approves, too."""
 
 _APPROVES: Final = "approves_act"
+_OF_HEADS: Final = frozenset({"account_access"})  # for two also where the head of an office does it
 
 
 class Way(StrEnum):
@@ -70,7 +72,7 @@ def way_of(read: Reading, act: str) -> Way:
     """Return how an act comes about; what is being approved just now has taken two."""
     if _APPROVES in g:
         return Way.TWO
-    if act not in acts_for_two(read.session, by=current_user.person_id):
+    if act not in ALWAYS | acts_for_two(read.session):
         return Way.FREE
     return Way.ALONE if acts_alone(read) else Way.TWO
 
@@ -81,11 +83,12 @@ def acts_alone(read: Reading) -> bool:
 
 
 def done_alone(*acts: str) -> bool:
-    """Tell a template whether one of these acts is for two, and the signed-in administrator would do it alone."""
-    if not opens("operations.answer_act"):
+    """Tell a template whether the signed-in person would do one of these acts alone, for whichever reason."""
+    mine = acts if opens("operations.answer_act") else _OF_HEADS.intersection(acts)
+    if not mine:
         return False
     with reading() as read:
-        return acts_alone(read) and not acts_for_two(read.session, by=current_user.person_id).isdisjoint(acts)
+        return not acts_for_two(read.session).issuperset(mine) or acts_alone(read)
 
 
 def author() -> Actor:

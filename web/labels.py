@@ -34,7 +34,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
-    MessageKind.WAY_IN: _l("Somebody else has opened a way into your account"),
+    MessageKind.WAY_IN: _l("Somebody else has changed your name, or opened a way into your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
     MessageKind.NEW_PASSWORD: _l("A link for a new password"),
 }

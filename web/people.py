@@ -10,6 +10,8 @@ from typing import Protocol
 from sqlalchemy.orm import Session
 
 from web.identity import Capacity
+from web.names_then import NamesThen
+from workflows.organization.corrections import Called
 from workflows.organization.finding import Among
 
 
@@ -69,6 +71,10 @@ class Directory(Protocol):
     def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
         """Return the names of persons; unknown ones are missing."""
         ...
+
+    def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
+        """Return the names of persons for what they have done; a directory that keeps earlier names adds these."""
+        return NamesThen({person: Called(name) for person, name in self.names_of(session, person_ids).items()})
 
     def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
         """Return who can be chosen and has what was typed in name, position, office or address."""

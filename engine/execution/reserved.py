@@ -61,7 +61,8 @@ def in_the_way(run: Run, steps: Sequence[RepairStep]) -> Iterator[Obstacle]:
         elif step.act is RepairAct.LEAVE_OUT:
             tasks = (one for one in at if one in stops and process.elements[one].kind is ElementKind.USER_TASK)
             if len(at) != 1 or not list(tasks):
-                yield _obstacle(ObstacleCode.CANNOT_SKIP, *at[:1])
+                is_over = len(at) < len(step.tokens)
+                yield _obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
             elif not step.basis.strip():
                 yield _obstacle(ObstacleCode.NO_BASIS, *at)
 

@@ -123,8 +123,8 @@ def test_what_is_stuck_is_repaired_with_a_second_person_too(
 
 def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin: Browser) -> None:
     refused = admin.post("/processes/repairs/rule", {"act": ["cancel"], "reason": ""})
-    ask_for_two(admin, "repair", "cancel")
     ask_for_two(admin, "cancel")
+    ask_for_two(admin, "repair", "cancel")
 
     assert refused.status_code == 422
     assert 'value="cancel" checked' in refused.text
@@ -132,8 +132,8 @@ def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin
     assert page.count("ระเบียบของสำนักงาน") == 2
     with office.engine.reading() as read:
         assert read.session.execute(text("SELECT acts FROM org_second_person_rule ORDER BY id")).scalars().all() == [
-            "repair cancel",
             "cancel",
+            "repair cancel",
         ]
 
 

@@ -25,7 +25,7 @@ from web.accounts.own_identities import blueprint as own_identities
 from web.accounts.own_password import blueprint as own_password
 from web.accounts.own_sessions import blueprint as own_sessions
 from web.accounts.owners import owners_among
-from web.accounts.readdressing import follow_addresses
+from web.accounts.readdressing import follow_addresses, follow_names
 from web.accounts.security_log import note
 from web.accounts.sessions import CONFIRMED_FOR, EndReason, OpenSession, Stage
 from web.accounts.signing_in import blueprint as signing_in
@@ -61,6 +61,7 @@ def install_accounts(app: Flask) -> None:
         app.register_blueprint(blueprint)
     parts: Composition = app.extensions[EXTENSION]
     parts.address_followers.append(follow_addresses)
+    parts.name_followers.append(follow_names)
     parts.owner_finders.append(owners_among)
     keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))
     app.after_request(_work_on)

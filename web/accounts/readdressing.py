@@ -53,6 +53,11 @@ def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]
     return [*told, *_names_from_now_on(uow, persons)]
 
 
+def follow_names(uow: UnitOfWork, persons: Collection[str]) -> None:
+    """Tell those who use an account that somebody else has just changed their name."""
+    tell_owners(uow, owners_among(uow.session, persons), WayIn.NAME, by=author().id)
+
+
 def _names_from_now_on(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]:
     """Say under which name somebody signs in with the new address, or without one; of a whole list nobody reads it."""
     if len(persons) != 1:

@@ -54,10 +54,12 @@ def import_(
 
 
 def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
+    from web.accounts.owners import owners_among, tell_owners
     from web.accounts.posting import has_mail
     from web.accounts.readdressing import readdress
     from web.cli.opening import opened, read_settings
     from web.staffing.kept_lists import earlier_choice
+    from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
 
     read, home = _read(file, province)
@@ -73,6 +75,7 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
             if elsewhere is not None:
                 raise click.ClickException(f"Expected a list of {home}, but it seems to be about {elsewhere}.")
             taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
+            tell_owners(uow, owners_among(uow.session, taken.renamed), WayIn.NAME, by=uow.actor.id)
             if taken.readdressed:
                 settings = read_settings(signs=has_mail(read_settings()))
                 readdress(uow.session, taken.readdressed, now=uow.now, settings=settings)

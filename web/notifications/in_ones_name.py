@@ -27,6 +27,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.SECOND_STEP: _l("%(who)s has reset the second step of your account."),
     WayIn.ADDRESS: _l("%(who)s has changed the e-mail address to which links for your account go."),
     WayIn.OFFICE_ACCOUNT: _l("%(who)s has taken your office account off your account."),
+    WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
 }
 
 

@@ -62,7 +62,7 @@ def retry(incident_id: int) -> Response:
     """Try the failed step again; where that is for two, ask why first."""
     with reading() as read:
         instance_id = read.incidents.get(incident_id).instance_id
-        if instance_id is not None and "retry_incident" in acts_for_two(read.session, by=current_user.person_id):
+        if instance_id is not None and "retry_incident" in acts_for_two(read.session):
             return redirect(url_for("processes.repair", instance_id=instance_id, incident=incident_id), code=303)
     return _retry(incident_id)
 
@@ -91,7 +91,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
         with reading() as read:
             instance_id = read.incidents.get(incident_id).instance_id
             plan = _plan(incident_id, instance_id, typed) if instance_id is not None else None
-            asks = plan is not None and needs_second(read.session, plan, current_user.person_id)
+            asks = plan is not None and needs_second(read.session, plan)
         try:
             if plan is not None and asks:
                 asked = ask_second_person(plan, typed.reason)

@@ -16,6 +16,7 @@ from engine import Task, TaskFilter
 from web.composition import Reading, composition, directory
 from web.holders import whom
 from web.identity import SignedIn
+from web.names_then import NamesThen
 from web.plans.history import history_of
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, input_wait, pressing_first, review_wait, sentence_of, waits_of
@@ -78,7 +79,7 @@ class PlanView:
     may_copy: bool  # no draft is begun, and there is an edition to begin it with
     may_see_readers: bool
     is_closed: bool
-    names: dict[str, str]
+    names: NamesThen
     title_of: Callable[[str], str]
     capacity_of: Callable[[str], str]
     outlook: Outlook | None  # of the whole plan; None before it begins and after its end
@@ -110,7 +111,8 @@ class PlanView:
 
     def skipped_by(self, one: LeftOutView) -> str:
         """Return what stands where a signature would: who let the plan go on without it."""
-        return str(_("Skipped by %(names)s", names=", ".join(self.names.get(person, person) for person in one.people)))
+        names = ", ".join(self.names.at(person, one.at) or person for person in one.people)
+        return str(_("Skipped by %(names)s", names=names))
 
 
 def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
@@ -166,7 +168,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),
         is_closed=document.state in FINAL_STATES,
-        names=people.names_of(session, _people(page)),
+        names=people.names_then(session, _people(page)),
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
         outlook=forecast_plan(

@@ -18,6 +18,7 @@ from web.privacy.kept import Kept, Way
 from web.privacy.models import PrivacyAct
 from web.privacy.person import PersonUnknown, Subject
 from workflows.errors import DomainError
+from workflows.organization.corrections import ERASED
 from workflows.organization.directory import capacities_of
 from workflows.organization.name_order import name_order
 
@@ -136,7 +137,7 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
         )
     if not found.goes:
         raise NothingToErase(f"Expected data of {subject.id or 'this name'}, but nothing is left that could be erased.")
-    reference = f"[บุคคล {secrets.token_hex(4).upper()}]"
+    reference = f"{ERASED}{secrets.token_hex(4).upper()}]"
     for name in subject.names:
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
     _erase_account(uow.session, subject, uow)

@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.errors import DomainError
-from workflows.organization.corrections import corrections_of
+from workflows.organization.corrections import ERASED, corrections_of
 from workflows.organization.models import Person
 
 _TITLES: Final = re.compile(
@@ -19,7 +19,7 @@ _TITLES: Final = re.compile(
 )
 _REMARK: Final = re.compile(r"\s*\([^()]*\)\s*$")
 _SHORTEST: Final = 5
-ERASED_ID: Final = re.compile(r"\[บุคคล [0-9A-F]{8}\]")
+ERASED_ID: Final = re.compile(re.escape(ERASED) + r"[0-9A-F]{8}\]")
 """What stands where a name was taken out; the number is drawn, and leads nowhere."""
 
 

@@ -11,23 +11,24 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import ObstacleCode, RepairRefused
+from engine import ObstacleCode, RepairRefused, UnitOfWork
 from web.access import opens, oversees, requires_role
 from web.approving import may_approve_repair
 from web.composition import Reading, composition, directory, reading, transact
-from web.for_two import ACTS
+from web.for_two import ACTS, acts_alone, author, transact_for_two
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.repairing import Told, preview, title_of, told
 from web.repair_words import obstacle_words, plan_words
 from web.run_words import element_names
 from web.typed_repairs import reason_problem
 from workflows.organization.last_administrator import stands_alone
-from workflows.organization.second_person import acts_for_two, lowered, rules, save_rule
+from workflows.organization.second_person import FOR_TWO, acts_for_two, lowered, not_agreed, rules, save_rule
 from workflows.repairs import (
     RepairRequested,
     RequestAnswered,
     RequestState,
     approve_request,
+    as_it_stands,
     close_request,
     request_of,
     requests,
@@ -57,13 +58,29 @@ def repair_requests() -> str:
 @blueprint.post("/processes/repairs/rule")
 @requires_role(ADMINISTRATOR)
 def save_repair_rule() -> Response | tuple[str, int]:
-    """Say for which repairs a second person is asked from now on."""
+    """Say for which acts a second person is asked from now on; asking for less is itself for two."""
     acts, reason = request.form.getlist("act"), request.form.get("reason", "").strip()
     if problem := reason_problem(reason):
         with reading() as read:
             return _list(read, acts=acts, reason=reason, problem=problem), 422
-    transact(lambda uow: save_rule(uow.session, acts, reason=reason, actor=uow.actor, now=uow.now))
-    flash(_("Saved. It holds for everything that is put right from now on."), "done")
+    with reading() as read:
+        out, is_alone = acts_for_two(read.session).difference(acts), acts_alone(read)
+
+    def save(uow: UnitOfWork) -> frozenset[str]:
+        for one in {actor.id: actor for actor in (author(), uow.actor)}.values():  # who asked, and who agrees
+            save_rule(uow.session, acts, reason=reason, actor=one, now=uow.now)
+        return not_agreed(uow.session)
+
+    said = [
+        str(ACTS["lower_rule"]),
+        *(_("One alone may: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in out),
+        *(_("For two: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in acts),
+        f"{_('Reason')}: {reason}",
+    ]
+    if transact_for_two("lower_rule", said, save, when=bool(out) and not is_alone):
+        flash(_("What is taken out holds for nobody until a second administrator has agreed."), "due")
+    else:
+        flash(_("Saved. It holds for everything that is put right from now on."), "done")
     return redirect(url_for("processes.repair_requests"), code=303)
 
 
@@ -125,13 +142,15 @@ def _list(read: Reading, *, acts: Sequence[str] | None = None, reason: str = "",
     alone = stands_alone(read.session, current_user.person_id, read.now)
     single = composition().settings.single_administrator and not alone
     people = {who or "" for one in found for who in (one.asked_by, one.answered_by)} | {one.saved_by for one in saved}
+    lines = [_line(read, one) for one in found[:REQUESTS_OF_PAGE]]
     return render_template(
         "processes/repairs.html",
-        lines=[_line(read, one) for one in found[:REQUESTS_OF_PAGE]],
+        lines=[line for line in lines if every or line.request.is_waiting],
         next=found[REQUESTS_OF_PAGE - 1].id if len(found) > REQUESTS_OF_PAGE else None,
         every=every,
         names=directory().names_of(read.session, people),
-        for_two=ACTS,
+        for_two={act: ACTS[act] for act in FOR_TWO},
+        not_agreed=not_agreed(read.session),
         lowered=lowered(read.session),
         single=single,
         chosen=acts_for_two(read.session) if acts is None else acts,
@@ -171,4 +190,4 @@ def _names(read: Reading, asked: RepairRequested) -> Mapping[str, str]:
 
 def _line(read: Reading, asked: RepairRequested) -> RequestLine:
     title = title_of(read, read.instances.get(asked.instance_id))
-    return RequestLine(asked, title, plan_words(asked.plan, asked.places, _names(read, asked)))
+    return RequestLine(as_it_stands(read, asked), title, plan_words(asked.plan, asked.places, _names(read, asked)))

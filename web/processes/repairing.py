@@ -9,7 +9,6 @@ from typing import Any, Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -124,7 +123,7 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         if typed.errors:
             return _show(read, instance_id, typed), 422
         plan = typed.plan(instance_id, request.form.get("revision", type=int))
-        asks = needs_second(read.session, plan, current_user.person_id)
+        asks = needs_second(read.session, plan)
     if acts:
         typed.check_reason()
     if not acts or typed.errors or request.form.get("seen") != typed.seal(instance_id):
@@ -244,7 +243,7 @@ def _show(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdi
         times=_times(typed, verdict, names),
         told=told(read, typed.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
-        asks_second=verdict is not None and needs_second(read.session, typed.plan(instance_id), current_user.person_id),
+        asks_second=verdict is not None and needs_second(read.session, typed.plan(instance_id)),
         is_alone=acts_alone(read),
         decided=[names[one] for one in sorted(_decided(read, instance_id) & {token.element_id for token in tokens})],
     )

@@ -15,6 +15,7 @@ from engine import SYSTEM, HistoryEntry
 from web import labels
 from web.composition import Reading, directory
 from web.formatting import date_time
+from web.names_then import NamesThen
 from web.processes.known_values import KnownValues
 from web.processes.told_data import ToldData, ToldLine, told_data
 from web.repair_words import done_words, history_details
@@ -59,6 +60,7 @@ class _Known:
     """What the ids in lines stand for, asked for all at once."""
 
     steps: Mapping[str, str]
+    then: NamesThen
     people: Mapping[str, str]
     offices: Mapping[str, str]
     holders: Mapping[str, Sequence[str]]  # the offices that could take a task, by its id
@@ -80,9 +82,11 @@ def run_history(
     offered = [group for one in shown for group in _texts(one.details.get("groups"))]
     groups = {*offered, *(group for found in holders.values() for group in found)}
     told = [one.details.get(name) for one in shown for name in ("asked_by", "assignee", "previous")]
+    then = directory().names_then(read.session, {one.actor for one in shown} | {*_texts(told)})
     known = _Known(
         steps=names,
-        people=directory().names_of(read.session, {one.actor for one in shown} | {*_texts(told)}),
+        then=then,
+        people={person: one.name for person, one in then.people.items()},
         offices=directory().group_titles(read.session, groups) if groups else {},
         holders=holders,
         words=words,
@@ -99,7 +103,7 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
         seq=entry.seq,
         at=entry.at,
         text=f"{text}: {about}" if about else text,
-        who=" · ".join(part for part in (_who(entry, known.people), _capacity(read, entry)) if part),
+        who=" · ".join(part for part in (_who(entry, known.then), _capacity(read, entry)) if part),
         outcome=labels.outcome_word(entry.details),
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
@@ -150,8 +154,8 @@ _BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], Mapping[str, str]], st
 """Lines that tell what an administrator has done with a run, and why."""
 
 
-def _who(entry: HistoryEntry, people: Mapping[str, str]) -> str:
-    return str(_("the system")) if entry.actor == SYSTEM.id else people.get(entry.actor, entry.actor)
+def _who(entry: HistoryEntry, names: NamesThen) -> str:
+    return str(_("the system")) if entry.actor == SYSTEM.id else names.at(entry.actor, entry.at) or entry.actor
 
 
 def _capacity(read: Reading, entry: HistoryEntry) -> str:

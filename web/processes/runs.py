@@ -10,7 +10,6 @@ from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -140,7 +139,7 @@ def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Respo
     if not problem:
         plan = RepairPlan(instance_id, (RepairStep(RepairAct.END),))
         with reading() as read:
-            asks = act == "cancel" and needs_second(read.session, plan, current_user.person_id)
+            asks = act == "cancel" and needs_second(read.session, plan)
         if asks:
             asked = ask_second_person(plan, reason)
             return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)

@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.access import may_open, signed_in
 from web.areas import area_choices, area_name
-from web.composition import Reading, directory, follow_addresses, reading, transact
+from web.composition import Reading, directory, follow_addresses, follow_names, reading, transact
 from web.for_two import transact_for_two
 from web.intake import takes_files
 from web.list_words import finding_words, place_words, refusal_words
@@ -183,6 +183,7 @@ def _take(uow: UnitOfWork, kept: KeptList, choice: Choice, seen: Seen) -> Sequen
         "sum": asdict(taken.sum) | {"again": [(found.lines[line].at.row, who) for line, who in taken.sum.again]},
     }
     close(kept, StaffList([found.lines[number] for number in left], []), outcome, now=uow.now)
+    follow_names(uow, taken.renamed)
     return follow_addresses(uow, taken.readdressed)
 
 

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.access import signed_in
-from web.composition import Reading, directory, follow_addresses, reading, transact
+from web.composition import Reading, directory, follow_addresses, follow_names, reading, transact
 from web.for_two import transact_for_two
 from web.formatting import bangkok_date, long_date
 from web.page_forms import (
@@ -246,6 +246,7 @@ def _carry_out(uow: UnitOfWork, person_id: str, act: str, bound: BoundForm) -> S
             uow.session, person_id, name=str(values["name"]), email=str(values.get("email") or "") or None,
             reason=str(values.get("reason") or ""), actor=who, now=uow.now,
         )  # fmt: skip
+        follow_names(uow, [person_id] if person.name != name else [])
         follows = follow_addresses(uow, [person_id]) if person.email != earlier else ()
         return [str(_("Name and address are corrected.")), *follows]
     held, reason = _held(uow, person_id), str(values["reason"])

@@ -41,7 +41,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from workflows.errors import DomainError
 from workflows.notifications.orders import tell_of_order
-from workflows.organization.acting import ActingKind, make_order, withdraw_order
+from workflows.organization.acting import ActingKind, expect_able, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding, get_position
 from workflows.organization.authority import Authority
 from workflows.organization.directory import Directory
@@ -130,6 +130,10 @@ def change(position: str) -> str | tuple[str, int] | Response:
             return _page(read, position, {act: bound}), 422
     try:
         with reading() as read:
+            if act == "order":  # whoever writes it hears this, before another is asked to approve it
+                person = str(bound.values["person"])
+                start = first_moment(read.session, position, person, begins(bound.values["start"]))
+                expect_able(read.session, person, position, start)
             said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
         done = transact_for_two(
             ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_others() and bool(said)
@@ -314,17 +318,25 @@ def refusal(refused: DomainError) -> tuple[str, str]:
         return ("reason", str(_("This has ended already."))) if request.form.get("act") == "end" else (
             "end", str(_("The last day must come after the first.")),
         )  # fmt: skip
-    if isinstance(refused, OrderRefused) and refused.facts.get("why") == "office":
-        return "person", str(_("Only people of the same office act in this position. Choose another."))
     if isinstance(refused, OrderRefused):
-        return "person", str(
-            _("The person is in this position already, nobody holds it who could delegate, or another is in the place.")
-        )
+        return _refusal_of_order(refused)
     words = {
         StaffingRefused: _("The person moved to another office by that. Whoever heads both takes it back."),
         OfficeRefused: _("The office is closed. Open it again first."),
     }
     return "person", str(words.get(type(refused)) or _("This person cannot be chosen."))
+
+
+def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
+    if refused.facts.get("why") == "date":
+        since = dt.datetime.fromisoformat(str(refused.facts["since"]))
+        day = long_date(bangkok_date(since - dt.timedelta.resolution) + dt.timedelta(days=1))  # the first whole one
+        return "start", str(_("This person may act here from %(date)s on. Choose that day or a later one.", date=day))
+    if refused.facts.get("why") == "office":
+        return "person", str(_("Only people of the same office act in this position. Choose another."))
+    return "person", str(
+        _("The person is in this position already, nobody holds it who could delegate, or another is in the place.")
+    )
 
 
 def taken_words(refused: PositionTaken) -> str:

@@ -33,7 +33,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
     entries = read.history.latest(instance_id, limit=ENTRIES, kinds=tuple(labels.HISTORY_KINDS))
     together = [list(group) for _same, group in groupby(entries, key=_alike)][:LINES]
     shown = [entry for group in together for entry in group]
-    known = directory().names_of(read.session, sorted({entry.actor for entry in shown}))
+    known = directory().names_then(read.session, sorted({entry.actor for entry in shown}))
     asked = {str(entry.details["task"]) for entry in shown if entry.actor == SYSTEM.id and "task" in entry.details}
     offered = {task.id: task.candidate_groups for task in read.tasks.named(asked).values()}
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
@@ -43,7 +43,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
         tasks = [str(one.details.get("task")) for one in reversed(group)]
         positions = list(dict.fromkeys(position for task in tasks for position in offered.get(task, ())))
         about = [names.get(entry.element_id or "", ""), ", ".join(told_positions(positions, titles))]
-        who = [known.get(entry.actor, ""), directory().capacity_title(read.session, entry.capacity)]
+        who = [known.at(entry.actor, entry.at), directory().capacity_title(read.session, entry.capacity)]
         lines.append(
             HistoryLine(
                 at=entry.at,

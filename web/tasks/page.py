@@ -134,7 +134,7 @@ def build_page(
         _note_rows(read, task, form)
     recorded = recorded_of(read, user, task) if does_it else None
     able = holders_of_any(read.session, task.candidate_groups, read.now) if is_open and task.assignee else []
-    names = directory().names_of(read.session, [person for person in (task.assignee, task.completed_by) if person])
+    names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
     # Read before the panels: what changes in between is then refused, and does not pass unseen.
     shown = shown_by(read.session, task) if is_open else ()
     sends = is_mine and not shown and edition_choice(form) is not None
@@ -147,7 +147,7 @@ def build_page(
         else None,
         working_days=directory().day_counter(read.session, read.now)(task.due_at, unit_of(task.candidate_groups)),
         holder=holders_of(read, [task], reader=user)[task.id],
-        completed_by=names.get(task.completed_by or "", ""),
+        completed_by=names.at(task.completed_by, task.ended_at),
         is_open=is_open,
         is_mine=is_mine,
         acting=acting_words(read, task, able),

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from dataclasses import dataclass
 
 from engine import Task, TaskState
 from web.composition import Reading, directory
 from web.identity import SignedIn
+from web.names_then import NamesThen
 from workflows.organization.authority import CORRECTS
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.recorded import recorded_in
@@ -27,7 +27,7 @@ class RecordedInTask:
     """All that a task has recorded; `names` are those of who wrote its versions."""
 
     lines: list[RecordedLine]
-    names: Mapping[str, str]
+    names: NamesThen
 
 
 def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | None:
@@ -41,4 +41,4 @@ def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | N
         for one in found
     ]
     people = sorted({version.actor for one in found for version in one.versions})
-    return RecordedInTask(lines, directory().names_of(read.session, people))
+    return RecordedInTask(lines, directory().names_then(read.session, people))

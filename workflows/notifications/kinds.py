@@ -69,13 +69,14 @@ class Arrival(StrEnum):
 
 
 class WayIn(StrEnum):
-    """How somebody else than its owner could get into an account."""
+    """How somebody else than its owner could get into an account, or has changed whose it seems to be."""
 
     SLIP = "slip"  # a link on paper
     PASSWORD = "password"  # noqa: S105 (a kind): one that somebody else has set
     SECOND_STEP = "second_step"  # it was reset
     ADDRESS = "address"  # links go to another one
     OFFICE_ACCOUNT = "office_account"  # it was taken off, and another one can be tied
+    NAME = "name"  # what is done through it stands under another name
 
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED})

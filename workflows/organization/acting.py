@@ -13,7 +13,7 @@ from engine import SYSTEM, Actor
 from workflows.organization.appointments import bring_to_end, check_period, get_person, get_position
 from workflows.organization.errors import OrderRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Holding, Position, overlaps
-from workflows.organization.substitutes import holders_at, may_act_for
+from workflows.organization.substitutes import first_able
 
 
 class ActingKind(StrEnum):
@@ -78,16 +78,8 @@ def make_order(
                 person=person_id,
             )
     _check_kind(session, position, kind, start, end)
-    if actor.id != SYSTEM.id and not may_act_for(
-        session, person_id, position, start, without=holders_at(session, position, start)
-    ):
-        raise OrderRefused(
-            f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, "
-            f"but {person_id} is none.",
-            position=position,
-            person=person_id,
-            why="office",
-        )
+    if actor.id != SYSTEM.id:
+        expect_able(session, person_id, position, start)
     order = ActingOrder(
         person_id=person_id, position=position, kind=kind, number=number.strip(), dated=dated, valid_from=start,
         valid_to=end, recorded_at=now, recorded_by=actor.id, end_reason="",
@@ -115,6 +107,31 @@ def withdraw_order(session: Session, order_id: int, *, end: dt.datetime, reason:
     bring_to_end(order, end, reason, actor)
     session.flush()
     return order
+
+
+def expect_able(session: Session, person_id: str, position: str, start: dt.datetime) -> None:
+    """Refuse somebody who may not act in a position when an order is to begin.
+
+    Raises:
+        OrderRefused: They may only later (`why` is "date", with `since`), or not at all ("office").
+    """
+    since = first_able(session, person_id, position, start)
+    if since is None:
+        raise OrderRefused(
+            f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, "
+            f"but {person_id} is none.",
+            position=position,
+            person=person_id,
+            why="office",
+        )
+    if since > start:
+        raise OrderRefused(
+            f"Expected an order for {person_id} that begins at {since.isoformat()} or later, but it begins before.",
+            position=position,
+            person=person_id,
+            why="date",
+            since=since.isoformat(),
+        )
 
 
 def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None) -> None:

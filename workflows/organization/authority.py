@@ -112,7 +112,7 @@ class Authority:
                 act=act,
                 instance_id=instance.id if instance is not None else None,
             )
-        if act in ALWAYS or (act in FOR_TWO and act in acts_for_two(session, by=actor.id)):
+        if act in ALWAYS or (act in FOR_TWO and act in acts_for_two(session)):
             raise SecondPersonNeeded(act=act, instance_id=instance.id if instance is not None else None)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:

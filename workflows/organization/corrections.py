@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Final
 
 from sqlalchemy import select
@@ -14,6 +15,9 @@ from workflows.organization.models import Correction, Holding, Person, Unit
 
 UNTOLD: Final = frozenset({"email"})
 """What is not kept once it was corrected: nobody needs the address that somebody had."""
+
+ERASED: Final = "[บุคคล "
+"""How that begins which stands in the place of a name that was taken out."""
 
 
 def correct(
@@ -67,3 +71,29 @@ def corrections_of(session: Session, row: Unit | Person, *, limit: int = 50) -> 
     """Return what was corrected of an office or a person, the newest first."""
     whose = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
     return list(session.scalars(select(Correction).where(whose).order_by(Correction.id.desc()).limit(limit)))
+
+
+@dataclass(frozen=True, slots=True)
+class Called:
+    """What somebody is called, and was."""
+
+    name: str
+    earlier: Sequence[tuple[dt.datetime, str]] = ()
+    """Until when they had which name, the oldest first."""
+
+    def at(self, moment: dt.datetime) -> str:
+        """Return the name that stood in the register at a moment."""
+        return next((name for until, name in self.earlier if moment < until), self.name)
+
+
+def called(session: Session, person_ids: Collection[str]) -> dict[str, Called]:
+    """Return the names of people with their earlier ones, by one question; of who was anonymised there are none."""
+    if not person_ids:
+        return {}
+    renamed = (Correction.person_id == Person.id) & (Correction.what == "name")
+    rows = select(Person.id, Person.name, Correction.recorded_at, Correction.before).outerjoin(Correction, renamed)
+    found: dict[str, Called] = {}
+    for person, name, until, before in session.execute(rows.where(Person.id.in_(person_ids)).order_by(Correction.id)):
+        earlier = found[person].earlier if person in found else ()
+        found[person] = Called(name, (*earlier, (until, before)) if before and not name.startswith(ERASED) else ())
+    return found

@@ -6,10 +6,10 @@ import datetime as dt
 from collections.abc import Collection, Sequence
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor, NotAuthorized
+from engine import SYSTEM, Actor, NotAuthorized
 from workflows.organization.last_administrator import administrators, take_turns
 from workflows.organization.models import SecondPersonRule
 
@@ -33,8 +33,8 @@ FOR_TWO: Final = {
 The first four are those of the engine, as the policy is asked about them.
 """
 
-ALWAYS: Final = frozenset({"leave_out"})
-"""What no rule leaves to one person: a plan goes on without the decision of a body."""
+ALWAYS: Final = frozenset({"leave_out", "lower_rule"})
+"""What no rule leaves to one person: a plan goes on without the decision of a body; the rule asks for less."""
 
 _BY_ITSELF: Final = frozenset(act for act, asks in FOR_TWO.items() if asks)
 
@@ -45,20 +45,26 @@ class SecondPersonNeeded(NotAuthorized):
     code = "second_person_needed"
 
 
-def acts_for_two(session: Session, *, by: str | None = None) -> frozenset[str]:
-    """Return the acts for which a second person is asked, of everybody or of one.
+def acts_for_two(session: Session) -> frozenset[str]:
+    """Return the acts for which a second person is asked, the same of everybody.
 
-    Nobody frees themselves: who has taken an act out is asked on, until another person has saved the rule. Where the
-    register knows no administrator who can sign in, the host decides: then only what a rule says counts.
+    What one has added holds at once; what one has taken out holds for nobody until another has saved the rule without
+    it, too. Where the register knows no administrator who can sign in, the host decides: then only what a rule says
+    counts.
     """
-    saved = select(SecondPersonRule).order_by(SecondPersonRule.id)
-    if by is None:
-        newest = rules(session, limit=1)
-        return _of(newest[0], session) if newest else _by_itself(session)
-    latest = session.scalar(select(func.max(SecondPersonRule.id)).where(SecondPersonRule.saved_by != by))
-    since = session.scalars(saved.where(SecondPersonRule.id >= (latest or 0))).all()
-    found = frozenset(act for rule in since for act in _of(rule, session))
-    return found if latest is not None else found | _by_itself(session)
+    saved = session.scalars(select(SecondPersonRule).order_by(SecondPersonRule.id.desc())).all()
+    found: frozenset[str] = frozenset()
+    for rule in saved:
+        found |= _of(rule, session)
+        if rule.saved_by == SYSTEM.id or rule.saved_by != saved[0].saved_by:
+            return found
+    return found | _by_itself(session)
+
+
+def not_agreed(session: Session) -> frozenset[str]:
+    """Return the acts that one has taken out of the rule, and that are for two until another agrees."""
+    newest = rules(session, limit=1)
+    return acts_for_two(session) - _of(newest[0], session) if newest else frozenset()
 
 
 def lowered(session: Session) -> frozenset[str]:
@@ -72,14 +78,12 @@ def rules(session: Session, *, limit: int) -> Sequence[SecondPersonRule]:
 
 
 def save_rule(session: Session, acts: Collection[str], *, reason: str, actor: Actor, now: dt.datetime) -> bool:
-    """Say for which acts a second person is asked from now on; False when it is so already, for everybody."""
+    """Say for which acts a second person is asked from now on; False when that says nothing new."""
     take_turns(session)
     wanted = frozenset(acts) & frozenset(FOR_TWO)
     newest = next(iter(rules(session, limit=1)), None)
-    confirms = (
-        newest is not None and newest.saved_by != actor.id and acts_for_two(session, by=newest.saved_by) != wanted
-    )
-    if wanted == acts_for_two(session) and not confirms:
+    is_said = newest is None or _of(newest, session) == wanted
+    if is_said and (wanted == acts_for_two(session) or (newest is not None and newest.saved_by == actor.id)):
         return False
     row = SecondPersonRule(
         acts=" ".join(act for act in FOR_TWO if act in wanted),
@@ -95,7 +99,8 @@ def save_rule(session: Session, acts: Collection[str], *, reason: str, actor: Ac
 
 
 def _of(rule: SecondPersonRule, session: Session) -> frozenset[str]:
-    return frozenset(rule.acts.split()) | (_by_itself(session) - frozenset(rule.known.split()))
+    later = _BY_ITSELF - frozenset(rule.known.split())
+    return frozenset(rule.acts.split()) | (later and later & _by_itself(session))
 
 
 def _by_itself(session: Session) -> frozenset[str]:

@@ -47,6 +47,19 @@ def may_act_for(session: Session, person: str, position: str, at: dt.datetime, *
     return session.scalar(held.limit(1)) is not None
 
 
+def first_able(session: Session, person: str, position: str, start: dt.datetime) -> dt.datetime | None:
+    """Return the first moment from one on at which a person may act in a position by an order; None where never."""
+
+    def may(at: dt.datetime) -> bool:
+        return may_act_for(session, person, position, at, without=holders_at(session, position, at))
+
+    if may(start):
+        return start
+    begun = session.scalars(select(Holding.valid_from).where(Holding.person_id == person, Holding.valid_from > start))
+    ruled = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
+    return next(filter(may, sorted({*begun, *ruled})), None)
+
+
 def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:
     """Return who holds a position: they need no order to act in it."""
     return set(session.scalars(select(Holding.person_id).where(Holding.position == position, covers(Holding, at))))

@@ -12,7 +12,7 @@ from typing import Any, Final
 from sqlalchemy import RowMapping, insert, select, update
 from sqlalchemy.orm import Session
 
-from engine import NotAuthorized, RepairPlan, RepairVerdict, UnitOfWork
+from engine import InstanceState, NotAuthorized, RepairPlan, RepairVerdict, UnitOfWork
 from workflows.errors import DomainError
 from workflows.notifications import MessageKind
 from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
@@ -131,9 +131,9 @@ def same_request(
     return None if number is None else request_of(session, number)
 
 
-def needs_second(session: Session, plan: RepairPlan, person: str) -> bool:
-    """Tell whether somebody does not carry a repair out alone, as the rule says."""
-    return not (ALWAYS | acts_for_two(session, by=person)).isdisjoint(step.act.asked_as for step in plan.steps)
+def needs_second(session: Session, plan: RepairPlan) -> bool:
+    """Tell whether nobody carries a repair out alone, as the rule says."""
+    return not (ALWAYS | acts_for_two(session)).isdisjoint(step.act.asked_as for step in plan.steps)
 
 
 def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None, single: bool = False) -> RepairVerdict:
@@ -171,6 +171,16 @@ def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note
         raise NotAuthorized(act="withdraw")
     uow.repairs.expect_may("withdraw" if own else "approve", request.instance_id)
     return _answer(uow, request_id, state, note)
+
+
+def as_it_stands(uow: UnitOfWork, request: RepairRequested) -> RepairRequested:
+    """Return a request as it is shown: one that nobody has answered is outdated once its step or its run is over."""
+    if not request.is_waiting:
+        return request
+    goes_on = uow.instances.get(request.instance_id).state in (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+    if goes_on and request.places.keys() <= {token.id for token in uow.instances.tokens(request.instance_id)}:
+        return request
+    return replace(request, state=RequestState.OUTDATED)
 
 
 def request_of(session: Session, request_id: int) -> RepairRequested:

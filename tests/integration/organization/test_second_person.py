@@ -59,7 +59,7 @@ def test_one_asks_the_other_is_told_and_approves_and_the_first_hears_of_it(
     engine, (first, second) = staffed_engine, admins
     plan = skip(engine, run)
     with engine.unit_of_work(first) as uow:
-        assert needs_second(uow.session, plan, first.id)
+        assert needs_second(uow.session, plan)
         with pytest.raises(SecondPersonNeeded):
             uow.repairs.carry_out(plan, reason="x")
     with engine.unit_of_work(first) as uow:
@@ -130,8 +130,9 @@ def test_nobody_frees_themselves_of_the_second_person(
 
     assert free(first)
     assert not free(first), "the same again confirms nothing"
-    with pytest.raises(SecondPersonNeeded), engine.unit_of_work(first) as uow:
-        uow.repairs.carry_out(plan, reason="x")
+    for anybody in admins:
+        with pytest.raises(SecondPersonNeeded), engine.unit_of_work(anybody) as uow:
+            uow.repairs.carry_out(plan, reason="x")
 
     assert free(second), "another person agrees"
     with engine.unit_of_work(first) as uow:

@@ -60,6 +60,8 @@ class Taken:
     ended: int
     readdressed: Sequence[str] = ()
     """Ids of those whose address for mail is another one now."""
+    renamed: Sequence[str] = ()
+    """Ids of those whose name is another one now."""
 
 
 def compare(
@@ -105,8 +107,9 @@ def take(
     new = sum(one.person is None for one in found.people)
     changed = {id(term.who) for term in found.terms if term.who.person and (term.changes or any(differs(term.who)))}
     readdressed = [one.person.id for one in found.people if one.person and "email" in differs(one)]
+    renamed = [one.person.id for one in found.people if one.person and "name" in differs(one)]
     total = sum_up(session, found.terms, ids, now)
-    return Taken(found, total, [*ids.values()], new, len(changed), len(offices), ended, readdressed)
+    return Taken(found, total, [*ids.values()], new, len(changed), len(offices), ended, readdressed, renamed)
 
 
 def _make_offices(session: Session, found: Proposal, province: str) -> Mapping[str, str]:

@@ -1,0 +1,26 @@
+"""Who has done something, by the name that they had when they did it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+
+from workflows.organization.corrections import Called
+
+
+@dataclass(frozen=True, slots=True)
+class NamesThen:
+    """The names of some people through time: a name that is changed rewrites nothing that was signed."""
+
+    people: Mapping[str, Called]
+
+    def at(self, person_id: str | None, moment: dt.datetime | None) -> str:
+        """Return the name of that moment, and today's beside it where that is another; empty of unknown people."""
+        person = self.people.get(person_id or "")
+        if person is None:
+            return ""
+        then = person.name if moment is None else person.at(moment)
+        return then if then == person.name else str(_("%(then)s (now named %(now)s)", then=then, now=person.name))
