@@ -139,6 +139,7 @@ if TYPE_CHECKING:
     )
     from engine.execution.calendar import IsoCalendar
     from engine.execution.subjects import describe_subjects
+    from engine.execution.transaction import attest
     from engine.feel import (
         ADD_WORKING_DAYS,
         FEEL_FUNCTIONS,
@@ -206,6 +207,7 @@ _LATE = {
     "UnitOfWork": "engine.unit_of_work",
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
+    "attest": "engine.execution.transaction",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",
     "words_are_indexed": "engine.services.search",
@@ -382,6 +384,7 @@ __all__ = [
     "WorkingCalendar",
     "WrittenDecision",
     "as_json",
+    "attest",
     "compile_expression",
     "current_revision",
     "decide",

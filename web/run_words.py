@@ -23,6 +23,8 @@ KINDS: Final[dict[str, LazyString]] = {
     "elements_chosen": _l("Optional work chosen"),
     "optional_work_done": _l("Optional work declared done"),
     "values_erased": _l("A name was taken out, on request"),
+    "edition_sent": _l("Papers that were sent on"),
+    "edition_decided": _l("Papers that were decided on"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),
     "message_thrown": _l("Message sent"),

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 import copy
 import datetime as dt
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
+from dataclasses import dataclass
 from itertools import groupby
 from typing import TYPE_CHECKING, Any, Final
 
@@ -16,7 +17,7 @@ from typing_extensions import override
 from engine import codec
 from engine.config import EngineConfig
 from engine.errors import InvalidArgument
-from engine.events import Event
+from engine.events import Event, InstanceEvent, TaskEvent
 from engine.ports import Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
 from engine.store import OutboxRow
 from engine.store.prepared import Prepared
@@ -30,6 +31,33 @@ if TYPE_CHECKING:
 _PUT: Final = Prepared(insert(OutboxRow))
 
 
+@dataclass(frozen=True, slots=True)
+class _Place:
+    """The run, and the step of it, for which the host is at work."""
+
+    instance_id: int
+    element_id: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class _Attested:
+    """A line of the host's that waits for its place in a chain."""
+
+    place: _Place
+    kind: str
+    details: Mapping[str, object]
+    by: Actor
+
+
+def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Actor) -> None:
+    """Add a line to the history of the run for which a handler or listener is at work; it is undone with their rows.
+
+    Outside of these there is no such run, and no line: `History.attest` names one.
+    """
+    if isinstance(session, _HostSession) and session.place is not None:
+        session.attested += (_Attested(session.place, kind, details, by),)
+
+
 class _HostSession(Session):
     """The host's session in a transaction that is not its own, made only as far as it is used.
 
@@ -38,6 +66,8 @@ class _HostSession(Session):
     """
 
     is_lent = False  # to a handler, whose rollback would take along the act that led to it
+    place: _Place | None = None
+    attested: tuple[_Attested, ...] = ()
 
     def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:
         self._joined = connection
@@ -117,6 +147,9 @@ class Transaction:
     @property
     def session(self) -> Session:
         """A session of the host for its own rows, in this transaction; made when first asked for."""
+        return self._host_session()
+
+    def _host_session(self) -> _HostSession:
         if self._session is None:
             self._session = _HostSession(self.connection, self.now)
         return self._session
@@ -132,10 +165,12 @@ class Transaction:
         session = self._session
         assert session is not None  # the context has it
         session.is_lent = True
+        session.place = _Place(int(context.instance_id), context.element_id)
         try:
             return handler(context)
         finally:
             session.is_lent = False
+            session.place = None
 
     def ask_ahead_of(self, task_id: int) -> None:
         """Let listeners ask about a task that will end together with what is read next, where there is a network."""
@@ -178,6 +213,18 @@ class Transaction:
                     payload = codec.dumps(codec.fields_of(event)).decode()
                     kept.append({"topic": name, "payload": payload, "at": self.now})
         _PUT.put(self.connection, *kept)
+        self._chain_attested()
+
+    def _chain_attested(self) -> None:
+        """Write what the host has attested behind the lines of the act that led to it."""
+        if self._session is None or not self._session.attested:
+            return
+        lines, self._session.attested = self._session.attested, ()
+        for instance_id, some in groupby(lines, lambda line: line.place.instance_id):
+            run = self.runs[instance_id]
+            for line in some:
+                run.record(line.kind, line.place.element_id, line.details, by=line.by)
+            run.save()
 
     def _tell(self, kind: type, events: Sequence[Event]) -> None:
         """Tell the listeners what happened, one fact after another; of many alike some hear in one piece."""
@@ -185,8 +232,15 @@ class Transaction:
             if len(events) > 1 and isinstance(listener, HearsMany) and listener.hears_many(kind):
                 listener.hear_many(self.session, events, self.now)
                 continue
+            session = self._host_session()
             for event in events:
-                listener(self.session, event, self.now)
+                if isinstance(event, InstanceEvent):
+                    step = event.element_id if isinstance(event, TaskEvent) else None
+                    session.place = _Place(int(event.instance_id), step)
+                try:
+                    listener(session, event, self.now)
+                finally:
+                    session.place = None
 
     def forget_events(self) -> None:
         """Drop what was noted by a step that is thrown away."""
@@ -200,7 +254,13 @@ class Transaction:
     @contextmanager
     def savepoint(self) -> Iterator[None]:
         """Undo, on an exception, what was written inside: the host's rows and ours."""
-        with self.session.begin_nested():
-            # It would begin with the session's first question, but ours go straight to the connection.
-            self.session.connection(bind_arguments={})
-            yield
+        session = self._host_session()
+        attested = session.attested
+        try:
+            with session.begin_nested():
+                # It would begin with the session's first question, but ours go straight to the connection.
+                session.connection(bind_arguments={})
+                yield
+        except BaseException:
+            session.attested = attested
+            raise

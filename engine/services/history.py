@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from typing import BinaryIO, Final
 
 from sqlalchemy import Subquery, bindparam, func, select
@@ -10,6 +10,7 @@ from sqlalchemy import Subquery, bindparam, func, select
 from engine import codec
 from engine.errors import InstanceNotFound
 from engine.execution.rows import AnyRow
+from engine.execution.run import lock_run
 from engine.execution.trail import GENESIS
 from engine.execution.transaction import Transaction
 from engine.services.chain_rows import verify_chains_of, write_history
@@ -30,10 +31,20 @@ _ENTERED: Final = (
 
 
 class History:
-    """Reads of the audit trail; its lines are written by the verbs."""
+    """Reads of the audit trail; its lines are written by the verbs, and by a host that attests."""
 
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
+
+    def attest(self, instance_id: str, kind: str, details: Mapping[str, object], *, element_id: str | None) -> None:
+        """Add a line of the host's own in the actor's name, for an act that the host has asked the policy about.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+        """
+        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        run.record(kind, element_id, details, by=self._tx.actor)
+        run.save()
 
     def of_instance(
         self, instance_id: str, *, limit: int = 1_000, after: int = 0, kinds: tuple[str, ...] | None = None

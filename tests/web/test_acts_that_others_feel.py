@@ -88,6 +88,7 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited}
     product.act(key, "plan_meeting", meeting)
     product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
     before = product.open(key)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
     when = {"v:held_on:day": str(day.day), "v:held_on:month": str(day.month), "v:held_on:year": str(day.year + 543)}
@@ -137,3 +138,25 @@ def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them
     assert product.holder(office), "the office is open"
     assert browser.confirm(f"/offices/{unit}", {"act": "close", "v:reason": "ยุบรวม"}).status_code == 303
     assert browser.post(f"/offices/{unit}", {"act": "close", "v:reason": "เปิดอีกครั้ง"}).status_code == 303
+
+
+def test_the_day_of_a_meeting_has_come_and_another_than_the_invited_is_asked_about(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    planner, task = begin(product, key, "hold_meeting", PLANNER)
+
+    def held(days: int, sure: str = "") -> str:
+        day = product.day(days)
+        when = {"v:held_on:day": day.day, "v:held_on:month": day.month, "v:held_on:year": day.year + 543}
+        said = {name: str(value) for name, value in when.items()} | {"v:summary": "สรุป", "sure": sure}
+        return planner.post(f"/tasks/{task}/complete", filled(planner.get(f"/tasks/{task}").text) | said).text
+
+    assert "วันที่นี้ยังมาไม่ถึง" in held(10)
+    asked = held(0)
+    assert "แจ้งล่วงหน้าไม่ครบ" in asked
+    assert product.open(key) == ["hold_meeting"]
+    held(0, html.fromstring(asked).xpath('string(//input[@name="sure"]/@value)'))
+    assert product.open(key) == ["answer"]

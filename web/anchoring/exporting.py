@@ -26,6 +26,8 @@ history.txt    one line for each line of the history, where it was exported: its
    line of that chain, of the kind values_erased, must say so: "lines" in its details gives for the number of the line
    the hash over what it reads now.
 4. An anchor says [instance, lines, hash]: after that many lines the chain of that instance had that hash.
+5. Papers: lines of the kinds edition_sent and edition_decided name plan, edition and hash, and each file with its
+   SHA-256 ("files" of the edition, "kept" with the plan as a whole). Look for what `sha256sum BOOK.pdf` says.
 
 docs/audit.md of Saanphaen tells more, with a program that does all of it.
 """

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 
 from web import labels
 from web.formatting import long_date, short_date
-from workflows.plans.queries import DueView, LeftOutView, PlanPage
+from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.registers import SendingView
 from workflows.plans.states import Outcome, StepState, Subject
 
@@ -38,10 +38,11 @@ class Happening:
     weighty: bool = False  # a decision, a submission, a publication
 
 
-def history_of(page: PlanPage, calendar: Sequence[DueView]) -> list[Happening]:
+def history_of(page: PlanPage, calendar: Sequence[DueView], submissions: Sequence[HandedIn]) -> list[Happening]:
     """Return what has happened, the latest first."""
     decided = [*_decisions(page), *_left_out(page)]
-    found = [*decided, *_steps(page), *_repairs(page), *_editions(page), *_ends(page), *_moved_dates(calendar)]
+    sent = _submissions(page, submissions)
+    found = [*decided, *_steps(page), *_repairs(page), *_editions(page), *sent, *_moved_dates(calendar)]
     return sorted(found, key=lambda happening: happening.at, reverse=True)
 
 
@@ -138,12 +139,11 @@ def _editions(page: PlanPage) -> Iterator[Happening]:
         )
 
 
-def _ends(page: PlanPage) -> Iterator[Happening]:
-    if page.submitted_at is not None:
-        number = page.submission_number
-        text = _("Handed in, letter %(number)s", number=number) if number else _("Handed in")
-        without = next((_names(sending) for sending in page.sendings if sending.at == page.submitted_at), "")
-        yield Happening(at=page.submitted_at, icon="send", text=str(text), missing=without, weighty=True)
+def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Happening]:
+    for one in submissions:
+        text = _("Handed in, letter %(number)s", number=one.letter) if one.letter else _("Handed in")
+        without = next((_names(sending) for sending in page.sendings if sending.at == one.at), "")
+        yield Happening(at=one.at, icon="send", text=str(text), missing=without, weighty=True)
 
 
 def _moved_dates(calendar: Iterable[DueView]) -> Iterator[Happening]:

@@ -30,7 +30,7 @@ from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafters_of, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
-from workflows.plans.queries import DueView, LeftOutView, ObservationView, PlanPage, plan_page
+from workflows.plans.queries import DueView, HandedIn, LeftOutView, ObservationView, PlanPage, handed_in, plan_page
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
@@ -69,6 +69,7 @@ class PlanView:
     """Everything that the templates of a plan show."""
 
     page: PlanPage
+    submissions: Sequence[HandedIn]
     now: dt.datetime
     sentence: str
     waits: list[Wait]
@@ -158,6 +159,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     waits = pressing_first([*waits_of(page.waiting, onlooker), *(wait for wait in others if wait is not None)])
     return PlanView(
         page=page,
+        submissions=handed_in(read, page),
         now=read.now,
         sentence=sentence_of(page, waits, now=read.now),
         waits=waits,
@@ -198,7 +200,7 @@ def render_page(
         plan=view.page.summary,
         open_tab=tab,
         shown=shown,
-        happenings=history_of(view.page, view.dates) if "history" in codes else [],
+        happenings=history_of(view.page, view.dates, view.submissions) if "history" in codes else [],
         most=MOST_HAPPENINGS,
         runs=runs,
         run=chosen_run(runs, run),

@@ -67,6 +67,12 @@ def put_before(session: Session, instance_id: str, edition: int) -> None:
     session.execute(update(Consultation).where(*uninvited).values(edition_number=edition))
 
 
+def consulted_in(session: Session, instance_id: str) -> int | None:
+    """Return the number of the edition that the round of a run is on."""
+    of_run = select(Consultation.edition_number).where(Consultation.process_instance_id == int(instance_id))
+    return session.scalar(of_run.order_by(Consultation.id.desc()).limit(1))
+
+
 def invite(
     session: Session,
     consultation: Consultation,

@@ -17,7 +17,8 @@ from workflows.organization.authority import CORRECTS
 from workflows.plans.decisions import About, ensure_complete, observe
 from workflows.plans.documents import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired, ValueRefused
-from workflows.plans.models import Carrying, Cycle, Decision, Observation, Step
+from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
+from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.recorded import Recorded, recorded_in, steps_after
 from workflows.plans.results import tell_decided
 from workflows.plans.states import FORWARD, Body, ObservationState, Outcome, StepState, Subject
@@ -62,8 +63,8 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
         return False
     if _differs(recorded, meeting):
         for other in others:
-            add_version(uow, other, meeting, why=why)
-    add_version(uow, recorded, changed, why=why)
+            add_version(uow, task, other, meeting, why=why)
+    add_version(uow, task, recorded, changed, why=why)
     return True
 
 
@@ -96,7 +97,7 @@ def open_after(session: Session, decision: Decision) -> Sequence[Step]:
     return session.scalars(steps_after(decision.task_id or "", [decision], StepState.OPEN).order_by(Step.id)).all()
 
 
-def add_version(uow: UnitOfWork, recorded: Recorded, changes: Mapping[str, object], *, why: str) -> None:
+def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mapping[str, object], *, why: str) -> None:
     """Let a version that differs so stand for the last one, on the same edition and hash."""
     old = recorded.standing
     new = Decision(
@@ -110,7 +111,12 @@ def add_version(uow: UnitOfWork, recorded: Recorded, changes: Mapping[str, objec
     uow.session.add(new)
     uow.session.flush()
     if recorded.document is not None:
-        _follow_remarks(uow, recorded, new)
+        number = new.edition_number
+        edition = find_edition(uow.session, recorded.document, number) if number is not None else None
+        if edition is not None:
+            said = decided_on(uow.session, recorded.document, edition, new)
+            uow.history.attest(task.instance_id, DECIDED, said, element_id=task.element_id)
+        _follow_remarks(uow, recorded, new, edition)
         tell_decided(uow.session, recorded.document, new)
 
 
@@ -118,7 +124,7 @@ def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:
     return any(getattr(recorded.standing, name) != value for name, value in changes.items() if name != "word")
 
 
-def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision) -> None:
+def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition: Edition | None) -> None:
     """Let the register hold the observations of the version that stands; what was answered or carried on stays."""
     session, document = uow.session, recorded.document
     assert document is not None
@@ -136,7 +142,7 @@ def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision) -> None:
         body=Body(new.body),
         subject=Subject(new.subject),
         document=document,
-        edition=find_edition(session, document, new.edition_number) if new.edition_number is not None else None,
+        edition=edition,
     )
     for remark in wanted:
         observe(session, about, remark, decision=new, now=uow.now)

@@ -9,11 +9,12 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, attest
 from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.errors import ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
+from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.results import tell_decided
 from workflows.plans.states import (
     NEEDS_REASON,
@@ -92,6 +93,8 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         seal(session, edition, EditionState.DECIDED, now=now)
     session.flush()
     if about.document is not None:
+        if edition is not None:
+            attest(session, DECIDED, decided_on(session, about.document, edition, kept), by=actor)
         for remark in remarks:
             observe(session, about, remark, decision=kept, now=now)
         tell_decided(session, about.document, kept)

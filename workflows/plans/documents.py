@@ -154,7 +154,7 @@ def submit(session: Session, document: Document, edition: Edition, signature: ob
     seal(session, edition, EditionState.SUBMITTED, now=now)
     document.state = DocumentState.SUBMITTED
     document.submitted_at = now
-    document.submission_number = text(mapping(signature), "document_number") or document.submission_number
+    document.submission_number = text(mapping(signature), "document_number") or None
     session.flush()
 
 

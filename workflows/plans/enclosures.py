@@ -35,6 +35,7 @@ class SendingStep:
 
 
 SIGNING: Final = "sign_submission"
+INVITING: Final = "sign_invitation"
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
 

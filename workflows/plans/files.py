@@ -14,9 +14,10 @@ from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
 from workflows.plans.documents import ensure_draft, files_changed
+from workflows.plans.enclosures import INVITING
 from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import FileRole
+from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending, Step
+from workflows.plans.states import FileRole, StepState
 
 
 def add_file(
@@ -96,15 +97,23 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
 
 
 def went_with_an_edition(session: Session, file: PlanFile) -> bool:
-    """Tell whether a file of the plan as a whole was there when the plan was sent on."""
+    """Tell whether a file of the plan as a whole was there when the plan was sent on or decided on."""
     until = sealed_until(session, session.get_one(Document, file.document_id, with_for_update=True))
     return until is not None and file.uploaded_at <= until
 
 
 def sealed_until(session: Session, document: Document) -> dt.datetime | None:
-    """Return when a plan was last sealed or signed: what was with it as a whole by then stays."""
-    sealed = session.scalar(select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id))
-    return max(filter(None, (sealed, document.submitted_at)), default=None)
+    """Return when a plan was last sent on, signed or decided on: what was with it as a whole by then stays."""
+    acts = (
+        select(func.max(Edition.sealed_at)).where(Edition.document_id == document.id),
+        select(func.max(Sending.at)).where(Sending.document_id == document.id),
+        select(func.max(Decision.at)).where(Decision.document_id == document.id, Decision.edition_number.is_not(None)),
+        select(func.max(Step.done_at)).where(
+            Step.document_id == document.id, Step.element_id == INVITING, Step.state == StepState.DONE
+        ),
+    )
+    moments: Sequence[dt.datetime | None] = session.execute(select(*(act.scalar_subquery() for act in acts))).one()
+    return max(filter(None, (*moments, document.submitted_at)), default=None)
 
 
 def ensure_room(session: Session, document: Document, *, coming: int, quota: int) -> None:

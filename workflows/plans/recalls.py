@@ -56,7 +56,8 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
     decision = recorded.standing
     if not can_recall(uow, task, decision):
         raise NotCorrectable(decision=decision_id)
-    add_version(uow, recorded, {"outcome": Outcome.RECALLED, "word": "", "comment": "", "remarks": ""}, why=why)
+    recalled = {"outcome": Outcome.RECALLED, "word": "", "comment": "", "remarks": ""}
+    add_version(uow, task, recorded, recalled, why=why)
     with uow.as_system():
         if task.process_id != REVIEW or recorded.document is None:
             _go_back(uow, decision, task.instance_id, task.element_id, why)

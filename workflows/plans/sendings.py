@@ -15,6 +15,7 @@ from workflows.plans.doubles import ensure_named_once
 from workflows.plans.enclosures import SENDING_STEPS, SendingStep, ensure_enclosed
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, Sending, Step
+from workflows.plans.papers import SENT, papers_of
 from workflows.plans.states import EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import text
 
@@ -110,6 +111,7 @@ def _keep(
         )
     )
     session.flush()
+    engine.attest(session, SENT, papers_of(session, document, edition), by=engine.Actor(event.actor, event.capacity))
 
 
 def sent_last(session: Session, document: Document) -> int | None:

@@ -8,14 +8,15 @@ from collections.abc import Callable, Mapping
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.consultations import put_before
+from workflows.plans.consultations import consulted_in, put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
-from workflows.plans.enclosures import MEETING, SENDING_STEPS, SIGNING, SendingStep
+from workflows.plans.enclosures import INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.models import Cycle, Document, Edition
+from workflows.plans.papers import DECIDED, papers_of
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
 from workflows.plans.states import Disposition, EditionState, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
@@ -118,6 +119,16 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
         )
 
 
+def _invitation(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    """Attest on which edition an invitation was signed or returned: no decision on the plan keeps that."""
+    document = _document(session, event)
+    edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
+    if document is not None and edition is not None:
+        said = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
+        by = engine.Actor(event.actor, event.capacity)
+        engine.attest(session, DECIDED, papers_of(session, document, edition) | said, by=by)
+
+
 def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     cluster = _document(session, event)
     if cluster is not None and is_signed(cluster) and (event.outcome or text(event.variables, "outcome")) == ACCEPT:
@@ -141,5 +152,6 @@ _CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted
     ("planning-cycle", "adopt_criteria"): _calendar,
     ("cluster-plan", "settle_addendum"): _addendum,
     ("consultation", "plan_meeting"): _notice,
+    ("consultation", INVITING): _invitation,
     ("consultation", "answer"): _answers,
 }

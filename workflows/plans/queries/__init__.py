@@ -16,6 +16,7 @@ from workflows.plans.queries.cycle import (
     next_dues,
 )
 from workflows.plans.queries.left_out import LeftOutView
+from workflows.plans.queries.letters import HandedIn, handed_in
 from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanRow, WaitedFor, choices, list_plans
 from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.path import StageView, StepView
@@ -38,6 +39,7 @@ __all__ = [
     "DueView",
     "EditionView",
     "FileView",
+    "HandedIn",
     "InputView",
     "LeftOutView",
     "NextDue",
@@ -64,6 +66,7 @@ __all__ = [
     "cycles",
     "edition_choices",
     "file_choices",
+    "handed_in",
     "list_plans",
     "next_dues",
     "observations",
