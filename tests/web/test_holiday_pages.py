@@ -175,16 +175,23 @@ def test_a_day_off_is_withdrawn_with_a_reason(drafting: Product) -> None:
     assert "ยกเลิกตามมติ" in browser.get("/holidays/changes").text
 
 
+def ticked(page: str) -> list[str]:
+    return re.findall(r'name="take" value="([^"]+)"[^>]* checked', page)
+
+
 def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> None:
     browser = as_(drafting, ADMIN)
     content = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;วันหยุดพิเศษ\nไม่ทราบ;วันหยุดอื่น\n".encode("cp874")
 
     shown = browser.post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
-    mended = {"text": content.decode("cp874").replace("ไม่ทราบ", "4/3/2570"), "looked": "1"}
+    mended = {"text": content.decode("cp874").replace("ไม่ทราบ", "4/3/2570"), "act": "confirm", "seen": seen(shown.text)}
     keys = ["2027-03-03|TH|วันหยุดพิเศษ", "2027-03-04|TH|วันหยุดอื่น"]
-    done = browser.post("/holidays/import", mended | {"take": keys, "act": "confirm", "seen": seen(shown.text)})
+    again = browser.post("/holidays/import", mended | {"shown": keys[0], "take": keys[0]})
+    unticked = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "act": "preview"})
+    done = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "take": keys})
 
     assert "อ่านวันที่ไม่ได้" in shown.text
+    assert (ticked(again.text), ticked(unticked.text)) == (keys, [])  # the mended day is shown before it is kept
     assert "ไม่ทราบ;วันหยุดอื่น" in shown.text
     assert done.status_code == 303
     assert "วันหยุดอื่น" in browser.get("/holidays?year=2570").text
@@ -273,10 +280,10 @@ def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafti
     browser = as_(drafting, ADMIN)
     text = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;งานประจำปี\n13 เม.ย. 2570;ปี๋ใหม่เมือง\n"
     shown = browser.post("/holidays/import", {"text": text}).text
-    sent = {"text": text, "looked": "1", "looked_area": "TH", "take": "2027-03-03|TH|งานประจำปี", "area": "TH-55"}
+    sent = {"text": text, "take": "2027-03-03|TH|งานประจำปี", "area": "TH-55"}
 
     again = browser.post("/holidays/import", sent | {"act": "confirm", "seen": seen(shown)})
 
     assert again.status_code == 200
-    assert re.findall(r'name="take" value="([^"]+)"[^>]* checked', again.text) == ["2027-03-03|TH-55|งานประจำปี"]
+    assert ticked(again.text) == ["2027-03-03|TH-55|งานประจำปี"]
     assert "วันสงกรานต์" in again.text  # the nation has that day off already

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask import flash, redirect, render_template, request, url_for
@@ -42,6 +42,7 @@ TROUBLES: Mapping[Trouble, LazyString] = {
     Trouble.SOME_HOURS: _l(
         "It lasts some hours only, as a meeting does. Choose it only if offices are closed all day."
     ),
+    Trouble.LIMITED: _l("The remark limits it to some. Choose it only if it holds for the whole area."),
     Trouble.A_PERSON: _l("This looks like the name of a person, as in a roster, not like that of a day off."),
 }
 
@@ -55,6 +56,7 @@ class Line:
     is_known: bool  # it stands in the calendar already
     other: str  # another day off of that day
     chosen: bool
+    is_unseen: bool = False  # the text was mended or the area changed: it is shown before anything is kept
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,7 +91,7 @@ def file_submit() -> str | tuple[str, int] | Response:
         if sheet.error:
             return _page(sheet), 422
         change = Change(add=sheet.chosen)
-        if request.form.get("act") != "confirm" or not sheet.chosen or _chosen(sheet.area) is None:
+        if request.form.get("act") != "confirm" or not sheet.chosen or any(line.is_unseen for line in sheet.lines):
             return _page(sheet, look(read, change) if sheet.chosen else None)
     try:
         revision = carry_out(change, note=sheet.note or _("Days off from a file"))
@@ -109,22 +111,16 @@ def _read_sheet(read: Reading) -> Sheet:
     file = request.files.get("file")
     text = request.form.get("text", "")
     area, note = find_area(request.form.get("area", "")) or NATION, request.form.get("note", "")[:LONGEST_NOTE].strip()
-    chosen = _chosen(area)
+    ticks = dict.fromkeys(request.form.get("shown", "").splitlines(), False)
+    ticks |= dict.fromkeys(request.form.getlist("take"), True)
     try:
         if file is not None and file.filename:
-            text, chosen = decode(_content_of(file)), None
+            text, ticks = decode(_content_of(file)), {}
             area = (province_in_title(text, find_area) or area) if area == NATION else area
         lines = read_lines(text, area_of=find_area, area=area)
     except FileUnreadable as error:
         return Sheet(text, area, note, error=_why(error, file.filename if file is not None else None))
-    return Sheet(text, area, note, _compare(read, lines, chosen))
-
-
-def _chosen(area: str) -> set[str] | None:
-    """Return the days that are ticked; None before the lines were shown for this area."""
-    if "looked" not in request.form or request.form.get("looked_area", area) != area:
-        return None
-    return set(request.form.getlist("take"))
+    return Sheet(text, area, note, _compare(read, lines, ticks))
 
 
 def _content_of(file: FileStorage) -> bytes:
@@ -146,7 +142,8 @@ def _why(error: FileUnreadable, name: str | None) -> str:
     )
 
 
-def _compare(read: Reading, lines: Sequence[ReadLine], chosen: Collection[str] | None) -> list[Line]:
+def _compare(read: Reading, lines: Sequence[ReadLine], ticks: Mapping[str, bool]) -> list[Line]:
+    """Hold lines against the calendar; `ticks` are those of the days that the page has shown."""
     days = [line.holiday.date for line in lines if line.holiday is not None]
     held = holidays_of(read.session, min(days), max(days)) if days else []
     known = {(holiday.date, holiday.area): holiday.name for holiday in held}
@@ -162,9 +159,11 @@ def _compare(read: Reading, lines: Sequence[ReadLine], chosen: Collection[str] |
         other = "" if is_known else _off_already(known, holiday)
         fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
         usual = line.trouble is None and not other
-        wanted = usual if chosen is None else key in chosen
+        wanted = ticks.get(key, usual)
         may = fits and not is_known and line.trouble is not Trouble.REPEATED
-        found.append(Line(line, key, is_known=is_known, other=other, chosen=may and wanted))
+        found.append(
+            Line(line, key, is_known=is_known, other=other, chosen=may and wanted, is_unseen=may and key not in ticks)
+        )
     return found
 
 

@@ -39,6 +39,7 @@ MOST_LINES: Final = 5_000
 _MIDNIGHT: Final = re.compile(r"(?:0?0[:.]00(?:[:.]00)?|12:00(?::00)? ?AM)(?: ?น\.?)?", re.IGNORECASE)
 _TIME: Final = re.compile(r"(\d{1,2})[:.](\d{2})(?:[:.]\d{2})? ?([AP]M)?", re.IGNORECASE)
 _CANCELLED: Final = re.compile(r"ยกเลิก|งดหยุด|ไม่หยุด|\bcancell?ed\b", re.IGNORECASE)
+_ONLY: Final = re.compile(r"เฉพาะ|ยกเว้น|\b(?:only|except)\b", re.IGNORECASE)
 _OF_PROVINCE: Final = re.compile(r"จังหวัด\s?([^\s,;\"]+)")
 _LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
 _NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
@@ -73,6 +74,7 @@ _HEADS: Final[Mapping[str, tuple[str, ...]]] = {
     "kind": ("kind", "type", "ประเภท", "ชนิด"),
     "area": ("area", "พื้นที่", "จังหวัด", "ภาค"),
     "source": ("source", "ที่มา", "มติ", "มติคณะรัฐมนตรี", "มติครม", "อ้างอิง"),
+    "remark": ("หมายเหตุ", "remark", "remarks", "note"),
     "announced_on": ("announcedon", "announced", "วันที่ประกาศ", "ประกาศเมื่อ"),
 }
 _KNOWN: Final = {word: name for name, words in _HEADS.items() for word in words}
@@ -98,6 +100,7 @@ class Trouble(StrEnum):
     CANCELLED = "cancelled"  # the file says so itself
     OTHER_WEEKDAY = "other_weekday"  # "Monday, 9 February" is a Tuesday: one of the two is wrong
     SOME_HOURS = "some_hours"  # a meeting in somebody's calendar
+    LIMITED = "limited"  # its remark says "only in Long district"
     A_PERSON = "a_person"  # a roster of who is on duty
 
 
@@ -109,6 +112,7 @@ class ReadLine:
     text: str
     holiday: SeedHoliday | None = None
     trouble: Trouble | None = None
+    remark: str = ""
     sheet: str = ""
     """Its name, where a workbook has days off on several."""
 
@@ -252,7 +256,8 @@ def _of_row(
         spans = [(first, last)] if last else []
     announced = read_date(cells.get("announced_on", ""), month_first=month_first)
     model = SeedHoliday(dt.date.min, name, kind, where, cells.get("source") or None, announced)
-    yield from _days(number, text, spans, model, _doubt(text, cells, spans) if spans else None)
+    for line in _days(number, text, spans, model, _doubt(text, cells, spans) if spans else None):
+        yield replace(line, remark=tidy(cells.get("remark", "")))
 
 
 def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Trouble | None:
@@ -261,6 +266,8 @@ def _doubt(text: str, cells: Mapping[str, str], spans: Sequence[Span]) -> Troubl
         return Trouble.CANCELLED
     if names_another_weekday(cells["date"], spans[0][0]):
         return Trouble.OTHER_WEEKDAY
+    if not cells.get("area") and _ONLY.search(cells.get("remark", "")):
+        return Trouble.LIMITED
     begins, ends = (_time_of(cells.get(name, "")) for name in ("start_time", "end_time"))
     if begins and ends and spans[0][0] == spans[-1][1] and dt.timedelta() < ends - begins < SHORTEST_DAY:
         return Trouble.SOME_HOURS
