@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterator
 
 import pytest
-from sqlalchemy import delete, select
+from sqlalchemy import delete, select, update
 
 from engine import SYSTEM
 from tests.support.bpmn import process
@@ -57,21 +57,25 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     product.act(plan, "work_plan", {})
     admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
     assert "ไม่มีสิ่งใดติดขัด" in admin.get("/operations").text
-    vacant, *_, uninvited = (task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data"))
+    vacant, *_, closed, uninvited = (
+        task.candidate_groups[0] for task in product.engine.tasks(element_id="return_data")
+    )
     with product.engine.unit_of_work() as uow:
         for held in uow.session.scalars(select(Holding).where(Holding.position == vacant)):
             end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         holders = select(Holding.person_id).where(Holding.position == uninvited)
         uow.session.execute(delete(Account).where(Account.person_id.in_(holders)))
+        holders = select(Holding.person_id).where(Holding.position == closed)
+        uow.session.execute(update(Account).where(Account.person_id.in_(holders)).values(disabled_at=uow.now))
 
     page = admin.get("/operations").text
 
-    assert "งานที่ไม่ถึงผู้ใด 2 งาน" in page
-    assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == 1
+    assert "งานที่ไม่ถึงผู้ใด 3 งาน" in page
+    assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == page.count("ยังเข้าระบบไม่ได้") == 1
     remedies = re.findall(
         r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
     )
-    assert [admin.get(address).status_code for address in remedies] == [200, 200]
+    assert [admin.get(address).status_code for address in remedies] == [200, 200, 200]
     product.close()
 
 

@@ -94,7 +94,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
             if answers.status is not Status.FAILING:  # where nothing can be written no worker tells of itself
                 yield _heartbeat(read.session, read.now, how=how_to_start_a_worker(settings))
             yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
-            yield _stuck(read)
+            yield _stuck(read, settings)
             yield _messages(read.session, read.now)
             if settings.smtp_url:
                 yield _who_is_told(read.session, read.now)
@@ -203,9 +203,9 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
     return good("oldest_job", _l("No job waits longer than it should."), **facts)
 
 
-def _stuck(read: UnitOfWork) -> Finding:
+def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
     incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_stuck]
-    tasks = len(unattended(read, besides=plans))
+    tasks = len(unattended(read, demo=settings.demo, besides=plans))
     facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
     if count := incidents + len(plans):
         return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), **facts)

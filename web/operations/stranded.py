@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.composition import Reading, directory
+from web.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
 from workflows.organization.directory import filled
 from workflows.organization.roles import split_group
@@ -40,6 +40,8 @@ class UnattendedLine:
 
     task: Unattended
     whose: str
+    reason: str
+    remedy: str
     remedy_url: str
 
 
@@ -56,20 +58,26 @@ class Stranded:
 def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
     found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
-    tasks = unattended(read, besides={one.task_id for one in found})
+    tasks = unattended(read, demo=composition().settings.demo, besides={one.task_id for one in found})
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
     return Stranded(
         len(found),
         [_line(one, [titles[group] for group in one.groups]) for one in found[:SHOWN]],
         len(tasks),
-        [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), _remedy(one)) for one in tasks[:SHOWN]],
+        [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
     )
 
 
-def _remedy(task: Unattended) -> str:
+def _why(task: Unattended) -> tuple[str, str, str]:
+    """Return the reason, what mends it, and where."""
     unit = split_group(task.groups[0])[1]
-    return url_for("staffing.office", unit=unit) if task.is_vacant else url_for("inviting.show", area=unit)
+    if task.is_vacant:
+        return _("Nobody holds this position."), _("Appoint somebody"), url_for("staffing.office", unit=unit)
+    if task.account is None:
+        return _("Whoever holds it has no account."), _("Invite people"), url_for("inviting.show", area=unit)
+    reason = _("Whoever holds it cannot sign in: the invitation is not used yet, or the account is closed.")
+    return reason, _("Look at the account"), url_for("users.show", account_id=task.account)
 
 
 def _line(mover: Mover, titles: Sequence[str]) -> StrandedLine:
