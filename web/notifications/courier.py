@@ -40,6 +40,7 @@ from workflows.organization.models import Person
 
 log = logging.getLogger(__name__)
 
+_FOR_THE_DATABASE: Final = 2.0  # seconds
 _SHORTEST_PAUSE: Final = dt.timedelta(seconds=30)
 _LONGEST_PAUSE: Final = dt.timedelta(minutes=15)
 
@@ -215,11 +216,22 @@ class Courier:
                 },
             )
             return False
-        with self._engine.unit_of_work() as uow:
-            sent(uow.session, parcel, now=uow.now, texts=letter.version)
-            _forget(uow.session, gone)
+        self._note_sent(parcel, letter, gone)
         log.info("delivered", extra={"channel": parcel.channel, "parcel": parcel.id, "count": len(parcel.messages)})
         return True
+
+    def _note_sent(self, parcel: Parcel, letter: Letter, gone: Sequence[Target]) -> None:
+        """Write down that a letter has arrived, as soon as the database answers: else it would be sent again."""
+        while True:
+            try:
+                with self._engine.unit_of_work() as uow:
+                    sent(uow.session, parcel, now=uow.now, texts=letter.version)
+                    _forget(uow.session, gone)
+            except DatabaseUnavailable:
+                if self._stopping.wait(_FOR_THE_DATABASE):
+                    raise
+            else:
+                return
 
     def _pause(self, channel: Channel) -> dt.timedelta:
         return min(_SHORTEST_PAUSE * int(2 ** min(self._failures[channel] - 1, 10)), _LONGEST_PAUSE)
