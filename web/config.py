@@ -30,6 +30,7 @@ class Settings:
     """What an installation may decide. Field names are the variables' names without the prefix, in lower case."""
 
     database_url: str = field(default="sqlite:///var/saanphaen.db", repr=False)  # also read from DATABASE_URL
+    database_server: str = ""  # HOST:PORT of PostgreSQL itself, where the url leads to a pool
     database_patience: timedelta = timedelta(seconds=10)  # that PostgreSQL has for each answer to a page
     data_dir: Path = Path("var")  # uploads, the demo's secret key
     secret_key: str = field(default="", repr=False)  # signs cookies; at least 32 characters

@@ -23,6 +23,16 @@ def make_folder(database_url: str) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
 
 
+def past_the_pool(database_url: str, server: str) -> str:
+    """Return the url of a database at its server `HOST:PORT`, where it leads to a pool and the server is named."""
+    url = make_url(database_url)
+    if not server or "pooler" not in url.query:
+        return database_url
+    host, _, port = server.rpartition(":")
+    direct = url.set(host=host.strip("[]"), port=int(port)).difference_update_query(["pooler"])
+    return direct.render_as_string(hide_password=False)
+
+
 def sqlite_file(database_url: str) -> Path | None:
     """Return the file of a SQLite database, None for one in memory or on a server."""
     url = make_url(database_url)

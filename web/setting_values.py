@@ -101,6 +101,13 @@ def _scanner(text: str) -> str:
     return text
 
 
+def _server(text: str) -> str:
+    host, _, port = text.rpartition(":")
+    if text and not (host and port.isascii() and port.isdecimal()):
+        raise ValueError(f"expected HOST:PORT, such as 127.0.0.1:5432, but found {text!r}")
+    return text
+
+
 def _smtp(text: str) -> str:
     if text:
         from web.mail import read_address as read_server
@@ -191,6 +198,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "keep_sessions": _days_of_traffic,
     "keep_reads": _days_of_traffic,
     "keep_outbox": _days,
+    "database_server": _server,
     "smtp_url": _smtp,
     "site_url": _site,
     "webhook_hosts": _hosts,

@@ -45,7 +45,7 @@ class PostgresqlStore:
         if "pooler" in url.query:
             raise BackupRefused(
                 "Expected a url that leads to PostgreSQL itself, but this one leads to a pool; name the server and its"
-                " port in SAANPHAEN_DATABASE_URL for this command."
+                " port in the setting SAANPHAEN_DATABASE_SERVER, such as 127.0.0.1:5432."
             )
         self._url = url
 
@@ -143,7 +143,7 @@ class PostgresqlTarget:
         try:
             with database.connect() as connection:
                 if connection.execute(_OTHERS).scalar_one():
-                    raise TargetInUse
+                    raise TargetInUse(f"{TargetInUse()} A pool such as pgbouncer keeps connections open, too.")
         finally:
             database.dispose()
 

@@ -28,6 +28,7 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
     from web.backups.keeping import drop_old, new_place
     from web.backups.making import make_backup
     from web.cli.opening import become_service, read_settings, tell_database
+    from web.databases import past_the_pool
 
     settings = read_settings()
     folder = None
@@ -37,9 +38,10 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
             raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
         become_service(settings)
         file = new_place(folder, SystemClock().now())
+    url = past_the_pool(settings.database_url, settings.database_server)
     with stages() as tell:
-        made = make_backup(file.absolute(), database_url=settings.database_url, data_dir=settings.data_dir, tell=tell)
-    tell_database(settings.database_url)
+        made = make_backup(file.absolute(), database_url=url, data_dir=settings.data_dir, tell=tell)
+    tell_database(url)
     if as_json:
         say_json(asdict(made.manifest))
     else:

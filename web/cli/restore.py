@@ -24,7 +24,7 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
     """
     from web.backups.restoring import restore_backup
     from web.cli.opening import read_settings, settings_file, tell_database
-    from web.databases import sqlite_file
+    from web.databases import past_the_pool, sqlite_file
     from web.settings_file import MACHINE
 
     settings = read_settings()
@@ -35,21 +35,26 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
             f"Expected an installation to restore into, but there is no settings file {MACHINE}: copy the one of the"
             " lost machine there, with anchors.pem, or begin anew by `saanphaen init` and restore with --force."
         )
+    url = past_the_pool(settings.database_url, settings.database_server)
     with stages() as tell:
         restored = restore_backup(
             file.absolute(),
-            database_url=settings.database_url,
+            database_url=url,
             data_dir=settings.data_dir,
             tell=tell,
             force=force,
             despite_audit=despite_audit,
         )
-    tell_database(settings.database_url)
+    tell_database(url)
     audit = restored.manifest.audit
     rows = sum(restored.manifest.counts.values())
     say(f"Restored as of {restored.manifest.made_at}: {rows:,} rows, {restored.files} uploaded files added.")
     if audit.verified:
         say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, every chain holds.")
+    say(
+        "All is as it was then: accounts that were closed since are open, passwords are those of then, and letters"
+        " that waited then leave once more when a worker starts."
+    )
     if restored.kept:
         say(restored.kept)
     if restored.is_outdated:

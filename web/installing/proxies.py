@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from sqlalchemy import make_url
 
 from web.config import Settings
-from web.databases import sqlite_file
+from web.databases import past_the_pool, sqlite_file
 
 _NGINX: Final = """\
 # Saanphaen behind nginx: /etc/nginx/conf.d/saanphaen.conf
@@ -105,6 +105,7 @@ def nginx_file(settings: Settings) -> str:
 
 def pgbouncer_file(settings: Settings) -> str:
     """Return the configuration of a pool before the database of the settings."""
-    url = make_url(settings.database_url if sqlite_file(settings.database_url) is None else _POSTGRESQL)
+    direct = past_the_pool(settings.database_url, settings.database_server)
+    url = make_url(direct if sqlite_file(direct) is None else _POSTGRESQL)
     port = 5432 if "pooler" in url.query else url.port or 5432  # the address may lead through the pool already
     return _PGBOUNCER.format(database=url.database, host=url.host or "127.0.0.1", port=port)
