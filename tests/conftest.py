@@ -58,6 +58,14 @@ def pytest_collection() -> Iterator[None]:
         gc.enable()
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_makereport() -> Iterator[None]:
+    """Write halves of letters in what was captured as escapes: a worker that sends one ends the whole run."""
+    report = yield
+    report.sections = [(name, text.encode(errors="backslashreplace").decode()) for name, text in report.sections]
+    return report
+
+
 def pytest_collection_finish() -> None:
     """Let the garbage collector pass over what was imported and collected, and come less often: it took a sixth of the time."""
     gc.set_threshold(5_000, 10, 20)
