@@ -177,8 +177,10 @@ def test_a_step_of_the_plan_takes_its_own_fields_and_no_others(walls: Walls, ele
                 repeated.setlist(name, [first or typed[name], second or typed[name]])
             answer, found = after(walls, "home-province_strategy", address, repeated)
             assert answer in {303, 422}
-            if answer == 422:
-                assert found == unchanged(walls)
+            if answer == 422:  # what was refused is kept as the draft, and nothing else
+                (draft,) = found["web_task_draft"]
+                assert json.loads(draft[3]) == {name: repeated.getlist(name) for name in typed}
+                assert found | {"web_task_draft": []} == unchanged(walls)
 
 
 def bring_to(walls: Walls, element: str) -> None:
