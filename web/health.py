@@ -6,6 +6,7 @@ from http import HTTPStatus
 from typing import Final
 
 from flask import Blueprint, Response, jsonify, request
+from sqlalchemy.exc import DBAPIError
 
 from engine import DatabaseUnavailable
 from web.access import public
@@ -32,6 +33,8 @@ def healthz() -> Response:
             only_reads = is_read_only(read.session.connection())
     except DatabaseUnavailable as error:
         return _answer({"status": "unavailable", "reason": f"database_{error.facts.get('reason', 'unreachable')}"})
+    except DBAPIError:  # such as a table of ours that is missing
+        return _answer({"status": "unavailable", "reason": "database_unreachable"})
     age = round(workers[0].silence.total_seconds()) if workers else None
     alive = any(worker.lives for worker in workers)
     told: dict[str, object] = {
