@@ -143,7 +143,7 @@ class PostgresqlTarget:
         try:
             with database.connect() as connection:
                 if connection.execute(_OTHERS).scalar_one():
-                    raise TargetInUse(f"{TargetInUse()} A pool such as pgbouncer keeps connections open, too.")
+                    raise TargetInUse(f"{TargetInUse.__doc__} A pool such as pgbouncer keeps connections open, too.")
         finally:
             database.dispose()
 
