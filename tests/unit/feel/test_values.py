@@ -130,7 +130,7 @@ ZONES = [
     ('date and time("2027-07-01T09:00:00+02:00[Europe/Berlin]").timezone', "Europe/Berlin"),
     ('date and time("2027-07-01T09:00:00+01:00[Europe/Berlin]").hour', 10),  # the offset says which moment it is
     ('date and time("2027-01-12T09:00:00+07:00[Nowhere]")', None),
-    ('date and time("2027-01-12T09:00:00[Asia/Bangkok]")', None),
+    ('date and time("2027-01-12T09:00:00[Asia/Bangkok]") = @"2027-01-12T02:00:00Z"', True),  # as timers read it
     (
         'date and time(from json(to json(@"2027-03-28T09:00:00@Europe/Berlin"))) = @"2027-03-28T09:00:00@Europe/Berlin"',
         True,
