@@ -12,6 +12,8 @@ from engine import SYSTEM
 from tests.support.bpmn import process
 from tests.support.product import NESDC, Product
 from web.accounts.models import Account
+from web.config import Settings
+from web.doctor.database import _stuck
 from web.task_forms import TaskForm, parse_form
 from workflows.definitions import bundle
 from workflows.organization.appointments import end_holding
@@ -72,6 +74,9 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
 
     assert "งานที่ไม่ถึงผู้ใด 3 งาน" in page
     assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == page.count("ยังเข้าระบบไม่ได้") == 1
+    with product.engine.reading() as read:
+        told = _stuck(read, Settings(demo=True))
+    assert (told.status, told.facts["unattended"]) == ("warning", 3)
     remedies = re.findall(
         r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
     )

@@ -211,7 +211,7 @@ def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
         return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), **facts)
     if tasks:
         words = _l("Every plan can go on. Tasks that reach nobody: %(count)s. See the page “Stuck”.", count=tasks)
-        return good("stuck", words, **facts)
+        return warning("stuck", words, **facts)
     return good("stuck", _l("Nothing is stuck."), **facts)
 
 
