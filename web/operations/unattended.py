@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
     from engine import UnitOfWork
 
-MOST: Final = 5_000  # open tasks that are looked at: a year of the whole country has fewer
+PAGE: Final = 2_000  # open tasks that are looked at at once
 
 
 @dataclass(frozen=True, slots=True)
@@ -40,8 +40,16 @@ def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -
     A vacant national body is none of a province's concern until its plan waits there: then the plan is stuck.
     """
     is_open = (Step.cycle_id.in_(select(Cycle.id)), Step.state == StepState.OPEN, Step.groups != "")
-    asked = select(Step.task_id, Step.name, Step.groups, Step.opened_at, Step.process_id).where(*is_open)
-    steps = read.session.execute(asked.order_by(Step.id).limit(MOST)).all()
+    asked = select(Step).where(*is_open).order_by(Step.id).limit(PAGE)
+    found: list[Unattended] = []
+    after = 0
+    while steps := read.session.scalars(asked.where(Step.id > after)).all():
+        found += _among(read, steps, demo=demo, besides=besides)
+        after = steps[-1].id
+    return found
+
+
+def _among(read: UnitOfWork, steps: Sequence[Step], *, demo: bool, besides: Collection[str]) -> list[Unattended]:
     holders = holders_of_any(read.session, {group for step in steps for group in step.groups.split(",")}, read.now)
     theirs = Account.person_id.in_({holder.person for holder in holders})
     can_come = set(read.session.scalars(who_signs_in(demo=demo).where(theirs)))
