@@ -21,7 +21,9 @@ _COUNT: Final = re.compile(r"[\d,.\s()%-]*(?:คน|ราย|อัตรา|�
 
 
 def is_note(texts: Sequence[str]) -> bool:
-    """Tell whether a row is a remark, not a person."""
+    """Tell whether a row is a remark or a rule of signs, not a person."""
+    if len(texts) == 1 and not any(map(str.isalnum, texts[0])):
+        return True
     return len(texts) <= _FEW and _NOTE.match(canonical(texts[0])) is not None
 
 

@@ -356,3 +356,10 @@ def test_a_person_whose_position_reads_like_a_heading_is_none(position, title):
     found = read(workbook((*SHORT, "หน่วยงาน"), *rows))
 
     assert [(line.name, line.position) for line in found.lines] == [(name, position) for name in names]
+
+
+@pytest.mark.parametrize("signs", ["=====", "```", "____"])
+def test_a_row_of_signs_is_no_person(signs):
+    found = read(f"ชื่อ-สกุล,ตำแหน่ง\nนายมานพ คำมูล,นักวิชาการ\n{signs}\n")
+
+    assert [line.name for line in found.lines] == ["มานพ คำมูล"]
