@@ -218,11 +218,11 @@ _NATIONAL: Final = (
 )
 _ORDERS: Final = (
     _Order(
-        "demo-th52-deputy", group("governor", "TH-52"), ActingKind.ON_BEHALF, "ลป 0017/2145", dt.date(2024, 10, 1),
+        "demo-th52-deputy", group("governor", "TH-52"), ActingKind.ON_BEHALF, "2145/2567", dt.date(2024, 10, 1),
         _SINCE,
     ),
     _Order(
-        "demo-th58-deputy", group("governor", "TH-58"), ActingKind.IN_PLACE, "มส 0017/2310", dt.date(2025, 9, 29),
+        "demo-th58-deputy", group("governor", "TH-58"), ActingKind.IN_PLACE, "2310/2568", dt.date(2025, 9, 29),
         _RETIRED, _SUCCEEDED,
     ),
 )  # fmt: skip

@@ -34,6 +34,7 @@ _LOADING = "loading"
 FISCAL_YEAR = 2571
 CYCLE = f"FY{FISCAL_YEAR}-NEW"
 _OPENED = 48  # working days ago
+_LETTERS = {"TH-50": "ชม", "TH-51": "ลพ"}  # what the numbers of a province's letters begin with
 _DUE = {  # in working days, as all distances below: nothing happens and nothing is due on a day off
     "review_decision": -32,
     "work_plan": -32,
@@ -163,7 +164,7 @@ def _criteria(today: dt.date) -> Iterator[Scene]:
         at=_moment(today, -46), key=CYCLE, element="draft_criteria",
         variables={"basis": "หลักเกณฑ์การจัดทำแผนพัฒนา พ.ศ. 2571–2575", "calendar": calendar},
     )  # fmt: skip
-    for element, days, number in (("criteria_resolution", -43, "3/2569"), ("cabinet_criteria", -40, "ครม. 38/2569")):
+    for element, days, number in (("criteria_resolution", -43, "3/2569"), ("cabinet_criteria", -40, "38/2569")):
         yield Scene(
             at=_moment(today, days), key=CYCLE, element=element, outcome="approve",
             variables=meeting(number, _workday(today, days).isoformat()),
@@ -207,9 +208,10 @@ def _hearings(today: dt.date) -> Iterator[Scene]:
         )  # fmt: skip
         if unit == "TH-52":
             continue  # the invitation waits for the governor of Lampang
+        number = f"{_LETTERS[unit]} 0017.2/ว 812"
         yield Scene(
             at=_moment(today, planned + 1), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="sign",
-            variables={"document_number": "ที่ 0017.2/ว 812", "document_date": _workday(today, planned + 1)},
+            variables={"document_number": number, "document_date": _workday(today, planned + 1)},
         )  # fmt: skip
     opinion = {
         "sector": "civil",

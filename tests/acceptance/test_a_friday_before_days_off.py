@@ -80,11 +80,11 @@ def test_who_hears_of_new_tasks_around_days_off(week: Week) -> None:
 
     planner = product.holder(LAMPANG).actor.id
     assert (planner, "งานใหม่: วางแผนงาน – จังหวัดลำปาง") in opened
-    assert ("demo-th52-agency", "งานใหม่: ส่งข้อมูล – จังหวัดลำปาง") in at_once
+    assert ("demo-th52-agency", "งานใหม่: ส่งข้อมูลให้จังหวัด – จังหวัดลำปาง") in at_once
     assert planner not in dict(at_once), "the page has led them to what is theirs next"
     assert afterwards == [(planner, "งานใหม่: ปิดรับข้อมูล – จังหวัดลำปาง")], "and they have left it there"
     assert days_off == [], "at night and on days off nothing is sent"
-    assert ("demo-th50-agency", "งานใหม่: ส่งข้อมูล – จังหวัดเชียงใหม่") in back_at_work
+    assert ("demo-th50-agency", "งานใหม่: ส่งข้อมูลให้จังหวัด – จังหวัดเชียงใหม่") in back_at_work
     assert {person[:9] for person, _subject in back_at_work} == {"demo-th50"}, "Lampang has heard all on Friday"
     assert len(back_at_work) == len(dict(back_at_work)), "nobody gets two letters on that morning"
     assert week.bell(LAMPANG) == 1

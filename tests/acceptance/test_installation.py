@@ -125,7 +125,7 @@ def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
         assert finish_first_task(planner, CIRCULAR) == "บันทึกหลักเกณฑ์และปฏิทินที่ประกาศแล้ว"
         assert finish_first_task(writer, {"v:note": "มอบหมายแล้ว", "v:questions": "พื้นที่ปลูกข้าว"}) == "วางแผนงาน"
         wait_for(lambda: agency.task_ids("takeable"), "the task of the agency")
-        assert finish_first_task(agency, {"v:summary": "120,000 ไร่", "v:source": "ทะเบียนเกษตรกร"}) == "ส่งข้อมูล"
+        assert finish_first_task(agency, {"v:summary": "120,000 ไร่", "v:source": "ทะเบียนเกษตรกร"}) == "ส่งข้อมูลให้จังหวัด"
 
         _set_a_forgotten_password(site, mail, "phaen@lampang.example")
         site.run("saanphaen backup everything.backup")

@@ -41,13 +41,13 @@ def test_all_shipped_files_are_in_a_bundle() -> None:
 
 
 @pytest.mark.parametrize("process_id", ORDER)
-def test_every_act_says_its_basis_and_belongs_to_a_stage(process_id: str) -> None:
+def test_every_act_is_explained_and_belongs_to_a_stage(process_id: str) -> None:
     for act in ACTS:
         for node in tree(process_id).iter(f"{BPMN}{act}"):
             documentation = node.findtext(f"{BPMN}documentation") or ""
             assert len(documentation) > 20, node.get("id")
             if act == "userTask":
-                assert "ที่มา" in documentation or re.search("มาตรา|มติ|ขั้นตอน", documentation), node.get("id")
+                assert "ที่มา:" not in documentation, node.get("id")
                 assert (process_id, str(node.get("id"))) in stages(), node.get("id")
 
 

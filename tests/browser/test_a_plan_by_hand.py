@@ -55,7 +55,7 @@ class Desk:
         pressed = self.page.locator("form[data-draft]").get_by_role("button", name=button, exact=True)
         pressed.click()
         said = self.page.get_by_text("เลขอ้างอิง")
-        asked = self.page.get_by_role("heading", name="สิ่งที่จะเกิดขึ้น")
+        asked = self.page.get_by_role("heading", name="ผลที่จะเกิดขึ้น")
         expect(said.or_(asked).first).to_be_visible()
         if asked.is_visible():
             pressed.click()
@@ -91,7 +91,7 @@ class Exchange:
         hashed = self._page.locator(f"#edition-{edition} > .hash-fold code").text_content()
         self._page.locator(f"#edition-{edition} .remove-fold > summary").first.click()
         self._page.locator(f"#edition-{edition} .remove-fold button[type=submit]").first.click()
-        expect(self._page.get_by_text("ไฟล์ในฉบับจึงคงไว้ตามเดิม")).to_be_visible()
+        expect(self._page.get_by_text("จึงเปลี่ยนไฟล์ไม่ได้")).to_be_visible()
         sealed = self._page.locator(f"#edition-{edition}")
         expect(sealed.locator("> .hash-fold code")).to_have_text(hashed or "")
         expect(sealed.locator(".remove-fold")).to_have_count(0)
@@ -146,9 +146,9 @@ def _collect(desk: Desk) -> None:
     form = desk.sit_down(PLANNER).take("วางแผนงาน")
     form.get_by_label("แผนการทำงาน").fill("ประชุมคณะทำงานทุกสัปดาห์")
     form.get_by_label("ข้อมูลที่ขอจากหน่วยงาน").fill("ผลการดำเนินงาน ปัญหาและความต้องการ")
-    desk.send("มอบหมาย")
+    desk.send("มอบหมายหน่วยงาน")
 
-    form = desk.sit_down(AGENCY).take("ส่งข้อมูล")
+    form = desk.sit_down(AGENCY).take("ส่งข้อมูลให้จังหวัด")
     expect(form).to_contain_text("ผลการดำเนินงาน ปัญหาและความต้องการ")
     form.get_by_label("ข้อมูลและผลการดำเนินงาน").fill("ผลผลิตลำไยเพิ่มขึ้นร้อยละ 4")
     form.get_by_label("แหล่งข้อมูลและวันที่ของข้อมูล").fill("ทะเบียนเกษตรกร ณ 31 ม.ค. 2569")
@@ -163,7 +163,7 @@ def _analyse(desk: Desk) -> None:
     form = desk.take("วิเคราะห์พื้นที่")
     form.get_by_label("ผลการวิเคราะห์").fill("รายได้เกษตรกรเพิ่มขึ้น แต่ฝุ่นละอองยังเป็นปัญหาหลัก")
     desk.send("บันทึกผลวิเคราะห์")
-    form = desk.take("สำรวจความเห็น")
+    form = desk.take("สำรวจความคิดเห็นประชาชน")
     form.get_by_label("จำนวนผู้ตอบ").fill("สี่ร้อย")
     form.get_by_label("ผลการสำรวจ").fill("ประชาชนให้ความสำคัญกับน้ำและคุณภาพอากาศ")
     form.get_by_role("button", name="บันทึกผลสำรวจ").click()
@@ -190,38 +190,38 @@ def _draft(desk: Desk, exchange: Exchange) -> None:
 
 def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
     meeting = product.day(10)
-    form = desk.take("กำหนดประชุมและผู้รับเชิญ")
+    form = desk.take("กำหนดวันประชุมและผู้รับเชิญ")
     write_date(form, "วันประชุม", meeting)
     form.get_by_label("สถานที่").fill("หอประชุมศาลากลาง")
     form.get_by_label("ในห้องประชุม").check()
-    desk.send("เสนอลงนามเชิญ")
+    desk.send("เสนอลงนามหนังสือเชิญ")
 
-    form = desk.sit_down(GOVERNOR).take("ลงนามเชิญ")
+    form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
     form.get_by_label("เลขที่หนังสือเชิญ").fill("ลพ 0017.2/ว 812")
     write_date(form, "ลงวันที่", product.day())
     desk.send("ลงนาม")
 
-    form = desk.sit_down(NETWORK).take("ให้ความเห็นต่อร่าง")
+    form = desk.sit_down(NETWORK).take("ให้ความเห็นต่อร่างแผน")
     form.get_by_role("button", name="เพิ่มแถว").click()
-    form.get_by_label("ต่อเรื่องใดของร่าง").last.fill("โครงการแหล่งน้ำ")
+    form.get_by_label("เรื่องหรือส่วนของร่างแผน").last.fill("โครงการแหล่งน้ำ")
     form.get_by_role("textbox", name="ความเห็น").last.fill("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
     desk.send("ส่งความเห็น")
 
     product.clock.advance(days=10)
-    form = desk.sit_down(PLANNER).take("บันทึกการประชุม")
+    form = desk.sit_down(PLANNER).take("บันทึกผลการประชุม")
     write_date(form, "วันที่ประชุม", meeting)
-    for came in form.get_by_role("combobox", name="มาประชุม").all():
+    for came in form.get_by_role("combobox", name="การมาประชุม").all():
         came.select_option("attended")
-    form.get_by_label("สรุปรายงานการประชุม").fill("ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา")
-    desk.send("บันทึกและปิดรับฟัง")
+    form.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา")
+    desk.send("บันทึกและปิดรับความเห็น")
 
-    form = desk.take("ตอบทุกความเห็น")
+    form = desk.take("ตอบความเห็นทุกข้อ")
     expect(form).to_contain_text("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
-    form.get_by_role("combobox", name="ผล").select_option("accepted")
+    form.get_by_role("combobox", name="ผลการพิจารณา").select_option("accepted")
     form.get_by_label("เหตุผล").fill("ปรับลำดับโครงการในบทที่ 3 แล้ว")
     desk.send("ตอบทุกความเห็นแล้ว")
 
-    form = desk.take("ปรับร่าง")
+    form = desk.take("ปรับร่างแผน")
     desk.upload("ร่างที่ปรับแล้ว.pdf")
     expect(form.get_by_label("ฉบับที่ปรับแล้ว")).to_have_value("2")
     exchange.open()
@@ -230,8 +230,8 @@ def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
 
 
 def _return(product: Product, desk: Desk) -> None:
-    form = desk.sit_down(COMMITTEE).take("มติ ก.บ.จ.")
-    form.get_by_label("ครั้งที่ประชุม").fill("1/2569")
+    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    form.get_by_label("ประชุมครั้งที่").fill("1/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_label("เหตุผลหรือความเห็น").fill("ตัวชี้วัดไม่มีข้อมูลฐาน")
     form.get_by_label("ข้อสังเกต").fill("เพิ่มพื้นที่เป้าหมาย")
@@ -240,14 +240,14 @@ def _return(product: Product, desk: Desk) -> None:
 
 def _amend(desk: Desk, exchange: Exchange) -> None:
     """Read why it is back; the old edition does not go again without a word, the new one is chosen by itself."""
-    form = desk.sit_down(PLANNER).take("แก้ไขร่าง")
+    form = desk.sit_down(PLANNER).take("แก้ไขร่างแผน")
     back = desk.page.get_by_role("note").filter(has_text="ตัวชี้วัดไม่มีข้อมูลฐาน")
     expect(back).to_contain_text("เพิ่มพื้นที่เป้าหมาย")
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("")
     form.get_by_label("ฉบับของแผน").select_option("2")
     form.get_by_role("button", name="ส่งร่างที่แก้ไข").click()
     expect(desk.page.get_by_role("alert")).to_contain_text("ฉบับที่ 2 ถูกส่งกลับแก้ไข")
-    desk.upload("แบบ จ.1.pdf", "แบบฟอร์ม จ.1 และ จ.1-1")
+    desk.upload("แบบ จ.1.pdf", "แบบ จ.1 และแบบ จ.1-1")
     form = desk.page.locator("form[data-draft]")
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("3")
     third = desk.page.locator("#edition-3 a[download]")
@@ -261,13 +261,13 @@ def _amend(desk: Desk, exchange: Exchange) -> None:
 
 
 def _decide(product: Product, desk: Desk) -> None:
-    form = desk.sit_down(COMMITTEE).take("มติ ก.บ.จ.")
-    form.get_by_label("ครั้งที่ประชุม").fill("2/2569")
+    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    form.get_by_label("ประชุมครั้งที่").fill("2/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_role("button", name="ส่งกลับแก้ไข", exact=True).click()  # without the reason that it needs
     expect(desk.page.get_by_role("alert")).to_be_focused()
     form = desk.page.locator("form[data-draft]")
-    expect(form.get_by_label("ครั้งที่ประชุม")).to_have_value("2/2569")
+    expect(form.get_by_label("ประชุมครั้งที่")).to_have_value("2/2569")
     form.get_by_label("ข้อสังเกต").fill("ระบุข้อมูลฐานของตัวชี้วัดรายได้")
     desk.send("เห็นชอบโดยมีข้อสังเกต")
 

@@ -41,7 +41,7 @@ def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, 
         page.get_by_label("บันทึกการปิดรับ").fill("ปิดก่อนกำหนด")
         page.get_by_role("button", name="ปิดรับข้อมูล").click()
 
-        question = page.get_by_role("status", name="สิ่งที่จะเกิดขึ้น")
+        question = page.get_by_role("status", name="ผลที่จะเกิดขึ้น")
         expect(question).to_contain_text(f"งานที่ยังไม่เสร็จ {before.count('return_data')} งานจะสิ้นสุดลง")
         look(page, "question")
         question.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")

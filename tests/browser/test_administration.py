@@ -73,19 +73,19 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
     sign_in(desk, address, "ผู้ดูแล ระบบ")
     desk.goto(f"{address}/processes/runs/{run}")
 
-    desk.get_by_role("button", name="พักไว้").click()
+    desk.get_by_role("button", name="หยุดชั่วคราว").click()
     dialog = desk.get_by_role("dialog")
-    dialog.get_by_role("button", name="พักไว้").click()
+    dialog.get_by_role("button", name="หยุดชั่วคราว").click()
     expect(dialog).to_be_visible()  # refused: it is open again, with what is missing
     expect(dialog.get_by_text("กรอกเหตุผล")).to_be_visible()
     assert violations(desk) == []
     dialog.get_by_label("เหตุผล").fill("รอคำสั่งศาล")
-    dialog.get_by_role("button", name="พักไว้").click()
-    expect(desk.get_by_role("status", name="สิ่งที่จะเกิดขึ้น")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
+    dialog.get_by_role("button", name="หยุดชั่วคราว").click()
+    expect(desk.get_by_role("status", name="ผลที่จะเกิดขึ้น")).to_contain_text("งานที่ยังไม่เสร็จ 1 งานจะหยุดชั่วคราว")
     assert violations(desk) == []
-    desk.get_by_role("button", name="พักไว้").click()
+    desk.get_by_role("button", name="หยุดชั่วคราว").click()
 
-    expect(desk.get_by_role("button", name="ให้เดินต่อ")).to_be_visible()
+    expect(desk.get_by_role("button", name="ให้ดำเนินการต่อ")).to_be_visible()
     assert office.engine.instance(run).state is InstanceState.SUSPENDED
 
 
@@ -103,7 +103,7 @@ def test_a_stuck_run_is_repaired_and_goes_on(office: Office, address: str, phone
     phone.get_by_label("เหตุผล").fill("หนังสือแจ้งงบตกหล่น")
     phone.get_by_role("button", name="แก้ไขและลองอีกครั้ง").click()
 
-    expect(phone.get_by_text("เดินต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ")).to_be_visible()
+    expect(phone.get_by_text("ดำเนินการต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ")).to_be_visible()
     expect(phone.get_by_text("ไม่มีสิ่งใดติดขัด").first).to_be_visible()
 
 

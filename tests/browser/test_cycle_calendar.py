@@ -53,7 +53,7 @@ def due(step: str, part: str) -> str:
 
 
 def meet(page: Page, number: str) -> None:
-    page.get_by_label("ครั้งที่ประชุม").fill(number)
+    page.get_by_label("ประชุมครั้งที่").fill(number)
     for part, text in (("day", "24"), ("year", "2569")):
         page.locator(f'[name="v:meeting_date:{part}"]').fill(text)
     page.locator('[name="v:meeting_date:month"]').select_option("11")

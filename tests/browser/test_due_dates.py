@@ -42,7 +42,7 @@ def test_the_due_date_of_a_row_opens_its_sum_by_keyboard(address: str, phone: Pa
 
     phone.keyboard.press("Enter")
 
-    expect(row.get_by_text("10 วันทำการ นับจาก")).to_be_visible()
+    expect(row.get_by_text("10 วันทำการ นับแต่วันถัดจาก")).to_be_visible()
     expect(row.get_by_text("วันสงกรานต์").first).to_be_visible()
     assert phone.url.partition("?")[0] == f"{address}/tasks"
     assert flaws(phone) == []
@@ -60,5 +60,5 @@ def test_without_script_the_due_date_of_a_row_leads_to_its_sum(address: str, chr
     page.locator("[data-task-row] summary").click()
     page.locator("[data-task-row] .due-why a").click()
 
-    expect(page.get_by_text("10 วันทำการ นับจาก")).to_be_visible()
+    expect(page.get_by_text("10 วันทำการ นับแต่วันถัดจาก")).to_be_visible()
     context.close()

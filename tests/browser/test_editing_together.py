@@ -61,10 +61,10 @@ def test_who_draws_in_two_windows_is_told_that_it_was_they_themselves(address: s
     other_window = desk.context.new_page()
     _draw_in_both(address, draft, desk, other_window)
 
-    dialog = other_window.get_by_role("dialog", name="คุณแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
-    expect(dialog).to_contain_text("คุณเองในอีกหน้าต่างหนึ่ง ·")
+    dialog = other_window.get_by_role("dialog", name="ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
+    expect(dialog).to_contain_text("ท่านเองในอีกหน้าต่างหนึ่ง ·")
     expect(dialog).not_to_contain_text("ผู้อื่น")
-    expect(other_window.locator("[data-save-state]")).to_have_text("คุณแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
+    expect(other_window.locator("[data-save-state]")).to_have_text("ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
 
 
 def test_of_two_who_draw_at_once_each_sees_both_changes_and_keeps_their_own(

@@ -91,7 +91,7 @@ def test_a_finding_on_the_draft_s_page_leads_to_its_field(desk: Page, address: s
 
     line = desk.locator(".problem-list li").filter(has_text="ลงนาม")
     assert violations(desk) == []
-    line.get_by_role("link", name="แก้ในผัง").click()
+    line.get_by_role("link", name="แก้ในแผนภาพ").click()
 
     expect(desk.locator("[data-entry-id=form] select")).to_be_focused()
     expect(desk.locator(".bio-properties-panel-header")).to_contain_text("ลงนาม")
@@ -107,10 +107,10 @@ def test_with_nothing_selected_the_side_tells_what_the_process_is_and_how_one_be
     expect(side.get_by_role("heading", name="จัดทำแผน")).to_be_visible()
     expect(side).to_contain_text("เริ่มจากรุ่นที่ 1")
     expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
-    expect(side.get_by_role("link", name="ลองเดินกระบวนการ")).to_be_visible()
+    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
     assert violations(desk) == []
     desk.evaluate(SELECT, "draft")
-    expect(side.get_by_role("link", name="ลองเดินกระบวนการ")).to_be_hidden()
+    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
 
 
 def test_on_a_phone_the_diagram_of_several_pools_stands_above_what_is_said_of_it(
@@ -165,7 +165,7 @@ def test_a_condition_is_clicked_together_and_its_expression_stays_in_step(
     desk.evaluate(SELECT, flow)
     desk.get_by_label("เทียบกับ").select_option(label="ต้องทบทวน")
     assert condition() == '=review_decision.outcome = "revise"'
-    desk.get_by_label("เพิ่มเงื่อนไขเกี่ยวกับ").select_option(label="วันที่มีมติ (วินิจฉัยการทบทวน)")
+    desk.get_by_label("เพิ่มเงื่อนไขเกี่ยวกับ").select_option(label="วันที่มีมติ (พิจารณาทบทวนแผน)")
     desk.get_by_label("วัน", exact=True).fill("๓๑")
     desk.get_by_label("เดือน", exact=True).select_option("1")
     desk.get_by_label("ปี พ.ศ.").fill("2570")

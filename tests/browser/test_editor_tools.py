@@ -122,7 +122,7 @@ def test_what_the_check_finds_has_the_room_of_the_panel_until_a_step_is_selected
 
     editor.evaluate(SELECT)
 
-    expect(panel.get_by_label("ชื่อ", exact=True)).to_have_value("สำรวจความเห็น")
+    expect(panel.get_by_label("ชื่อ", exact=True)).to_have_value("สำรวจความคิดเห็นประชาชน")
     after = findings.bounding_box()
     assert before is not None
     assert after is not None

@@ -101,7 +101,7 @@ def test_the_trial_of_a_draft_is_thai(desk: Page, address: str, office: Office) 
     desk.goto(f"{address}/processes/drafts/{draft}/try")
     found = set(desk.locator("main").evaluate(LATIN))
 
-    desk.get_by_role("button", name="เริ่มลองเดิน").click()
+    desk.get_by_role("button", name="เริ่มทดลอง").click()
     desk.wait_for_selector("[data-diagram][data-state=ready]")
     found |= set(desk.locator("main").evaluate(LATIN))
     desk.get_by_role("link", name="ตอบงานนี้").first.click()

@@ -34,7 +34,7 @@ def test_what_the_camunda_modeler_wrote_is_opened_run_and_taken_along_whole(
     desk.goto(address)
     desk.get_by_role("button", name="ผู้ดูแลระบบ").click()
     desk.goto(f"{address}/processes/drafts")
-    desk.get_by_label("ผังที่วาดจากโปรแกรมอื่น").set_input_files([diagram, form])
+    desk.get_by_label("แผนภาพที่วาดจากโปรแกรมอื่น").set_input_files([diagram, form])
     desk.get_by_role("button", name="เปิดเป็นร่าง").click()
     desk.wait_for_selector("[data-editor][data-state=ready]")
 

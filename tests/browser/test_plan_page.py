@@ -111,9 +111,9 @@ def test_a_part_opens_without_leaving_the_place_and_has_an_address(product: Prod
     desk.evaluate("window.scrollTo(0, 300)")
     before = desk.evaluate("window.scrollY")
 
-    desk.get_by_role("link", name="ความเป็นมา").click()
+    desk.get_by_role("link", name="ประวัติ").click()
 
-    expect(desk.get_by_text("สำรวจความเห็น")).to_be_visible()
+    expect(desk.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
     assert desk.url.endswith("tab=history")
     assert desk.evaluate("window.scrollY") == before
     desk.go_back()
@@ -126,8 +126,8 @@ def test_without_scripts_parts_open_and_files_are_sent(product: Product, site: s
     sign_in(page, site, PLANNER)
     page.goto(f"{site}/plans/{LAMPANG}")
 
-    page.get_by_role("link", name="ความเป็นมา").click()
-    expect(page.get_by_text("สำรวจความเห็น")).to_be_visible()
+    page.get_by_role("link", name="ประวัติ").click()
+    expect(page.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
     page.get_by_role("link", name="เอกสาร").click()
     choose(page, ("เล่มแผน.pdf", A_PDF))
 

@@ -61,7 +61,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     look(desk)
 
     desk.goto(f"{address}/processes/runs/{run.id}")
-    desk.get_by_role("link", name="ปรับแก้การดำเนินการ").click()
+    desk.get_by_role("link", name="แก้ไขขั้นตอนของแผน").click()
     desk.get_by_label("ทำขั้นตอนเดิมใหม่").check()
     whole = desk.locator("#token .form-check").filter(has_not_text="ส่วนหนึ่งของ")
     for box in whole.locator("input").all():
@@ -90,10 +90,10 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
 
     assert product.open(plan) == ["work_plan"]
     desk.goto(f"{address}/processes/runs/{run.id}#history")
-    expect(desk.locator("#history")).to_contain_text("ผู้ดูแลระบบปรับแก้การดำเนินการ")
+    expect(desk.locator("#history")).to_contain_text("ผู้ดูแลระบบแก้ไขขั้นตอน")
     expect(desk.locator("#history")).to_contain_text("นางสาวณิชาภัทร รอบคอบ")
     desk.goto(f"{address}/notifications")
-    expect(desk.get_by_role("link", name="คำขอปรับแก้ของท่านได้รับอนุมัติและดำเนินการแล้ว")).to_be_visible()
+    expect(desk.get_by_role("link", name="คำขอแก้ไขขั้นตอนของท่านได้รับอนุมัติและดำเนินการแล้ว")).to_be_visible()
     assert product.engine.verify_audit().verified
 
 

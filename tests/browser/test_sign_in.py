@@ -115,7 +115,7 @@ def test_one_signs_another_device_out(office: Office, address: str, desk: Page, 
 
     desk.get_by_text("บัญชี", exact=True).click()
     desk.get_by_role("link", name="อุปกรณ์ที่เข้าสู่ระบบ").click()
-    desk.get_by_role("button", name="ออกจากระบบอุปกรณ์นี้").click()
+    desk.get_by_role("button", name="ให้อุปกรณ์นี้ออกจากระบบ").click()
 
     expect(desk.get_by_text("ออกจากระบบแล้ว 1 เครื่อง")).to_be_visible()
     phone.goto(f"{address}/tasks")

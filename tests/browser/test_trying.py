@@ -15,18 +15,18 @@ def test_a_draft_is_tried_from_its_page_to_its_end(desk: Page, address: str, off
     desk.get_by_role("button", name="ผู้ดูแลระบบ").click()
     desk.goto(f"{address}/processes/drafts/{draft}")
 
-    desk.get_by_role("link", name="ลองเดินกระบวนการ").click()
-    desk.get_by_label("ชื่อที่ใช้ในผัง").fill("who")
+    desk.get_by_role("link", name="ทดลองกระบวนการ").click()
+    desk.get_by_label("ชื่อที่ใช้ในแผนภาพ").fill("who")
     desk.get_by_label("ชนิด").select_option("text")
     desk.get_by_label("ค่า").fill(GOVERNOR)
     assert violations(desk) == []
-    desk.get_by_role("button", name="เริ่มลองเดิน").click()
+    desk.get_by_role("button", name="เริ่มทดลอง").click()
     expect(desk.locator("[data-diagram][data-state=ready]")).to_be_visible()
     assert violations(desk) == []
     desk.get_by_role("link", name="ตอบงานนี้").click()
     assert violations(desk) == []
     desk.get_by_role("button", name="ส่งร่าง").click()
     expect(desk.get_by_text("ดำเนินการ “ยกร่างแผน” แล้ว")).to_be_visible()
-    desk.get_by_role("button", name="เดินต่อจนจบด้วยคำตอบตัวอย่าง").click()
+    desk.get_by_role("button", name="ดำเนินการต่อจนจบด้วยคำตอบตัวอย่าง").click()
 
     expect(desk.get_by_text("กระบวนการสิ้นสุดใน")).to_be_visible()

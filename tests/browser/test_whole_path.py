@@ -47,9 +47,9 @@ def _draw_a_step(page: Page) -> None:
 
 def _try_out(page: Page) -> None:
     """Play the draft to its end, and keep that as a scenario."""
-    page.get_by_role("link", name="ลองเดินกระบวนการ").click()
-    page.get_by_role("button", name="เริ่มลองเดิน").click()
-    page.get_by_role("button", name="เดินต่อจนจบด้วยคำตอบตัวอย่าง").click()
+    page.get_by_role("link", name="ทดลองกระบวนการ").click()
+    page.get_by_role("button", name="เริ่มทดลอง").click()
+    page.get_by_role("button", name="ดำเนินการต่อจนจบด้วยคำตอบตัวอย่าง").click()
     expect(page.get_by_text("กระบวนการสิ้นสุดใน")).to_be_visible()
     expect(page.get_by_text("ดำเนินการ “ตรวจทาน” แล้ว", exact=True)).to_be_visible()
     _look(page)
@@ -93,7 +93,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
 
     desk.goto(draft)
     desk.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ให้มีผู้ตรวจทานก่อนลงนาม")
-    desk.get_by_role("button", name="เสนอให้ผู้ดูแลอีกคนพิจารณา").click()
+    desk.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา").click()
     expect(desk.get_by_text("ต้องให้ผู้ดูแลระบบอีกคนอนุมัติ")).to_be_visible()
     _approve(other_desk, draft, "กระทบแผนที่กำลังดำเนินการ 3 แผน")
 

@@ -84,7 +84,7 @@ def test_a_webhook_is_signed_as_the_standard_says(webhook: Reaching, other: Rece
     assert headers["webhook-signature"] == f"v1,{base64.b64encode(digest).decode()}"
     assert (request.path, request.json["type"]) == ("/hook?a=b", "message.overdue")
     assert request.json["messages"][0]["url"] == f"{SITE}/notifications/1"
-    assert "“ยกร่างแผน” ล่าช้า 1 วันทำการ" in request.json["messages"][0]["text"]
+    assert "“ยกร่างแผน” เกินกำหนด 1 วันทำการ" in request.json["messages"][0]["text"]
 
 
 @pytest.mark.parametrize(
@@ -187,7 +187,7 @@ def test_web_push_is_encrypted_for_the_browser_and_signed(sqlite_url: str, other
     assert json.loads(_decrypted(long.body, browser, auth))["title"].endswith("ก…")
     headers = {name.lower(): value for name, value in request.headers.items()}
     notice = json.loads(_decrypted(request.body, browser, auth))
-    assert notice["title"].startswith("“ยกร่างแผน” ล่าช้า 1 วันทำการ")
+    assert notice["title"].startswith("“ยกร่างแผน” เกินกำหนด 1 วันทำการ")
     assert notice["url"] == f"{SITE}/notifications/1"
     assert (headers["urgency"], headers["content-encoding"], len(headers["topic"])) == ("high", "aes128gcm", 32)
     claims = _claims(headers["authorization"], public_key(key))

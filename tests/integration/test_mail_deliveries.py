@@ -61,7 +61,7 @@ def test_a_letter_reads_back_as_it_was_written(sending: Sending, mail: PostOffic
     assert plain is not None
     assert html is not None
     assert message["Subject"].startswith(
-        "“ยกร่างแผนพัฒนาจังหวัดลำปางให้ครบทุกหมวดตามหลักเกณฑ์ที่ ก.น.บ. กำหนด <b>&amp;” ล่าช้า 1 วันทำการ"
+        "“ยกร่างแผนพัฒนาจังหวัดลำปางให้ครบทุกหมวดตามหลักเกณฑ์ที่ ก.น.บ. กำหนด <b>&amp;” เกินกำหนด 1 วันทำการ"
     )
     assert message["From"].addresses[0].display_name == "สานแผน Saanphaen"
     assert (message["To"], message["Auto-Submitted"]) == ("somchai@example.go.th", "auto-generated")

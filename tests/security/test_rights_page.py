@@ -65,7 +65,7 @@ def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: Walls) -> None
         known = standings()
 
         assert who_words(EVERYBODY) == "ทุกคน"
-        assert who_words(SIGNED_IN) == "ทุกคนที่ลงชื่อเข้าใช้แล้ว"
+        assert who_words(SIGNED_IN) == "ทุกคนที่เข้าสู่ระบบแล้ว"
         assert who_words(IN_OFFICE) == "ทุกบทบาท"
         assert who_words(PROVINCE | {"nesdc"}) == f"จังหวัด, {known['nesdc']}"
         assert who_words(NATION - {"system_admin"}) == f"หน่วยงานระดับชาติยกเว้น{known['system_admin']}"

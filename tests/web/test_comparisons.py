@@ -110,6 +110,6 @@ def test_rules_of_a_decision_are_told_in_the_words_of_its_values(office: Office,
     page = admin.get(f"/processes/{version}").text
     table = page[page.index('id="decisions-title"') :]
 
-    assert "เดิม “แผนห้าปีฉบับใหม่ → 30” เปลี่ยนเป็น “ฉบับทบทวน → 30”" in told
+    assert "เดิม “แผน 5 ปีฉบับใหม่ → 30” เปลี่ยนเป็น “ฉบับทบทวน → 30”" in told
     assert "ฉบับทบทวน" in table
     assert "revision" not in table[: table.index("</table>")]

@@ -77,7 +77,7 @@ def test_every_part_is_a_file_of_both_kinds(browser: Browser, part: str) -> None
 def test_a_file_holds_what_its_page_shows(browser: Browser) -> None:
     rows = list(csv.DictReader(io.StringIO(browser.get("/deadlines/late.csv").get_data().decode("utf-8-sig"))))
 
-    assert [(row["ขั้นตอน"], row["ครบกำหนด"], row["ล่าช้า (วันทำการ)"]) for row in rows] == [
+    assert [(row["ขั้นตอน"], row["ครบกำหนด"], row["เกินกำหนด (วันทำการ)"]) for row in rows] == [
         ("วางแผนงาน", "2026-03-09", "10")
     ]
     assert [(row["คาดว่าเสร็จภายใน"], row["จำนวนกรณีที่ผ่านมา"]) for row in rows] == [("ข้อมูลไม่พอ", "0")], "the forecast, too"

@@ -89,8 +89,8 @@ def test_a_reminder_reaches_the_owner_once_a_day_and_stands_in_the_history(produ
 
     assert len(told()) == 1
     shown = head.get(path).text
-    assert "เตือนแล้ววันนี้" in shown
-    assert "มีผู้กดเตือน" in shown
+    assert "แจ้งเตือนแล้ววันนี้" in shown
+    assert "เจ้าหน้าที่แจ้งเตือน" in shown
     product.clock.advance(days=1)
     browser(product, HEAD).post(f"{path}/remind")
     assert len(told()) == 2
@@ -201,7 +201,7 @@ def test_a_date_some_days_before_one_of_the_cycle_tells_both_and_how_it_is_count
     said = told_of_a_task_due(product, "cycle:submission:working-days:-5", CYCLE)
 
     assert "วันครบกำหนดนี้จะเลื่อนตาม" in said
-    assert re.search("5 วันทำการ ก่อนวัน.*โดยไม่นับวันนั้นเอง", said)
+    assert re.search("5 วันทำการ ก่อนวัน.*ไม่นับวันนั้น", said)
     assert "วันที่ 1" in said
 
 
@@ -209,5 +209,5 @@ def test_a_step_that_began_before_the_calendar_tells_how_it_is_counted_instead(p
     said = told_of_a_task_due(product, "cycle:draft", "FY2599-NEW")
 
     assert "ยังไม่มีวันของขั้นตอน “ยกร่างแผนจังหวัด”" in said
-    assert re.search("10 วันทำการ นับจากวัน.*โดยไม่นับวันนั้นเอง", said)
+    assert re.search("10 วันทำการ นับแต่วันถัดจากวัน.*โดยไม่นับวันนั้นเอง", said)
     assert "วันที่ 1" in said

@@ -22,7 +22,7 @@ from workflows.organization.finding import Among
 
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok
 DEPUTY = "demo-th52-deputy"
-BY_ORDER = "ปฏิบัติราชการแทน ตามคำสั่งที่ ลป 0017/2145 ลงวันที่ 1 ตุลาคม 2567"
+BY_ORDER = "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"
 
 
 @pytest.fixture

@@ -67,7 +67,7 @@ def test_a_file_that_is_no_diagram_begins_no_draft(admin: Browser, office: Offic
     answer = admin.post("/processes/drafts", {"files": (io.BytesIO(b"{}"), name)})
 
     assert answer.status_code == 422
-    assert "ไฟล์นี้ไม่มีผังที่เปิดได้ โปรดเลือกไฟล์ .bpmn" in answer.text
+    assert "ไฟล์นี้ไม่มีแผนภาพที่เปิดได้ โปรดเลือกไฟล์ .bpmn" in answer.text
     with office.engine.reading() as read:
         assert read.drafts.find() == []
 
@@ -104,9 +104,9 @@ def test_who_was_faster_themselves_in_another_window_is_told_so(admin: Browser, 
     drawn = _save(admin, draft, xml, revision)
     listed = admin.post(f"{draft}/step", {"revision": revision, "step": "draft", "v:name": "ยกร่าง"})
 
-    assert drawn.json["title"] == "คุณแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว"
-    assert drawn.json["by"] == "คุณเองในอีกหน้าต่างหนึ่ง"
-    assert "คุณเองในอีกหน้าต่างหนึ่ง แก้ไขร่างนี้เมื่อ" in listed.text
+    assert drawn.json["title"] == "ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว"
+    assert drawn.json["by"] == "ท่านเองในอีกหน้าต่างหนึ่ง"
+    assert "ท่านเองในอีกหน้าต่างหนึ่ง แก้ไขร่างนี้เมื่อ" in listed.text
 
 
 @pytest.mark.parametrize("sent", [{}, {"revision": "1"}, {"revision": "x", "files": "y"}])
@@ -146,7 +146,7 @@ def test_an_old_page_of_a_draft_decides_nothing(admin: Browser, office: Office) 
 
     late = admin.post(f"{draft}/propose", {"revision": 1, "v:note": "ช้าไป"}, follow_redirects=True)
 
-    assert "ร่างนี้เปลี่ยนไปหลังจากคุณเปิดหน้านี้" in late.text
+    assert "ร่างนี้เปลี่ยนไปหลังจากท่านเปิดหน้านี้" in late.text
     assert "พักไว้" in late.text
 
 

@@ -82,5 +82,5 @@ def test_findings_call_processes_by_their_names(office: Office) -> None:
     with office.app.test_request_context(), force_locale("th"):
         told = told_all(validate(files).problems, files)
 
-    assert "ใน “จัดทำแผนพัฒนาจังหวัด” มีเหตุการณ์เริ่มต้น แต่ไม่มี" in next(one.message for one in told if one.rule == "no_end")
+    assert "ใน “จัดทำแผนพัฒนาจังหวัด” มีจุดเริ่ม แต่ไม่มี" in next(one.message for one in told if one.rule == "no_end")
     assert not any("process-" in one.message for one in told)

@@ -90,11 +90,11 @@ def test_a_day_off_is_looked_at_then_announced_and_due_dates_follow(drafting: Pr
     done = browser.post("/holidays/new", a_day(drafting, act="confirm", seen=seen(shown.text)))
 
     assert shown.status_code == 200
-    assert "กำหนดส่งที่ยังเปิดอยู่จะเปลี่ยน" in shown.text
+    assert "วันครบกำหนดของงานที่ค้างอยู่จะเปลี่ยน" in shown.text
     assert untouched == before
     assert done.status_code == 303
     assert due(drafting, task) > before
-    assert "กำหนดส่งเปลี่ยนแล้ว" in browser.get(done.location).text
+    assert "วันครบกำหนดเปลี่ยนแล้ว" in browser.get(done.location).text
     assert "วันหยุดพิเศษทดสอบ" in as_(drafting, PLANNER).get("/notifications").text
 
 
@@ -257,7 +257,7 @@ def test_a_due_date_tells_its_sum(drafting: Product) -> None:
 
     page = as_(drafting, PLANNER).get(f"/tasks/{task.id}/due")
 
-    assert "10 วันทำการ นับจาก" in page.text
+    assert "10 วันทำการ นับแต่วันถัดจาก" in page.text
     assert "ไม่นับ" in page.text
     assert "วันเสาร์" in page.text
 
@@ -272,8 +272,8 @@ def test_each_row_of_the_inbox_leads_to_the_sum_of_its_due_date(drafting: Produc
     (link,) = sum_.xpath(".//a/@href")
     assert sum_.get("hx-get") == link
     assert "วันทำการ" in sum_.find("summary").text_content()
-    assert "10 วันทำการ นับจาก" not in page.text  # it is fetched when it is opened
-    assert "10 วันทำการ นับจาก" in browser.get(link).text
+    assert "10 วันทำการ นับแต่วันถัดจาก" not in page.text  # it is fetched when it is opened
+    assert "10 วันทำการ นับแต่วันถัดจาก" in browser.get(link).text
 
 
 def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafting: Product) -> None:

@@ -101,7 +101,7 @@ def test_a_filter_in_the_address_narrows_the_list(office: Office) -> None:
     assert len(_rows(browser.get("/tasks?q=2571").text)) == 1
     assert len(_rows(browser.get("/tasks?q=ยกร่าง").text)) == 2
     nothing = browser.get("/tasks?q=ไม่มี").text
-    assert "ไม่มีรายการที่ตรงกับตัวกรอง" in nothing
+    assert "ไม่พบรายการตามเงื่อนไขที่เลือก" in nothing
 
 
 def test_pages_continue_and_a_made_up_continuation_is_refused(office: Office, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -168,8 +168,8 @@ def test_an_empty_inbox_leads_to_no_other_empty_list(office: Office) -> None:
     office.start()
     offered = browser.get("/tasks?tab=mine").text
 
-    assert "ดูงานของกลุ่มได้ที่" not in nothing
-    assert "ดูงานของกลุ่มได้ที่ “รับได้”" in offered
+    assert "งานที่ท่านรับได้อยู่ที่" not in nothing
+    assert "งานที่ท่านรับได้อยู่ที่ “รอรับ”" in offered
 
 
 def _rows(page: str) -> list[str]:

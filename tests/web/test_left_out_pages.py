@@ -41,4 +41,4 @@ def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Pr
     assert "ผู้อนุมัติ: นางสาวณิชาภัทร รอบคอบ (สมมติ)" in history
     assert "โดย นางสาวณิชาภัทร รอบคอบ" in words(admin.get("/processes/repairs?all=1").text)
     told = words(drafting.browser("demo-th52-governor").get("/notifications").text)
-    assert f"แผนดำเนินการต่อโดยข้ามขั้นตอน “ลงนามเชิญ” ของท่าน: {WHY} ({BASIS})" in told
+    assert f"แผนดำเนินการต่อโดยข้ามขั้นตอน “ลงนามหนังสือเชิญประชุม” ของท่าน: {WHY} ({BASIS})" in told

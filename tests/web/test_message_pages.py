@@ -223,9 +223,9 @@ def summary(product: Product, task: Task, *processes: str, tasks: int = 9) -> st
     ("changed", "words"),
     [
         ({"subject": ""}, "ชื่อเรื่องหนึ่งบรรทัด"),
-        ({"subject": "{{facts}}"}, "“facts” ไม่ใช่ตัวแปร"),
-        ({"body": "{{password}}"}, "“password” ไม่ใช่ตัวแปร"),
-        ({"body": "{{ person.name.__class__ }}"}, "ไม่ใช่ตัวแปร"),
+        ({"subject": "{{facts}}"}, "ไม่มีรหัส “facts”"),
+        ({"body": "{{password}}"}, "ไม่มีรหัส “password”"),
+        ({"body": "{{ person.name.__class__ }}"}, "ไม่มีรหัส “"),
         ({"body": "{{person"}, "วงเล็บปีกกาสองชั้น"),
         ({"body": "ดู {{link}} ที่นี่"}, "บรรทัดละหนึ่งรายการ"),
         ({"reason": ""}, "ระบุเหตุผล"),

@@ -42,7 +42,7 @@ def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -
     task = product.task(cycle, "close_intake").id
 
     page = desk.get(f"/tasks/{task}").text
-    assert page.count("ส่งแล้ว รอกลั่นกรอง") == page.count("ยังไม่ส่ง") == 1
+    assert page.count("ส่งพิจารณาแล้ว รอกลั่นกรอง") == page.count("ยังไม่ส่ง") == 1
 
     assert "ปิดรับแผนแล้ว" not in desk.get(f"/cycles/{cycle}").text
     product.act(cycle, "close_intake", {}, "close")

@@ -35,9 +35,13 @@ def about(task: Task, **facts: object) -> dict[str, object]:
         (MessageKind.DUE_SOON, {"rung": -3}, "“ยกร่างแผน” ครบกำหนดในอีก 3 วันทำการ คือวันพฤหัสบดีที่ 26 พฤศจิกายน 2569"),
         (MessageKind.DUE_TODAY, {"due": TODAY}, "“ยกร่างแผน” ครบกำหนดวันนี้ วันอังคารที่ 24 พฤศจิกายน 2569"),
         (MessageKind.DUE_TODAY, {"due": "2026-11-26T09:30:00+00:00"}, "วันพฤหัสบดีที่ 26 พฤศจิกายน 2569 เวลา 16:30 น."),
-        (MessageKind.OVERDUE, {"working_days_late": 1}, "“ยกร่างแผน” ล่าช้า 1 วันทำการ"),
-        (MessageKind.OVERDUE, {"working_days_late": 0}, "“ยกร่างแผน” เลยกำหนดแล้ว"),
-        (MessageKind.OVERDUE_BELOW, {"working_days_late": 4, "as": "superior"}, "“ยกร่างแผน” ของTH-52 ล่าช้า 4 วันทำการ"),
+        (MessageKind.OVERDUE, {"working_days_late": 1}, "“ยกร่างแผน” เกินกำหนด 1 วันทำการ"),
+        (MessageKind.OVERDUE, {"working_days_late": 0}, "“ยกร่างแผน” เกินกำหนดแล้ว"),
+        (
+            MessageKind.OVERDUE_BELOW,
+            {"working_days_late": 4, "as": "superior"},
+            "“ยกร่างแผน” ของTH-52 เกินกำหนด 4 วันทำการ",
+        ),
     ],
 )
 def test_a_message_is_told_in_words(office: Office, kind: MessageKind, facts: dict[str, object], words: str) -> None:
@@ -53,8 +57,8 @@ def test_a_message_is_told_in_words(office: Office, kind: MessageKind, facts: di
         (MessageKind.DUE_SOON, {"rung": -5, "working_days_left": 2}, "ครบกำหนดในอีก 2 วันทำการ"),
         # An outage has held these up.
         (MessageKind.DUE_SOON, {"rung": -1, "due": TODAY, "working_days_left": 0}, "ครบกำหนดวันนี้"),
-        (MessageKind.DUE_SOON, {"rung": -1, "due": OVER, "working_days_late": 1}, "“ยกร่างแผน” ล่าช้า 1 วันทำการ"),
-        (MessageKind.DUE_TODAY, {"rung": 0, "due": OVER, "working_days_late": 1}, "“ยกร่างแผน” ล่าช้า 1 วันทำการ"),
+        (MessageKind.DUE_SOON, {"rung": -1, "due": OVER, "working_days_late": 1}, "“ยกร่างแผน” เกินกำหนด 1 วันทำการ"),
+        (MessageKind.DUE_TODAY, {"rung": 0, "due": OVER, "working_days_late": 1}, "“ยกร่างแผน” เกินกำหนด 1 วันทำการ"),
         # The last working day before a due date on which offices are closed.
         (MessageKind.DUE_TODAY, {"rung": 0, "working_days_left": 0}, "“ยกร่างแผน” ครบกำหนดวันพฤหัสบดีที่ 26"),
     ],

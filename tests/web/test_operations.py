@@ -93,7 +93,7 @@ def test_repaired_and_tried_again_it_goes_on_and_the_history_keeps_who_why_and_i
     answer = admin.post(f"/operations/{case}/repair", {**REPAIR, "then": "retry"})
 
     page = admin.get(answer.location).text
-    assert "เดินต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ" in page
+    assert "ดำเนินการต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ" in page
     assert "ไม่มีสิ่งใดติดขัด" in page
     assert [task.name for task in office.engine.tasks(instance_id=stuck.id)] == ["อนุมัติงบประมาณ"]
     assert office.engine.instance(stuck.id).variables["budget"] == Decimal("1200.50")
@@ -109,7 +109,7 @@ def test_a_repair_alone_lets_the_run_go_on_where_that_is_enough(
 ) -> None:
     answer = admin.post(f"/operations/{case_of(office, stuck)}/repair", REPAIR)
 
-    assert "เดินต่อได้แล้ว" in admin.get(answer.location).text
+    assert "ดำเนินการต่อได้แล้ว" in admin.get(answer.location).text
     assert office.engine.incidents(instance_id=stuck.id) == []
 
 
@@ -219,20 +219,20 @@ def test_work_that_is_tried_again_by_itself_is_listed_with_its_next_attempt(offi
 
 
 def test_a_silent_worker_is_said_and_a_living_one_is_not(office: Office, admin: Browser) -> None:
-    assert "ยังไม่มีตัวทำงานเบื้องหลังรายงานตัว" in admin.get("/operations").text
+    assert "ยังไม่มีโปรแกรมเบื้องหลังรายงานตัว" in admin.get("/operations").text
 
     sign = LifeSign(office.engine)
     sign(office.clock.now())
     living = admin.get("/operations").text
-    assert "เงียบไปตั้งแต่" not in living
+    assert "ไม่ตอบสนองตั้งแต่" not in living
     assert "1 ตัว" in living
 
     office.clock.advance(minutes=3)
-    assert "เงียบไปตั้งแต่" in admin.get("/operations").text
+    assert "ไม่ตอบสนองตั้งแต่" in admin.get("/operations").text
 
     sign(office.clock.now())
     sign.withdraw()
-    assert "ยังไม่มีตัวทำงานเบื้องหลังรายงานตัว" in admin.get("/operations").text
+    assert "ยังไม่มีโปรแกรมเบื้องหลังรายงานตัว" in admin.get("/operations").text
 
 
 # -- values ---------------------------------------------------------------------------------------------------------

@@ -82,7 +82,7 @@ def test_an_upload_makes_the_edition_and_the_page_shows_name_role_and_hash(draft
     assert "เพิ่ม 1 ไฟล์ในฉบับที่ 1 แล้ว" in page
     assert THAI_NAME in page
     assert hashlib.sha256(A_PDF).hexdigest() in page
-    assert "เอกสารชุดส่งยังขาด: แบบฟอร์ม จ.1 และ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ" in words(page)
+    assert "เอกสารที่ต้องส่งยังขาด: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ" in words(page)
 
 
 def test_several_files_come_at_once(drafting: Product) -> None:
@@ -323,7 +323,7 @@ def test_a_file_is_taken_out_of_a_draft_only(drafting: Product) -> None:
     refused = browser.post(f"{LAMPANG}/files/{kept.id}/remove", follow_redirects=True)
 
     assert "นำ “เล่มแผน.pdf” ออกจากร่างแล้ว" in removed.text
-    assert "ไฟล์ในฉบับจึงคงไว้ตามเดิม" in refused.text
+    assert "จึงเปลี่ยนไฟล์ไม่ได้" in refused.text
     assert [file.id for file in files_of(drafting)] == [kept.id]
 
 
@@ -337,7 +337,7 @@ def test_what_was_handed_in_with_the_plan_stays(drafting: Product) -> None:
 
     refused = browser.post(f"{LAMPANG}/files/{file.id}/remove", follow_redirects=True)
 
-    assert "ไฟล์ในฉบับจึงคงไว้ตามเดิม" in refused.text
+    assert "จึงเปลี่ยนไฟล์ไม่ได้" in refused.text
     assert [kept.id for kept in files_of(drafting)] == [file.id]
 
 

@@ -114,7 +114,7 @@ def test_ones_own_plan_comes_first_and_says_what_it_waits_for(drafting: Product)
 
     assert listed(page)[0] == LAMPANG
     row = words(page.split('class="plan-row"')[1])
-    assert "รอ “ส่งกลุ่มจังหวัด” และอีก 1 เรื่อง" in row
+    assert "รอ “ส่งข้อมูลให้กลุ่มจังหวัด” และอีก 1 เรื่อง" in row
     assert "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง" in row
 
 
@@ -134,7 +134,7 @@ def test_the_address_filters_the_list(drafting: Product, query: str, seen: list[
     page = as_(drafting, "demo-th-nesdc").get(f"/plans?{query}").text
 
     assert listed(page) == seen
-    assert seen or "ไม่มีรายการที่ตรงกับตัวกรอง" in page
+    assert seen or "ไม่พบรายการตามเงื่อนไขที่เลือก" in page
 
 
 def test_only_late_plans_when_that_is_asked(drafting: Product) -> None:
@@ -162,9 +162,9 @@ def test_the_first_sentence_says_what_is_waited_for_from_whom_since_when_and_unt
     page = as_(drafting, PLANNER).get(LAMPANG).text
 
     assert answer_of(page) == (  # Makha Bucha was a holiday among these days
-        "รอ “ส่งกลุ่มจังหวัด” จากกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง มาแล้ว 6 วันทำการ ครบกำหนดวันพุธที่ 1 เมษายน 2569"
+        "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปางดำเนินการ “ส่งข้อมูลให้กลุ่มจังหวัด” มาแล้ว 6 วันทำการ ครบกำหนดวันพุธที่ 1 เมษายน 2569"
     )
-    assert "ขั้นต่อไป: รับฟัง" in words(page)
+    assert "ขั้นต่อไป: รับฟังความคิดเห็น" in words(page)
     assert "เปิดงาน" in page
 
 
@@ -241,13 +241,13 @@ def test_every_part_has_an_address_and_an_unknown_one_shows_the_documents(drafti
 def test_the_history_names_person_and_capacity_of_every_step(drafting: Product) -> None:
     page = words(as_(drafting, PLANNER).get(f"{LAMPANG}?tab=history").text)
 
-    assert re.search(r"สำรวจความเห็น .{0,60}4 มี.ค. 69 09:00 น. · .+? · กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง", page)
+    assert re.search(r"สำรวจความคิดเห็นประชาชน .{0,60}4 มี.ค. 69 09:00 น. · .+? · กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง", page)
 
 
 def test_who_owes_data_is_named(drafting: Product) -> None:
     page = words(as_(drafting, PLANNER).get(f"{LAMPANG}?tab=data").text)
 
-    assert "ยังค้างข้อมูล 3 หน่วยงาน" in page
+    assert "ยังไม่ส่งข้อมูล 3 หน่วยงาน" in page
     assert "องค์การบริหารส่วนจังหวัดลำปาง" in page
 
 
@@ -272,8 +272,8 @@ def test_an_addendum_is_told_from_input_in_time(drafting: Product) -> None:
 
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
 
-    assert "เอกสารเพิ่มเติม รอพิจารณา" in page
-    assert "หลังวันตัดยอด" in page
+    assert "ส่งหลังวันปิดรับ รอพิจารณา" in page
+    assert "หลังวันปิดรับข้อมูล" in page
 
 
 def test_the_diagram_shows_the_tokens_and_the_same_as_a_list(drafting: Product) -> None:
@@ -284,7 +284,7 @@ def test_the_diagram_shows_the_tokens_and_the_same_as_a_list(drafting: Product) 
 
     assert diagram
     assert '"draft"' in unescape(diagram[2])
-    assert "ยกร่างแผน (กลุ่มงานยุทธศาสตร์และข้อมูลฯ) อยู่ที่นี่" in words(page)
+    assert "ยกร่างแผน (กลุ่มงานยุทธศาสตร์และข้อมูลฯ) กำลังดำเนินการ" in words(page)
     answer = browser.get(unescape(diagram[1]))
     assert answer.mimetype == "application/xml"
     assert b"bpmn:definitions" in answer.data

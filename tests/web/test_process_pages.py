@@ -85,7 +85,7 @@ def test_the_list_names_each_process_with_version_author_and_runs(office: Office
     assert "จัดทำแผน" in page
     assert "รุ่นที่ 1" in page
     assert "ระบบ (ใช้คำสั่ง)" in page
-    assert "มี 2 รายการกำลังดำเนินการ" in page
+    assert "กำลังดำเนินการตามกระบวนการด้านล่าง 2 รายการ" in page
 
 
 def test_an_installation_without_processes_is_told_what_to_do(office: Office, admin: Browser) -> None:

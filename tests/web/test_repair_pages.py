@@ -43,7 +43,7 @@ def test_a_plan_goes_back_a_step_and_its_history_tells_who_why_and_what(
     assert answer.status_code == 303
     assert open_steps(office, run) == ["draft"]
     page = admin.get(answer.location).text
-    assert "ผู้ดูแลระบบปรับแก้การดำเนินการ" in page
+    assert "ผู้ดูแลระบบแก้ไขขั้นตอน" in page
     assert f"“{WHY}”" in page
     assert "ย้อนจาก “พิจารณาแผน” กลับไปทำ “ยกร่างแผน” ใหม่" in page
     assert "พิจารณาแผน (งาน)" in page
@@ -216,7 +216,7 @@ def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: 
 
     assert (other.status_code, moved.status_code) == (422, 422)
     assert "ท่านเปลี่ยนสิ่งที่เลือกไว้" in other.text
-    assert "แผนเดินหน้าไปแล้วตั้งแต่ท่านเปิดหน้านี้" in moved.text
+    assert "แผนดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in moved.text
     assert open_steps(office, run) == ["decide"]
 
 

@@ -70,7 +70,7 @@ def test_who_approves_sees_what_would_happen_now(
     late = second.post(f"{asked}/approved", seen)
 
     assert late.status_code == 409
-    assert "แผนเดินหน้าไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
+    assert "แผนดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
     assert second.post(f"{asked}/approved", hidden(late.text)).status_code == 303
     assert office.engine.instance(run).state is InstanceState.COMPLETED
 

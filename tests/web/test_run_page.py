@@ -38,7 +38,7 @@ def test_the_details_of_a_line_are_told_as_people_were_asked_for_them(office: Of
     lines = page[page.index('class="timeline"') : page.index('id="data-title"')].split('<li value="')
     told = [re.sub(r"\s+", " ", re.sub(r"<[^>]+>", " ", line)) for line in lines]
 
-    assert any("รอผู้รับงาน: ยกร่างแผน" in line and "วันครบกำหนด 1 ธ.ค. 69 16:30 น." in line for line in told)
+    assert any("ส่งงานถึงผู้รับผิดชอบ: ยกร่างแผน" in line and "วันครบกำหนด 1 ธ.ค. 69 16:30 น." in line for line in told)
     (done,) = [line for line in told if "เสร็จแล้ว: ยกร่างแผน" in line]
     words, _fold, technical = done.partition("ข้อมูลทางเทคนิค")
     assert "ชื่อแผน แผนลำปาง" in words
@@ -57,7 +57,7 @@ def test_lines_of_steps_done_side_by_side_say_whose_they_are(office: Office, adm
     page = admin.get(f"/processes/runs/{office.engine.start('each').id}").text
 
     for title in ("กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง", "ผู้ว่าราชการจังหวัดลำปาง"):
-        assert f"รอผู้รับงาน: ให้ความเห็น · {title}" in page
+        assert f"ส่งงานถึงผู้รับผิดชอบ: ให้ความเห็น · {title}" in page
     marks = re.search(r'data-tokens="([^"]+)"', page)
     assert marks
     assert json.loads(unescape(marks[1])) == [{"element": "ask", "count": 2, "late": False}], "as many as are asked"
@@ -113,7 +113,7 @@ def test_pausing_and_going_on_are_done_for_a_reason_and_kept_with_person_and_cap
     address = f"/processes/runs/{task.instance_id}"
 
     assert admin.confirm(f"{address}/suspend", {"reason": "รอคำสั่งศาล"}).status_code == 303
-    assert "พักไว้" in admin.get(address).text
+    assert "หยุดชั่วคราว" in admin.get(address).text
     with pytest.raises(StateConflict):
         office.engine.complete(task.id, {"title": "x"}, "somchai")
     assert admin.post(f"{address}/resume").status_code == 303
@@ -157,7 +157,7 @@ def test_a_part_of_another_run_leads_to_the_whole(office: Office, admin: Browser
     page = admin.get(f"/processes/runs/{part.id}").text
 
     assert f"/processes/runs/{whole.id}" in page
-    assert "ให้ยุติรายการหลัก" in page
+    assert "โปรดยุติที่กระบวนการหลัก" in page
     assert 'data-dialog="cancel-run"' not in page
     assert f'/processes/runs/{part.id}">จัดทำแผน · plan:TH-52</a>' in admin.get(f"/processes/runs/{whole.id}").text
     assert admin.confirm(f"/processes/runs/{part.id}/cancel", {"reason": "x"}).status_code == 409

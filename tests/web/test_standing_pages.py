@@ -40,7 +40,7 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
 
     address = f"/processes/{version}/steps/draft"
     assert tokens(page) == {
-        "draft": [("2", address), ("ล่าช้า 1", f"{address}?only=late")],
+        "draft": [("2", address), ("เกินกำหนด 1", f"{address}?only=late")],
         "decide": [("1", f"/processes/{version}/steps/decide")],
     }
     for _text, url in tokens(page)["draft"]:
@@ -85,7 +85,7 @@ def test_a_plan_becomes_late_without_anybody_touching_it(office: Office, admin: 
     office.clock.advance(days=10)
 
     assert len(before["draft"]) == 1
-    assert tokens(office.browser("admin").get(f"/processes/{version}").text)["draft"][1][0] == "ล่าช้า 1"
+    assert tokens(office.browser("admin").get(f"/processes/{version}").text)["draft"][1][0] == "เกินกำหนด 1"
 
 
 @pytest.mark.parametrize("address", ["steps/nothing", "steps/draft?only=x"])

@@ -353,4 +353,4 @@ def test_a_draft_that_cannot_be_read_says_so_and_one_in_review_is_only_read(
 
     assert "<button" not in read_only.partition('id="content"')[2].partition("</main>")[0]
     assert refused.status_code == 409
-    assert "อ่านไฟล์นี้เป็นผังไม่ได้" in admin.get(f"{draft}/steps").text
+    assert "อ่านไฟล์นี้เป็นแผนภาพไม่ได้" in admin.get(f"{draft}/steps").text

@@ -35,7 +35,7 @@ def test_the_page_shows_form_history_and_where_it_stands(office: Office) -> None
     page = office.browser("somchai").get(f"/tasks/{task.id}").text
 
     assert "ร่างแผนของ จังหวัดลำปาง" in page
-    assert "ความเป็นมา" in page
+    assert "ประวัติการดำเนินการ" in page
     assert f"/tasks/{task.id}/diagram.bpmn" in page
     assert "ยกร่างแผน" in page
 
@@ -74,10 +74,10 @@ def test_what_many_offices_are_asked_at_once_is_counted_and_one_line_of_the_hist
     page = browser.get(f"/tasks/{own.id}").text
 
     assert "และอีก 2 งาน" in told
-    assert page.count("รอผู้รับงาน: ส่งข้อมูล") == 1
-    assert f"รอผู้รับงาน: ส่งข้อมูล · {', '.join(TITLES[each] for each in (PLANNERS, GOVERNOR, LAMPHUN))}" in page
+    assert page.count("ส่งงานถึงผู้รับผิดชอบ: ส่งข้อมูล") == 1
+    assert f"ส่งงานถึงผู้รับผิดชอบ: ส่งข้อมูล · {', '.join(TITLES[each] for each in (PLANNERS, GOVERNOR, LAMPHUN))}" in page
     assert "และอีก 2 ตำแหน่ง" in page
-    assert f"รอผู้รับงาน: วางแผนงาน · {TITLES[PLANNERS]}" in page
+    assert f"ส่งงานถึงผู้รับผิดชอบ: วางแผนงาน · {TITLES[PLANNERS]}" in page
 
 
 def test_a_finished_task_shows_what_was_entered_though_later_steps_change_it(office: Office) -> None:

@@ -63,7 +63,7 @@ def counted(engine: ProcessEngine) -> dict[str, int]:
 def test_a_draft_is_played_through_and_nothing_else_happens(admin: Browser, office: Office) -> None:
     trial = Trial(admin, office.engine, "plan")
     before = counted(office.engine)
-    assert "ลองเดินกระบวนการ" in trial.page()
+    assert "ทดลองกระบวนการ" in trial.page()
 
     begun = admin.post(trial.address, BEGINNING, follow_redirects=True).text
     assert "ยกร่างแผน" in begun
@@ -106,11 +106,11 @@ def test_time_goes_on_and_steps_are_taken_back(admin: Browser, office: Office) -
     past = trial.act("/wait", v__day__day="1", v__day__month="4", v__day__year="2569").text
     back = trial.act("/back", moves="1").text
 
-    assert "วันที่ในการลองเดินคือวันพุธที่ 22 เมษายน 2569" in due
+    assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in due
     assert "เกิน 2 วันทำการ" in late
     assert "ก่อนครบกำหนด 1 วันทำการ" in late, "the reminder that would have been sent"
     assert "เลื่อนวันย้อนหลังไม่ได้" in past
-    assert "วันที่ในการลองเดินคือวันพุธที่ 22 เมษายน 2569" in back
+    assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in back
 
 
 def test_a_page_from_before_changes_nothing(admin: Browser, office: Office) -> None:
@@ -152,7 +152,7 @@ def test_the_shipped_process_of_a_province_goes_to_its_end_by_examples(drafting:
 
     assert "กระบวนการสิ้นสุดใน" in ended
     assert "มติ ก.บ.จ." in ended
-    assert "ส่งคำเชิญ" in ended, "what the system has done in a process that this one calls has its name, too"
+    assert "ส่งหนังสือเชิญ" in ended, "what the system has done in a process that this one calls has its name, too"
     assert "ได้รับข้อความ “ผลการพิจารณาแผน”" in ended
     assert counted(drafting.engine) == before
 
@@ -175,9 +175,9 @@ def test_the_answer_of_the_system_is_chosen_and_given_back(admin: Browser, offic
     told, _fold, technical = chosen[chosen.index('id="system-title"') :].partition("ข้อมูลทางเทคนิค")
     assert "receipt" not in told, "nobody has given it a label"
     assert re.search(r'receipt</td>.*?<span class="pre">7</span>', technical, re.DOTALL)
-    assert "คุณเลือกเอง" in chosen
-    assert "คุณเลือกเอง" not in usual
-    assert "ลองเดินกระบวนการ" in trial.page("/system/nothing")
+    assert "ท่านเลือกเอง" in chosen
+    assert "ท่านเลือกเอง" not in usual
+    assert "ทดลองกระบวนการ" in trial.page("/system/nothing")
 
 
 def test_the_form_of_the_beginning_says_once_what_its_rows_are(admin: Browser, office: Office) -> None:

@@ -39,7 +39,7 @@ def test_an_administrator_learns_within_a_minute_that_no_worker_runs(office: Off
 
     assert 'role="alert"' not in lives
     assert 'role="alert"' in silent
-    assert "ไม่มีตัวทำงานเบื้องหลัง" in silent
+    assert "ไม่มีโปรแกรมเบื้องหลัง" in silent
     assert f"every {POLLED}s" in silent
     assert LATE_AFTER.total_seconds() + 1 + POLLED < 60
     assert TOLD_EVERY * 3 < LATE_AFTER
@@ -85,7 +85,7 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
 
     page = office.browser("admin").get("/operations/health").text
 
-    assert "มีตัวทำงานเบื้องหลังทำงานอยู่ 1 ตัว" in page
+    assert "มีโปรแกรมเบื้องหลังทำงานอยู่ 1 ตัว" in page
     assert "ตัวจับเวลาและขั้นตอนของกระบวนการ" in page
     assert "ข้อความที่ส่งไม่สำเร็จ" in page
     assert "ไม่พบไฟล์สำรองข้อมูลบนเครื่องนี้" in page
@@ -115,14 +115,14 @@ def test_mail_that_does_not_arrive_is_no_work_that_is_done(office: Office) -> No
     administrator = office.browser("admin")
 
     page = administrator.get("/operations/health").text
-    assert "งานที่ถึงเวลาได้ทำครบแล้ว" not in page
+    assert "ระบบทำงานที่ถึงเวลาครบแล้ว" not in page
     assert "ถึงเวลาแล้วแต่ยังไม่ได้ทำ 1 รายการ" in page
     assert "7 นาที" in page
 
     with office.engine.unit_of_work() as uow:
         uow.session.execute(update(Delivery).values(state="dead", due_at=None))
     page = administrator.get("/operations/health").text
-    assert "งานที่ถึงเวลาได้ทำครบแล้ว" not in page
+    assert "ระบบทำงานที่ถึงเวลาครบแล้ว" not in page
     assert "มี 1 รายการรอผู้ดูแลระบบ" in page
 
 

@@ -152,7 +152,7 @@ def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(b
     assert agenda(bodies, "regional_review") == [["TH-50"], ["TH-52"]]
     history = bodies.page(region).text
     assert "มีการถอนผลการพิจารณาเพื่อบันทึกใหม่" in history
-    assert "ผู้ดูแลระบบปรับแก้" not in history
+    assert "ผู้ดูแลระบบแก้ไขขั้นตอน" not in history
 
     bodies.decide("regional_review", "agree")
     bodies.decide("regional_review", "return", comment="แก้ตัวชี้วัด")
@@ -242,7 +242,7 @@ def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies
     badge = text_of(
         bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-52')}").text, "//h1/following-sibling::p/span[1]"
     )
-    assert badge == "ไม่ได้รับความเห็นชอบ รอหน่วยเจ้าของแผนดำเนินการ"
+    assert badge == "ไม่ได้รับความเห็นชอบ รอหน่วยงานเจ้าของแผนดำเนินการ"
 
     bodies.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")
 

@@ -115,7 +115,7 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
     assert "ส่งกลับแก้ไข" in words(plan, '//*[@id="edition-1"]/p[contains(@class, "is-against")]')
     assert "ฉบับที่ 1 · ถูกส่งกลับแก้ไข" in story.page(story.task("amend", LAMPANG)).text
     facts = words(plan, '//section[starts-with(@aria-labelledby, "round-")]/dl/*[position() <= 4]')
-    assert facts == "ต่อฉบับที่ 1 ปรับแล้วเป็นฉบับที่ 2"
+    assert facts == "ร่างแผนฉบับที่ 1 ปรับแล้วเป็นฉบับที่ 2"
 
 
 def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story: Bodies) -> None:
@@ -136,7 +136,7 @@ def test_no_file_of_the_plan_as_a_whole_goes_out_unseen_under_a_signature(story:
     add(story, "ประชุม.pdf", "minutes", keep="plan")
     screening = story.task("screen", plan=LAMPANG)
     page = story.page(screening)
-    assert "ส่งโดยไม่มี: แบบฟอร์ม จ.1 และ จ.1-1, รายงานการประชุม “รายงานจะส่งตามไป”" in decided(page)
+    assert "ส่งโดยไม่มี: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม “รายงานจะส่งตามไป”" in decided(page)
     plan = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents")
     story.do("screen", {}, "approve", plan=LAMPANG)
     for one in (page, plan, story.page(task), story.page(screening)):
@@ -226,7 +226,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     story.do("answer", {"answers": []}, unit=LAMPANG)
     assert story.task("committee_resolution", LAMPANG).variables["edition"] == 2
     rounds = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
-    assert "ต่อฉบับที่ 2 การประชุม" in words(rounds, "//dl/*")
+    assert "ร่างแผนฉบับที่ 2 การประชุม" in words(rounds, "//dl/*")
     with story.engine.reading() as read:
         sendings = read.session.execute(select(Sending.element_id, Sending.edition_number).order_by(Sending.id))
         assert sendings.all() == [("draft", 1), ("plan_meeting", 2)]

@@ -158,7 +158,7 @@ def mail_anchor(settings: Settings, mailbox: str, signed: SignedAnchor) -> None:
         read_address(settings.smtp_url),
         sender=settings.mail_from,
         receivers=[mailbox],
-        subject=f"Saanphaen audit anchor {anchor.sequence} / หลักยึดประวัติการดำเนินการลำดับที่ {anchor.sequence}",
+        subject=f"Saanphaen audit anchor {anchor.sequence} / หลักฐานยืนยันประวัติลำดับที่ {anchor.sequence}",
         text=(
             "โปรดเก็บอีเมลนี้ไว้ ใช้ตรวจสอบได้ว่าประวัติการดำเนินการไม่ถูกแก้ไขย้อนหลัง\n"
             "Keep this message: by it can be shown that the history was not rewritten.\n\n"

@@ -297,7 +297,7 @@ def _order(_locale: str) -> FormSchema:
         "acting-order",
         person_field("person", _("Person")),
         {**choice_field("kind", _("How the person acts"), values=choices(kinds)), "type": "radio"},
-        text_field("number", _("Number of the order"), hint=_("For example: ลป 0017/2145"), longest=100),
+        text_field("number", _("Number of the order"), hint=_("For example: 2145/2567"), longest=100),
         date_field("dated", _("Date of the order")),
         *period_fields(),
     )

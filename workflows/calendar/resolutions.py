@@ -14,14 +14,14 @@ Resolution = tuple[str, dt.date | None]
 
 def _cabinet(day: int, month: int, year: int) -> Resolution:
     on = dt.date(year, month, day)
-    return f"มติคณะรัฐมนตรี วันที่ {day} {MONTHS[month - 1]} {year + 543}", on
+    return f"มติคณะรัฐมนตรีเมื่อวันที่ {day} {MONTHS[month - 1]} {year + 543}", on
 
 
 _NOVEMBER_2564: Final[Resolution] = ("มติคณะรัฐมนตรี เดือนพฤศจิกายน 2564", None)
 
 BASE: Final = ("ประกาศสำนักนายกรัฐมนตรี ลงวันที่ 24 พฤษภาคม 2562", dt.date(2019, 5, 24))
 """The annual holidays."""
-SUBSTITUTION: Final = ("มติคณะรัฐมนตรี วันที่ 1 พฤษภาคม 2544", dt.date(2001, 5, 1))
+SUBSTITUTION: Final = ("มติคณะรัฐมนตรีเมื่อวันที่ 1 พฤษภาคม 2544", dt.date(2001, 5, 1))
 """A holiday on a weekend is made up for on the next working day."""
 
 # Days that the library lists, with the resolution behind them.

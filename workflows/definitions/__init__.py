@@ -59,7 +59,7 @@ def stage_of(process_id: str, element_id: str) -> str:
 @cache
 def _words() -> dict[tuple[str, str], str]:
     return {
-        (process_id, str(parent.get("id"))): " ".join(str(node.text).split())
+        (process_id, str(parent.get("id"))): parent.get(f"{_SAANPHAEN}legalBasis") or " ".join(str(node.text).split())
         for process_id in ORDER
         for node in _tree(process_id).iter(f"{_BPMN}documentation")
         if node.text and (parent := node.getparent()) is not None and parent.get("id")
@@ -67,7 +67,7 @@ def _words() -> dict[tuple[str, str], str]:
 
 
 def basis_of(process_id: str, element_id: str) -> str:
-    """Return what the shipped diagram says about an element: its legal basis or source; empty where it says nothing."""
+    """Return what the shipped diagram says about an element: its law, else its explanation; or nothing."""
     return _words().get((process_id, element_id), "")
 
 

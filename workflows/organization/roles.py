@@ -80,7 +80,7 @@ _TABLE: Final = (
     ),
     Role(
         "cluster_office", UnitKind.CLUSTER, "กลุ่มงานบริหารยุทธศาสตร์กลุ่มจังหวัด (OSM)", "Cluster strategy office (OSM)",
-        "cluster_head", "กลุ่มงานบริหารยุทธศาสตร์ {unit}", "Strategy office of {unit}",
+        "cluster_head", "กลุ่มงานบริหารยุทธศาสตร์{unit}", "Strategy office of {unit}",
     ),
     # the province
     Role(

@@ -15,7 +15,7 @@ from workflows.plans.states import FileRole
 
 NAMES = {
     FileRole.PLAN: "เล่มแผน",
-    FileRole.FORMS: "แบบฟอร์ม จ.1 และ จ.1-1",
+    FileRole.FORMS: "แบบ จ.1 และแบบ จ.1-1",
     FileRole.MINUTES: "รายงานการประชุม",
     FileRole.SURVEY: "รายงานผลการสำรวจ",
     FileRole.ATTACHMENT: "เอกสารประกอบ",

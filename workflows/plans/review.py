@@ -21,11 +21,11 @@ from workflows.plans.values import code, mapping, number, rows, text
 
 _STATUS_NAMES = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
-    ReviewStage.ARRIVED: "ส่งแล้ว รอกลั่นกรอง",
+    ReviewStage.ARRIVED: "ส่งพิจารณาแล้ว รอกลั่นกรอง",
     ReviewStage.SCREENED: "ผ่านการกลั่นกรอง",
     ReviewStage.REGIONAL: "ผ่าน อ.ก.น.บ. ภาค",
     ReviewStage.POLICY: "ผ่าน ก.น.บ.",
-    ReviewStage.FINAL: "ถึงที่สุดแล้ว",
+    ReviewStage.FINAL: "พิจารณาเสร็จสิ้นแล้ว",
 }
 _AFTER = {
     Body.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,

@@ -23,15 +23,15 @@ class CalendarStep:
 
 
 CALENDAR: Final = (
-    CalendarStep("review_decision", "วินิจฉัยว่าทบทวนหรือไม่", 7, revises=True),
+    CalendarStep("review_decision", "พิจารณาว่าทบทวนแผนหรือไม่", 7, revises=True),
     CalendarStep("work_plan", "วางแผนงานและมอบหมาย", 7),
     CalendarStep("data_returns", "หน่วยงานส่งข้อมูล", 21),
     CalendarStep("analysis", "วิเคราะห์พื้นที่", 28),
-    CalendarStep("survey", "สำรวจความเห็นประชาชน", 30),
-    CalendarStep("cluster_inputs", "ส่งข้อมูลให้กลุ่มจังหวัด (วันตัดยอด)", 30),
+    CalendarStep("survey", "สำรวจความคิดเห็นประชาชน", 30),
+    CalendarStep("cluster_inputs", "ส่งข้อมูลให้กลุ่มจังหวัด (วันปิดรับ)", 30),
     CalendarStep("draft", "ยกร่างแผนจังหวัด", 40),
     CalendarStep("cluster_draft", "ยกร่างแผนกลุ่มจังหวัด", 45),
-    CalendarStep("consultation", "ประชุมรับฟังความเห็น", 55),
+    CalendarStep("consultation", "ประชุมรับฟังความคิดเห็น", 55),
     CalendarStep("committee", "มติ ก.บ.จ. / ก.บ.ก.", 63, after="consultation"),
     CalendarStep("submission", "ส่งแผนถึง สศช.", 70, after="committee"),
     CalendarStep("central_screening", "ทีมบูรณาการกลางกลั่นกรอง", 90, after="submission"),
@@ -55,28 +55,28 @@ class Stage:
 
 
 _PROVINCE: Final = (
-    Stage("review_decision", "วินิจฉัยการทบทวน", "review_decision"),
+    Stage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
     Stage("work_plan", "วางแผนงาน", "work_plan"),
     Stage("data_returns", "รวบรวมข้อมูล", "data_returns"),
     Stage("analysis", "วิเคราะห์", "analysis"),
     Stage("survey", "สำรวจ", "survey"),
-    Stage("cluster_inputs", "ส่งกลุ่มจังหวัด", "cluster_inputs"),
+    Stage("cluster_inputs", "ส่งข้อมูลกลุ่มจังหวัด", "cluster_inputs"),
     Stage("draft", "ยกร่าง", "draft"),
-    Stage("consultation", "รับฟัง", "consultation"),
+    Stage("consultation", "รับฟังความคิดเห็น", "consultation"),
     Stage("committee", "มติ ก.บ.จ.", "committee"),
     Stage("submission", "ส่งแผน", "submission"),
-    Stage("review", "พิจารณาระดับชาติ", "cabinet"),
+    Stage("review", "ส่วนกลางพิจารณา", "cabinet"),
     Stage("announcement", "ประกาศ", "announcement"),
 )
 _CLUSTER: Final = (
-    Stage("review_decision", "วินิจฉัยการทบทวน", "review_decision"),
+    Stage("review_decision", "พิจารณาทบทวนแผน", "review_decision"),
     Stage("cluster_inputs", "รับข้อมูลจังหวัด", "cluster_inputs"),
     Stage("consolidate", "รวมโครงการ", "cluster_draft"),
     Stage("draft", "ยกร่าง", "cluster_draft"),
-    Stage("consultation", "รับฟัง", "consultation"),
+    Stage("consultation", "รับฟังความคิดเห็น", "consultation"),
     Stage("committee", "มติ ก.บ.ก.", "committee"),
     Stage("submission", "ส่งแผน", "submission"),
-    Stage("review", "พิจารณาระดับชาติ", "cabinet"),
+    Stage("review", "ส่วนกลางพิจารณา", "cabinet"),
     Stage("announcement", "ประกาศ", "announcement"),
 )
 STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}

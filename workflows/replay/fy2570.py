@@ -197,7 +197,7 @@ def _criteria() -> Iterator[Scene]:
     )  # fmt: skip
     yield Scene(
         at=at("2025-06-10", "13:00"), key=CYCLE, element="cabinet_criteria", outcome="approve",
-        variables=meeting("ครม. 10 มิ.ย. 2568", "2025-06-10"),
+        variables=meeting("23/2568", "2025-06-10"),
     )  # fmt: skip
     yield Scene(
         at=at("2025-06-13"), key=CYCLE, element="circular",
@@ -222,7 +222,7 @@ def _national() -> Iterator[Scene]:
     besides = {"TH-52": {"decision": "approve_with_observations", "observations": _REMARK}}
     yield Scene(
         at=at("2026-08-18"), key=CYCLE, element="cabinet_resolution",
-        variables={**meeting("ครม. 18 ส.ค. 2569", "2026-08-18"), "outcomes": outcomes("approve", besides)},
+        variables={**meeting("33/2569", "2026-08-18"), "outcomes": outcomes("approve", besides)},
     )  # fmt: skip
     yield Scene(
         at=at("2026-08-25"), key=CYCLE, element="circulate",

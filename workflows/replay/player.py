@@ -160,7 +160,7 @@ class Player:
                 unit=NATION,
                 process=commands.CYCLE_PROCESS,
                 step=f"reissue_{scene.step}",
-                name=f"ออกกำหนดใหม่: {scene.reason}",
+                name=f"ปรับกำหนดเวลา: {scene.reason}",
                 actor=performer.name,
                 capacity=performer.capacity,
                 due_original=original,

@@ -115,7 +115,7 @@ def _preparation(year: Year) -> Iterable[Scene]:
     if year.closes_returns is not None:
         yield Scene(
             at=at(year.closes_returns, "16:00"), key=key, element="close_collection",
-            comment="ปิดรับตามกำหนด หน่วยที่ค้างให้ส่งเป็นเอกสารเพิ่มเติม",
+            comment="ปิดรับตามกำหนด หน่วยงานที่ยังไม่ส่งให้ส่งเป็นข้อมูลเพิ่มเติม",
         )  # fmt: skip
     if year.analysis is not None:
         yield Scene(

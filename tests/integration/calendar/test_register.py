@@ -30,7 +30,7 @@ SPECIAL = dt.date(2027, 3, 2)  # a Tuesday
 
 
 def add(session: Session, *, area: str = "TH", day: dt.date = SPECIAL, name: str = "วันหยุดพิเศษ") -> None:
-    holiday = SeedHoliday(day, name, Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรี วันที่ 1 ธันวาคม 2569")
+    holiday = SeedHoliday(day, name, Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 1 ธันวาคม 2569")
     add_holidays(session, [holiday], actor="admin", note="ประกาศใหม่", now=NOW)
 
 

@@ -130,7 +130,7 @@ def test_a_new_holder_hears_of_the_orders_that_go_on(staffed_engine: ProcessEngi
     before = told()
     clock.set(OCTOBER)
 
-    assert (before, told()) == ([], ["ลป 0017/2145"])
+    assert (before, told()) == ([], ["2145/2567"])
 
 
 def test_who_is_away_hears_of_the_work_when_nobody_stands_in_any_more(

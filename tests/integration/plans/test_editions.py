@@ -173,13 +173,13 @@ def test_a_package_names_the_members_that_are_missing(
     package = package_of(session, lampang, edition)
 
     assert package.has_plan
-    assert package.missing == ("แบบฟอร์ม จ.1 และ จ.1-1", "รายงานการประชุม", "รายงานผลการสำรวจ")
+    assert package.missing == ("แบบ จ.1 และแบบ จ.1-1", "รายงานการประชุม", "รายงานผลการสำรวจ")
 
 
 def test_the_package_of_a_cluster_lacks_no_survey(session: Session, plans: dict[str, Document]) -> None:
     edition = add_edition(session, plans["NU1"], actor=PLANNER, now=NOW)
 
-    assert package_of(session, plans["NU1"], edition).missing == ("เล่มแผน", "แบบฟอร์ม จ.1 และ จ.1-1", "รายงานการประชุม")
+    assert package_of(session, plans["NU1"], edition).missing == ("เล่มแผน", "แบบ จ.1 และแบบ จ.1-1", "รายงานการประชุม")
 
 
 def test_files_are_known_by_their_content_and_found_by_their_hash(store: DirectoryStore) -> None:

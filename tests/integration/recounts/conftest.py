@@ -29,7 +29,7 @@ class Announcements(Clockwork):
 
     def announce(self, day: dt.date = SPECIAL, area: str = "TH", *, run: bool = True) -> Recount:
         """Announce a special day off."""
-        holiday = SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรี วันที่ 6 มกราคม 2569")
+        holiday = SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 6 มกราคม 2569")
         return self.change(Change(add=[holiday]), run=run)
 
     def change(self, change: Change, *, note: str = "ประกาศวันหยุดพิเศษ", run: bool = True) -> Recount:

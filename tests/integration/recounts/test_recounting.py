@@ -32,7 +32,7 @@ def test_an_open_due_date_moves_with_its_task_and_says_why(office: Announcements
     assert office.driver.task("draft").due_at == end_of(DAY_LATER)
     moved = clock.history[-1]
     assert (moved.kind, moved.old_due, moved.reason) == ("moved", end_of(DUE), "ประกาศวันหยุดพิเศษ")
-    assert moved.order_ref == "มติคณะรัฐมนตรี วันที่ 6 มกราคม 2569"
+    assert moved.order_ref == "มติคณะรัฐมนตรีเมื่อวันที่ 6 มกราคม 2569"
     assert office.driver.kinds(run)[-1] == "task_due_changed"
 
 

@@ -23,7 +23,7 @@ def test_the_list_says_how_the_units_stand_and_which_date_is_next(product: Produ
     page = desk(product).get("/cycles").text
 
     assert "กำลังดำเนินการ 1 รอบ" in page
-    assert "ล่าช้า 3 หน่วย" in page
+    assert "เกินกำหนด 3 หน่วยงาน" in page
     assert "กำหนดถัดไป: หน่วยงานส่งข้อมูล" in page
     assert f'href="/cycles/{CYCLE}"' in page
 
@@ -34,11 +34,11 @@ def test_each_cell_says_the_state_and_the_working_days(product: Product) -> None
 
     page = desk(product).get(f"/cycles/{CYCLE}").text
 
-    assert cell(page, "TH-50", "work_plan") == "ล่าช้า 2 วันทำการ"
+    assert cell(page, "TH-50", "work_plan") == "เกินกำหนด 2 วันทำการ"
     assert cell(page, "TH-52", "work_plan") == "เสร็จ เกิน 2 วันทำการ"
     assert cell(page, "TH-52", "data_returns").startswith("ตามกำหนด เหลือ")
     assert cell(page, "TH-52", "draft") == "16 เม.ย. 69"
-    assert "จาก 4 หน่วย ล่าช้า 2 หน่วย" in page
+    assert "เกินกำหนด 2 หน่วยงาน จากทั้งหมด 4 หน่วยงาน" in page
 
 
 @pytest.mark.parametrize(
@@ -78,7 +78,7 @@ def test_the_address_filters_and_folds(product: Product) -> None:
     assert rows(browser.get(f"/cycles/{CYCLE}?state=late").text) == ["TH-50", "TH-51"]
     assert rows(browser.get(f"/cycles/{CYCLE}?cluster=NU1&state=on_time").text) == ["NU1", "TH-52"]
     nothing = browser.get(f"/cycles/{CYCLE}?region=SOUTH").text
-    assert "ไม่มีหน่วยที่ตรงกับตัวกรอง" in nothing
+    assert "ไม่พบหน่วยงานตามเงื่อนไขที่เลือก" in nothing
     folded = browser.get(f"/cycles/{CYCLE}?fold=NU1").text
     assert 'aria-expanded="false" data-fold="NU1"' in folded
     assert folded.count('<tr class="board-row" hidden>') == 4
@@ -129,7 +129,7 @@ def test_before_the_circular_the_page_says_what_is_waited_for(product: Product) 
 
     page = product.browser("demo-th52-planner").get(f"/cycles/{code}").text
 
-    assert "1 หน่วยจะจัดทำแผน ยังไม่มีงานถึงหน่วยจนกว่าจะออกหนังสือเวียน" in page
+    assert "1 หน่วยงานจะจัดทำแผน โดยเริ่มเมื่อออกหนังสือเวียน" in page
     assert "รอ: ยกร่างหลักเกณฑ์และปฏิทิน" in page
     assert "สศช." in page
     assert "ยังไม่มีปฏิทิน" in product.browser("demo-th52-planner").get(f"/cycles/{code}/calendar").text

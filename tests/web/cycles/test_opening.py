@@ -78,7 +78,7 @@ def test_a_cycle_is_opened_after_it_was_told_what_will_happen(product: Product) 
 
     review = browser.post("/cycles/new", new_cycle(act="check")).text
     assert "FY2572-REV" in review
-    assert "จนกว่าจะออกหนังสือเวียน" in review
+    assert "จะได้รับงานเมื่อออกหนังสือเวียนแล้ว" in review
     assert "FY2572-REV" not in browser.get("/cycles").text
     back = browser.post("/cycles/new", new_cycle(act="edit")).text
     assert 'name="v:fiscal_year" value="2572"' in back
@@ -94,8 +94,8 @@ def test_a_cycle_is_opened_after_it_was_told_what_will_happen(product: Product) 
 @pytest.mark.parametrize(
     ("changes", "message"),
     [
-        ({"unit": []}, "เลือกจังหวัดหรือกลุ่มจังหวัดอย่างน้อยหนึ่งหน่วย"),
-        ({"unit": ["TH-99", "x"]}, "เลือกจังหวัดหรือกลุ่มจังหวัดอย่างน้อยหนึ่งหน่วย"),
+        ({"unit": []}, "โปรดเลือกจังหวัดหรือกลุ่มจังหวัดอย่างน้อยหนึ่งแห่ง"),
+        ({"unit": ["TH-99", "x"]}, "โปรดเลือกจังหวัดหรือกลุ่มจังหวัดอย่างน้อยหนึ่งแห่ง"),
         ({"v:plan_to": "2570"}, "ปีสุดท้ายของแผนต้องไม่ก่อนปีแรก"),
         ({"v:fiscal_year": "2571", "v:kind": "new_plan"}, "มีรอบประเภทนี้ของปีงบประมาณนี้แล้ว"),
         ({"v:fiscal_year": "ปีหน้า"}, "ปีงบประมาณ"),

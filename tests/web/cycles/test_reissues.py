@@ -43,7 +43,7 @@ def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_
 
     assert "งานที่ยังไม่เสร็จ 2 งานจะเปลี่ยนวันครบกำหนด" in preview
     assert 'text-break"></th>' not in preview, "each line says whose it is"
-    assert "ขณะนี้ล่าช้า 2 งาน เมื่อใช้กำหนดใหม่ล่าช้า 0 งาน" in preview
+    assert "ขณะนี้เกินกำหนด 2 งาน เมื่อใช้กำหนดใหม่ จะเกินกำหนด 0 งาน" in preview
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at == before
 
     done = browser.post(REISSUE, wanted(act="confirm", effects=seen(preview)), follow_redirects=True).text
@@ -51,11 +51,11 @@ def test_a_re_issue_is_looked_at_first_and_then_moves_the_open_tasks_even_after_
     assert "เลื่อนกำหนดของงานที่เปิดอยู่ 2 งาน" in done
     assert product.task(f"{CYCLE}/TH-50", "work_plan").due_at != before
     assert "<s>9 มี.ค. 69</s>" in done
-    for told in ("จาก 9 มี.ค. 69 เป็น 20 มี.ค. 69", "อุทกภัยในพื้นที่", "มติ ครม. 10 มีนาคม 2569", "ออกหลังพ้นกำหนด"):
+    for told in ("จาก 9 มี.ค. 69 เป็น 20 มี.ค. 69", "อุทกภัยในพื้นที่", "มติ ครม. 10 มีนาคม 2569", "ปรับหลังพ้นกำหนด"):
         assert told in done
     history = done.split('class="calendar-reissues"')[1].split("</tr>")[0]
     assert "(สมมติ) · สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ (สศช.)" in history
-    assert "ล่าช้า" not in cell(browser.get(f"/cycles/{CYCLE}").text, "TH-50", "work_plan")
+    assert "เกินกำหนด" not in cell(browser.get(f"/cycles/{CYCLE}").text, "TH-50", "work_plan")
 
 
 def test_one_unit_may_get_its_own_date(product: Product) -> None:

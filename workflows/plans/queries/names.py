@@ -17,7 +17,7 @@ from workflows.plans.verdicts import Verdict, verdicts_on
 
 _VERDICT_NAMES = {
     Verdict.DRAFT: "ร่าง",
-    Verdict.SUBMITTED: "ส่งแล้ว",
+    Verdict.SUBMITTED: "ส่งพิจารณาแล้ว",
     Verdict.DECIDED: "มีมติแล้ว",
     Verdict.SIGNED: "ลงนามแล้ว",
     Verdict.RETURNED: "ถูกส่งกลับแก้ไข",
