@@ -30,6 +30,7 @@ _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),
     (r"documentation", _l("the explanation")),
     (r"properties\.saanphaen:legalBasis", _l("the legal basis")),
+    (r"properties\.saanphaen:requiredBy", _l("the legal basis")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the reminders")),
     (r"lane", _l("the lane")),
