@@ -87,7 +87,7 @@ def test_moments_carry_the_offset_of_thailand_and_the_whole_is_json(result: Repl
                 assert dt.datetime.fromisoformat(row[name]).utcoffset() == dt.timedelta(hours=7)
 
 
-def test_the_year_is_the_same_on_both_databases(result: ReplayResult, database_url: str) -> None:
-    again, _ = play(database_url)
+def test_the_year_is_the_same_on_both_databases(result: ReplayResult, postgres_url: str) -> None:
+    again, _ = play(postgres_url)
 
     assert again.as_json()["steps"] == result.as_json()["steps"]

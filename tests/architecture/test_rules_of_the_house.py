@@ -28,20 +28,23 @@ def _calls(tree: ast.AST) -> list[tuple[str, int]]:
     return found
 
 
-@pytest.mark.parametrize("path", SOURCES, ids=lambda p: str(p.relative_to(ROOT)))
-def test_only_the_unit_of_work_commits(path: Path) -> None:
-    commits = [line for name, line in _calls(ast.parse(path.read_text("utf-8"))) if name == "commit"]
-
-    assert not commits or path == ROOT / "engine" / "unit_of_work.py", f"commit in lines {commits}"
+@pytest.fixture(scope="module")
+def sources() -> dict[str, str]:
+    return {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in SOURCES}
 
 
-@pytest.mark.parametrize("path", SOURCES, ids=lambda p: str(p.relative_to(ROOT)))
-def test_a_module_opens_with_a_sentence_and_stays_readable(path: Path) -> None:
-    text = path.read_text("utf-8")
+def test_only_the_unit_of_work_commits(sources: dict[str, str]) -> None:
+    suspects = {path: ast.parse(text) for path, text in sources.items() if "commit" in text}
 
-    assert ast.get_docstring(ast.parse(text)), "a module opens with one sentence: what it is for"
-    assert len(text.splitlines()) <= 500, "split by noun"
-    assert not re.search(r"\b(TODO|FIXME|XXX)\b", text)
+    committing = [path for path, tree in suspects.items() if any(name == "commit" for name, _ in _calls(tree))]
+
+    assert committing == ["engine/unit_of_work.py"]
+
+
+def test_a_module_opens_with_a_sentence_and_stays_readable(sources: dict[str, str]) -> None:
+    assert [path for path, text in sources.items() if not ast.get_docstring(ast.parse(text))] == [], "what is it for?"
+    assert [path for path, text in sources.items() if len(text.splitlines()) > 500] == [], "split by noun"
+    assert [path for path, text in sources.items() if re.search(r"\b(TODO|FIXME|XXX)\b", text)] == []
 
 
 def test_every_test_function_is_collected() -> None:

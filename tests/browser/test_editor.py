@@ -13,7 +13,6 @@ from tests.support.browser import Complaints, edit_new_draft, overflow, violatio
 from tests.support.played_pieces import play_pieces
 from tests.support.web import PLANNERS, Office
 from web.processes.new_diagram import new_diagram
-from web.processes.pieces import READY
 from workflows.definitions import bundle
 from workflows.install import rules
 
@@ -127,7 +126,7 @@ def test_on_a_phone_the_diagram_of_several_pools_stands_above_what_is_said_of_it
     assert side["y"] >= canvas["y"] + canvas["height"] - 1
 
 
-@pytest.mark.parametrize("name", READY)
+@pytest.mark.parametrize("name", ["collect-inputs", "consultation-round"])  # all of them: test_ready_pieces.py
 def test_a_ready_piece_is_put_behind_the_beginning_and_could_run_at_once(
     desk: Page, address: str, office: Office, name: str
 ) -> None:
