@@ -14,6 +14,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.geography import regions
 from workflows.plans.cycles import units_of
 from workflows.plans.models import STANDS, Cycle, Decision, Document
 from workflows.plans.review import agenda_items, documents_of, record_outcomes
@@ -85,8 +86,8 @@ def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Bo
         document.bundle = cycle.bundle
         document.review_stage = WAITS_FOR[body]
     session.flush()
-    regions = _regions(session, cycle, chosen) if body is Body.REGIONAL_SUBCOMMITTEE else []
-    return {"number": cycle.bundle, "body": body, "regions": regions}
+    parts = _regions(session, cycle, chosen) if body is Body.REGIONAL_SUBCOMMITTEE else []
+    return {"number": cycle.bundle, "body": body, "regions": parts}
 
 
 def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[str, object]:
@@ -154,6 +155,7 @@ def _regions(session: Session, cycle: Cycle, chosen: Sequence[Document]) -> list
     return [
         {
             "unit": region,
+            "name": regions()[region].name_th,
             "plans": agenda_items(
                 session, [one for one in chosen if homes[one.unit] == region], Outcome.APPROVE_WITH_OBSERVATIONS
             ),

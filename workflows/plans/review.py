@@ -143,7 +143,8 @@ def record_outcomes(
         about = About(cycle=cycle, body=body, document=document, edition=_submitted_edition(session, document))
         kept = _record_one(session, about, row, values, actor=actor, now=now)
         final = body is Body.CABINET and kept.outcome in FORWARD
-        told.append({"plan_key": document.plan_key, "unit": document.unit, "review": _message(kept, final=final)})
+        plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
+        told.append({**plan, "review": _message(kept, final=final)})
     session.flush()
     answer: dict[str, object] = {"told": told}
     if body is Body.POLICY_COMMITTEE:
