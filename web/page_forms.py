@@ -10,12 +10,27 @@ from flask_babel import gettext as _
 
 from web.composition import Reading, evaluate
 from web.formatting import bangkok_date
+from web.known_days import days_off
 from web.picking import People, Positions, anybody
 from web.task_forms import BoundForm, FormError, Records, TaskForm, parse_form
+from web.task_forms.limits import TODAY, YEAR, Days
 from web.task_forms.schema import FormSchema
 
 PEOPLE: Final = "people"
 POSITIONS: Final = "positions"
+Within = Mapping[str, object]
+"""The limits of a date, as forms write them."""
+
+
+def years_away(years: int, *, ask: bool = False) -> Mapping[str, object]:
+    """Return the limit so many years after today, where negative before it."""
+    return {"day": TODAY, "days": years * YEAR, "ask": ask}
+
+
+A_LIFETIME: Final[Within] = {"earliest": years_away(-60), "latest": years_away(60)}
+"""Of a day that may be long ago or far ahead."""
+ON_A_PAPER: Final[Within] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
+"""Of the date of an order or announcement that somebody has in hand."""
 
 
 def schema(name: str, *components: Mapping[str, object]) -> FormSchema:
@@ -24,7 +39,12 @@ def schema(name: str, *components: Mapping[str, object]) -> FormSchema:
 
 
 def page_form(
-    read: Reading, made: FormSchema, *, people: People | None = None, positions: Positions | None = None
+    read: Reading,
+    made: FormSchema,
+    *,
+    people: People | None = None,
+    positions: Positions | None = None,
+    days: Days | None = None,
 ) -> TaskForm:
     """Return a form that can be opened and submitted.
 
@@ -33,11 +53,13 @@ def page_form(
         made: The fields.
         people: Who can be chosen in its fields for persons (web.picking); everybody, if nothing is said.
         positions: Which can be chosen in its fields for positions.
+        days: What its dates are compared with; the days off of the nation, if nothing is said.
     """
     records: dict[str, Records] = {PEOPLE: people or anybody(read)} if PEOPLE in made.searched else {}
     if positions is not None:
         records[POSITIONS] = positions
-    return TaskForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records)
+    days = days or Days(off=days_off(read))
+    return TaskForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
 
 
 def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:
@@ -75,11 +97,13 @@ def reason_field(label: str, *, hint: str = "") -> dict[str, object]:
     return {**text_field("reason", label, hint=hint, longest=2000), "type": "textarea"}
 
 
-def date_field(key: str, label: str, *, hint: str = "", required: bool = True) -> dict[str, object]:
-    """Return a day."""
+def date_field(
+    key: str, label: str, *, hint: str = "", required: bool = True, within: Within = A_LIFETIME
+) -> dict[str, object]:
+    """Return a day between its limits."""
     validate = {"required": required}
     said = {"dateLabel": label, "description": hint, "validate": validate}
-    return {"type": "datetime", "subtype": "date", "key": key, **said}
+    return {"type": "datetime", "subtype": "date", "key": key, "saanphaen": dict(within), **said}
 
 
 def folded(field: Mapping[str, object], *, always: bool = False) -> dict[str, object]:

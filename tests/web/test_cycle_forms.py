@@ -202,7 +202,7 @@ def test_who_decides_sees_criteria_and_dates_and_hands_over_neither(engine: Proc
     assert texts[0] == "มติ <b>3/2569</b>"
     assert {step.name for step in CALENDAR} <= set(texts)
     sent = {"v:meeting_no": ["3/2569"], "v:outcome": ["approve"]}
-    sent |= {f"v:meeting_date:{part}": [text] for part, text in (("day", "1"), ("month", "12"), ("year", "2569"))}
+    sent |= {f"v:meeting_date:{part}": [text] for part, text in (("day", "23"), ("month", "11"), ("year", "2569"))}
     decided = form.submit(variables, sent)
     assert not decided.errors
     assert "proposed_basis" not in decided.values

@@ -115,7 +115,7 @@ def test_a_past_day_is_refused_where_the_form_says_so() -> None:
 
     bound = strict.submit({}, typed(**{"meeting:day": "23", "meeting:month": "11", "meeting:year": "2569"}))
 
-    assert "today or later" in bound.errors[0].message
+    assert "must not be before today. The first possible day is" in bound.errors[0].message
 
 
 def test_a_stored_value_is_shown_and_survives_a_submission_unchanged() -> None:

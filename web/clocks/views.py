@@ -18,7 +18,18 @@ from web.composition import Reading, composition, directory, reading, transact
 from web.due_sums import sum_facts
 from web.formatting import long_date
 from web.ladder_words import when_words
-from web.page_forms import add_error, choice_field, choices, date_field, page_form, reason_field, schema, text_field
+from web.page_forms import (
+    A_LIFETIME,
+    ON_A_PAPER,
+    add_error,
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    reason_field,
+    schema,
+    text_field,
+)
 from web.preferences import select_locale
 from web.sight import opens_task, visible_task
 from web.task_forms import BoundForm, TaskForm
@@ -135,9 +146,15 @@ def _order(_locale: str) -> FormSchema:
     return schema(
         "clock-order",
         choice_field("act", _("What the order does"), valuesKey="acts"),
-        date_field("due", _("New due date"), hint=_("Only where it is extended."), required=False),
+        date_field(
+            "due",
+            _("New due date"),
+            hint=_("Only where it is extended."),
+            required=False,
+            within={**A_LIFETIME, "dayOff": True},
+        ),
         text_field("number", _("Number of the order"), hint=_("For example: ที่ นร 1100/ว 9")),
-        date_field("dated", _("Date of the order")),
+        date_field("dated", _("Date of the order"), within=ON_A_PAPER),
         text_field("authority", _("Who decided it"), hint=_("For example: ก.น.บ., the governor")),
         reason_field(_("Reason"), hint=_("It is kept for good and shown with the date.")),
     )

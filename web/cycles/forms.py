@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 
 from web import labels
 from web.composition import Reading
-from web.page_forms import choice_field, choices, page_form, reason_field, schema
+from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
 from web.preferences import select_locale
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema
@@ -107,17 +107,15 @@ def _withdrawal(_locale: str) -> FormSchema:
 
 @cache
 def _reissue(_locale: str) -> FormSchema:
+    within = {
+        "earliest": [years_away(-5), years_away(-1, ask=True)],
+        "latest": [years_away(10), years_away(2, ask=True)],
+    }
     return schema(
         "cycle-reissue",
         {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},
         {"type": "select", "key": "unit", "label": _("For whom"), "valuesKey": "units", "validate": {"required": True}},
-        {
-            "type": "datetime",
-            "subtype": "date",
-            "key": "due",
-            "dateLabel": _("New date"),
-            "validate": {"required": True},
-        },
+        date_field("due", _("New date"), within=within),
         {
             "type": "textfield",
             "key": "order_ref",

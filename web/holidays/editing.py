@@ -12,15 +12,15 @@ from werkzeug.wrappers import Response
 from web.access import requires_role
 from web.composition import Reading, reading
 from web.formatting import short_date
-from web.holidays.forms import add_error, holiday_form, withdrawal_form
+from web.holidays.forms import holiday_form, withdrawal_form
 from web.holidays.moving import Moves, carry_out, look
 from web.holidays.views import ADMINISTRATOR, blueprint
+from web.page_forms import add_error
 from web.task_forms import BoundForm
 from workflows.calendar import Change, Kind, SeedHoliday
 from workflows.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.calendar.listing import HeldHoliday, get_holiday, holidays_of
 from workflows.organization.geography import NATION
-from workflows.recounts.announcing import FIRST_DAY, LAST_DAY
 
 
 @blueprint.get("/new")
@@ -118,9 +118,6 @@ def _described(read: Reading, bound: BoundForm, held: HeldHoliday | None) -> See
     day, area, name = values["date"], str(values["area"]), " ".join(str(values["name"]).split())
     assert isinstance(day, dt.date)
     announced = values.get("announced_on")
-    if not FIRST_DAY <= day <= LAST_DAY:
-        add_error(bound, "date", _("Check the year: it is one of the Buddhist era, such as 2570."))
-        return None
     same = [held.id] if held else []
     if any(known.name == name and known.id not in same for known in holidays_of(read.session, day, day, [area])):
         add_error(bound, "name", _("This day off stands in the calendar already."))

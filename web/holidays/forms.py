@@ -12,13 +12,17 @@ from web import labels
 from web.areas import area_choices
 from web.composition import Reading, evaluate
 from web.formatting import bangkok_date
-from web.page_forms import choice_field
+from web.page_forms import ON_A_PAPER, choice_field, date_field, years_away
 from web.preferences import select_locale
-from web.task_forms import BoundForm, FormError, TaskForm, parse_form
+from web.task_forms import TaskForm, parse_form
 from web.task_forms.schema import FormSchema
 from workflows.calendar import Kind
 
 LONGEST = 200
+_SOME_YEARS = {
+    "earliest": [years_away(-30), years_away(-5, ask=True)],
+    "latest": [years_away(30), years_away(5, ask=True)],
+}
 Component = Mapping[str, object]
 
 
@@ -42,13 +46,6 @@ def announced_form(read: Reading) -> TaskForm:
     return _form(read, _announced(select_locale()))
 
 
-def add_error(bound: BoundForm, key: str, message: str) -> None:
-    """Say beside a field, and in the summary, what only the domain could tell."""
-    control = next(control for control in bound.walk() if control.field.key == key)
-    control.error = message
-    bound.errors = (*bound.errors, FormError(control.first_input_id, message))
-
-
 def _form(read: Reading, schema: FormSchema) -> TaskForm:
     return TaskForm(schema, evaluate=evaluate, today=bangkok_date(read.now))
 
@@ -57,7 +54,7 @@ def _form(read: Reading, schema: FormSchema) -> TaskForm:
 def _holiday(_locale: str) -> FormSchema:
     return _schema(
         "holiday",
-        _date("date", _("Day"), required=True),
+        date_field("date", _("Day"), within=_SOME_YEARS),
         _text("name", _("Name"), required=True),
         _select(
             "kind", _("Kind"), [(str(kind), str(labels.HOLIDAY_KINDS[kind])) for kind in Kind if kind != Kind.AWAITED]
@@ -68,7 +65,7 @@ def _holiday(_locale: str) -> FormSchema:
             _("Resolution or announcement"),
             _("With its number and date. Leave it empty where it is not known."),
         ),
-        _date("announced_on", _("Announced on")),
+        date_field("announced_on", _("Announced on"), required=False, within=ON_A_PAPER),
         _note(_("Reason of this change"), required=False),
     )
 
@@ -83,7 +80,7 @@ def _hours(_locale: str) -> FormSchema:
     return _schema(
         "working-hours",
         choice_field("area", _("Where"), valuesKey="areas"),
-        _date("valid_from", _("From"), required=True),
+        date_field("valid_from", _("From"), within=_SOME_YEARS),
         _time("opens", _("Offices open")),
         _time("closes", _("Offices close")),
         _select(
@@ -99,17 +96,13 @@ def _hours(_locale: str) -> FormSchema:
 def _announced(_locale: str) -> FormSchema:
     return _schema(
         "announced-until",
-        _date("until", _("All days off are announced until"), required=True),
+        date_field("until", _("All days off are announced until"), within=_SOME_YEARS),
         _note(_("Resolution or announcement"), required=True),
     )
 
 
 def _schema(name: str, *components: Component) -> FormSchema:
     return parse_form(json.dumps({"type": "default", "id": name, "components": list(components)}, ensure_ascii=False))
-
-
-def _date(key: str, label: str, *, required: bool = False) -> Component:
-    return {"type": "datetime", "subtype": "date", "key": key, "dateLabel": label, "validate": {"required": required}}
 
 
 def _time(key: str, label: str) -> Component:

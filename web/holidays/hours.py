@@ -12,10 +12,10 @@ from werkzeug.wrappers import Response
 from web.access import requires_role
 from web.areas import area_choices, area_name
 from web.composition import Reading, reading
-from web.holidays.forms import add_error, announced_form, hours_form
+from web.holidays.forms import announced_form, hours_form
 from web.holidays.moving import Moves, carry_out, look
 from web.holidays.views import ADMINISTRATOR, blueprint
-from web.page_forms import choices
+from web.page_forms import add_error, choices
 from web.preferences import select_locale
 from web.task_forms import BoundForm
 from workflows.calendar import USUAL, Change, Hours, read_calendar

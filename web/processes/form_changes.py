@@ -78,5 +78,7 @@ def _behaviour(old: Field, new: Field) -> Iterator[str]:
         yield _("is there under another condition")
     if old.checks != new.checks:
         yield _("its answer is asked about, or refused, under other conditions")
+    if (old.limits, old.tells_day_off) != (new.limits, new.tells_day_off):
+        yield _("other days are possible, or are asked about")
     if old.source != new.source:
         yield _("something else stands there at first")

@@ -12,8 +12,10 @@ from flask_babel import gettext as _
 
 from web.composition import Reading, evaluate
 from web.formatting import bangkok_date
+from web.page_forms import years_away
 from web.preferences import select_locale
 from web.task_forms import BoundForm, TaskForm, parse_form
+from web.task_forms.limits import TODAY
 from web.task_forms.schema import FormSchema
 from workflows.calendar import BANGKOK
 
@@ -64,6 +66,7 @@ def _schema(_locale: str) -> FormSchema:
             "subtype": "date",
             "key": "effective",
             "dateLabel": _("In force from this day on; left empty: as soon as it is approved"),
+            "saanphaen": {"earliest": TODAY, "latest": [years_away(10), years_away(1, ask=True)]},
         },
         {
             "type": "textfield",

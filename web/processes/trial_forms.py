@@ -177,14 +177,14 @@ def answered(form: TaskForm, variables: Mapping[str, object], typed: Typed | Non
     if typed is None:
         opened = form.open(variables)
         typed = opened.controls[0].shown if opened.controls else {}
-    bound = form.submit(variables, typed)
+    bound, given = form.submit(variables, typed), typed
     for _round in range(_ROUNDS):
         missing = {
             name: texts
             for control in bound.walk()
             if control.error
             for name, texts in _example(control, today).items()
-            if not any(typed.get(name, ()))
+            if not any((given if control.nearest else typed).get(name, ()))
         }
         if not missing:
             break
@@ -205,7 +205,7 @@ def _example(control: Control, today: dt.date) -> dict[str, list[str]]:
     if control.options:
         return {field.name: [control.options[0].code]}
     if field.type is FieldType.DATETIME:
-        return show_value(field, dt.datetime.combine(today, dt.time(9), BANGKOK))
+        return show_value(field, dt.datetime.combine(control.nearest or today, dt.time(9), BANGKOK))
     return {field.name: [_example_text(field)]}
 
 

@@ -16,6 +16,7 @@ from web.formatting import bangkok_date
 from web.processes.conditions import EMPTY, OR, Clause, read_condition
 from web.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
 from web.task_forms.binding import References
+from web.task_forms.limits import TODAY
 from web.task_forms.schema import FormSchema
 
 Typed = Mapping[str, Sequence[str]]
@@ -126,11 +127,15 @@ def _optional(field: Field, element_id: str, first: int) -> Field:
         field = replace(field, type=FieldType.SELECT, options=answers)
     if field.type is FieldType.RADIO:  # what is chosen there can only be changed, not taken back
         field = replace(field, type=FieldType.SELECT)
-    inner = tuple(
-        replace(child, index=first + child.index, required=False, hide="", checks=()) for child in field.children
-    )
+    inner = tuple(_alone(replace(child, index=first + child.index)) for child in field.children)
     apart = replace(field, index=first + field.index, key=f"{element_id}:{field.key}", children=inner)
-    return replace(apart, required=False, outcome=False, hide="", source="", default=None, checks=(), pasted=False)
+    return replace(_alone(apart), outcome=False, source="", default=None, pasted=False)
+
+
+def _alone(field: Field) -> Field:
+    """Return a field that depends on no other, and asks nothing back."""
+    limits = tuple(limit for limit in field.limits if limit.day == TODAY and not limit.asks)
+    return replace(field, required=False, hide="", checks=(), limits=limits, tells_day_off=False)
 
 
 def _ways(

@@ -14,12 +14,24 @@ from engine import UnitOfWork
 from web.access import signed_in
 from web.composition import Reading, directory, reading, transact
 from web.formatting import bangkok_date
-from web.page_forms import add_error, date_field, folded, page_form, person_field, reason_field, schema, text_field
+from web.page_forms import (
+    ON_A_PAPER,
+    add_error,
+    date_field,
+    folded,
+    page_form,
+    person_field,
+    reason_field,
+    schema,
+    text_field,
+    years_away,
+)
 from web.picking import holders_of
 from web.preferences import select_locale
 from web.staffing.periods import begins, ends
 from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
+from web.task_forms.limits import YEAR
 from web.task_forms.schema import FormSchema
 from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone
 from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
@@ -120,11 +132,16 @@ def _form(read: Reading) -> TaskForm:
 @cache
 def _absence(_locale: str, *, signs: bool) -> FormSchema:
     number = text_field("number", _("Number of the order"), required=signs, longest=100)
-    order = [number, date_field("dated", _("Date of the order"), required=False)]
+    order = [number, date_field("dated", _("Date of the order"), required=False, within=ON_A_PAPER)]
+    first = {
+        "earliest": [years_away(-60), years_away(-1, ask=True)],
+        "latest": [years_away(10), years_away(1, ask=True)],
+    }
+    last = {"earliest": "=start", "latest": [years_away(10), {"day": "=start", "days": YEAR, "ask": True}]}
     return schema(
         "absence",
-        date_field("start", _("First day")),
-        date_field("end", _("Last day")),
+        date_field("start", _("First day"), within=first),
+        date_field("end", _("Last day"), within=last),
         person_field(
             "substitute",
             _("Who does your work"),

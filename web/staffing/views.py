@@ -19,6 +19,7 @@ from web.composition import Reading, directory, reading
 from web.for_two import author, transact_for_two
 from web.formatting import bangkok_date, long_date, period
 from web.page_forms import (
+    ON_A_PAPER,
     add_error,
     choice_field,
     choices,
@@ -298,7 +299,7 @@ def _order(_locale: str) -> FormSchema:
         person_field("person", _("Person")),
         {**choice_field("kind", _("How the person acts"), values=choices(kinds)), "type": "radio"},
         text_field("number", _("Number of the order"), hint=_("For example: 2145/2567"), longest=100),
-        date_field("dated", _("Date of the order")),
+        date_field("dated", _("Date of the order"), within=ON_A_PAPER),
         *period_fields(),
     )
 

@@ -18,7 +18,7 @@ from web.composition import Reading, directory, reading
 from web.for_two import transact_for_two
 from web.formatting import bangkok_date, long_date
 from web.ladder_words import role_words
-from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema
+from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
 from web.task_forms import BoundForm, TaskForm
 from workflows.calendar import moment_of
 from workflows.organization.models import SubstituteRule
@@ -148,7 +148,9 @@ def _form(read: Reading, role: str) -> TaskForm:
     )
     fields = [choice_field(other, role_words(other), values=ways) for other in able_roles(role)]
     hint = _("Orders and absences of before stay valid until they end.")
-    day = date_field("start", _("From which day on"), hint=hint)
+    day = date_field(
+        "start", _("From which day on"), hint=hint, within={"earliest": years_away(-1), "latest": years_away(5)}
+    )
     return page_form(read, schema(f"substitutes-{role}", *fields, day, reason_field(_("Reason"))))
 
 

@@ -13,9 +13,11 @@ from flask_babel import gettext as _
 
 from web.formatting import date_time, long_date
 from web.task_forms.bound import BoundForm, Control, FormError
-from web.task_forms.checks import Doubt, confirmed, doubt_about, to_confirm
+from web.task_forms.checks import Doubt, confirmed, to_confirm
 from web.task_forms.decisions import asked_by
+from web.task_forms.doubting import Doubter
 from web.task_forms.for_all import set_for_all
+from web.task_forms.limits import Days
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
@@ -45,6 +47,7 @@ class _Reading:
     filled: Mapping[str, Filled] = dataclasses.field(default_factory=dict)
     options: dict[int, tuple[Option, ...]] = dataclasses.field(default_factory=dict)
     asked: frozenset[str] = frozenset()  # whose answers may be right
+    nearest: Mapping[str, dt.date | None] = dataclasses.field(default_factory=dict)
 
 
 class TaskForm:
@@ -58,10 +61,11 @@ class TaskForm:
         today: dt.date,
         references: References | None = None,
         records: Mapping[str, Records] | None = None,
+        days: Days | None = None,
     ) -> None:
         self._schema = schema
         self._evaluate = evaluate
-        self._today = today
+        self._doubter = Doubter(schema, evaluate, self._text, today, days or Days())
         self._references = references or (lambda _kind: ())
         self._records = records or {}
 
@@ -126,8 +130,10 @@ class TaskForm:
         asked = to_confirm(doubts.values(), confirmed(typed))
         told = {id_: doubt.message for id_, doubt in doubts.items() if doubt.refuses or asked}
         reading.asked = frozenset(id_ for id_ in told if not doubts[id_].refuses)
+        reading.nearest = {id_: doubt.nearest for id_, doubt in doubts.items()}
         bound = self._with_errors(reading, wrong | told)
         bound.outcome, bound.to_confirm = outcome, asked
+        bound.confirmed = " ".join(sorted(confirmed(typed) & {doubt.mark for doubt in doubts.values()}))
         if not bound.errors:
             bound.values = self._visible_values(reading)
         return bound
@@ -145,9 +151,9 @@ class TaskForm:
         everything = {**reading.variables, **reading.values}
         for node, scope in reading.tree.in_scope(reading.by_node, everything):
             value = reading.by_node.get(node.id)
-            if not node.field.checks or node.row or value is None or node.id in reading.hidden:
+            if node.row or value is None or node.id in reading.hidden:
                 continue
-            doubt = doubt_about(node.field.checks, node.id, value, scope, evaluate=self._evaluate, say=self._text)
+            doubt = self._doubter.about(node, value, scope)
             if doubt is not None:
                 yield node.id, doubt
 
@@ -191,7 +197,7 @@ class TaskForm:
                 self._records[entry.search], entry.name, reading.shown, label=entry.label
             )
             return lookup.value
-        return read_value(entry, reading.shown, self._options(entry, reading), self._today)
+        return read_value(entry, reading.shown, self._options(entry, reading))
 
     def _is_empty_row(self, row: Node, reading: _Reading) -> bool:
         """Tell whether nothing was typed into a row that can be dropped."""
@@ -303,6 +309,7 @@ class TaskForm:
             base=node.base,
             filled=reading.filled.get(node.id),
             asked=node.id in reading.asked,
+            nearest=reading.nearest.get(node.id),
             lookup=reading.lookups.get(node.id) or self._no_lookup(entry),
             children=tuple(self._control(child, reading, wrong, known) for child in node.children),
         )

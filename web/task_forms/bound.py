@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -49,6 +50,7 @@ class Control:
     lookup: Lookup | None = None  # of a search
     filled: Filled | None = None  # of a list into which lines were just pasted
     asked: bool = False  # the error is a question: the answer may be right
+    nearest: dt.date | None = None  # of a date beyond its limits: the day that would be taken
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
     note: str = ""  # of a row: markup that tells what it is about
 
@@ -121,6 +123,7 @@ class BoundForm:
     values: Mapping[str, object] = dataclasses.field(default_factory=dict)
     outcome: Option | None = None
     to_confirm: str = ""  # what is sent to say that the answers which are asked about are right
+    confirmed: str = ""  # of those that were said to be right before
     typed: Mapping[str, Sequence[str]] = dataclasses.field(default_factory=dict)  # after a submission: all that stands
 
     def walk(self) -> Iterator[Control]:

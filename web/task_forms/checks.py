@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import hashlib
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
@@ -9,6 +10,8 @@ from typing import Final
 
 SURE: Final = "sure"
 """Name of the entry by which a person says that the answers asked about are right."""
+SAID_BEFORE: Final = "sure_before"
+"""That by which a page that comes back for another reason remembers it."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 Say = Callable[[str, Mapping[str, object]], str]
 """Fills in the expressions of a text."""
@@ -30,6 +33,7 @@ class Doubt:
     message: str
     refuses: bool
     mark: str  # of this very answer: another one is asked about again
+    nearest: dt.date | None = None  # the day that would be taken instead
 
 
 def read_checks(found: object) -> tuple[Check, ...]:
@@ -48,15 +52,19 @@ def doubt_about(
     """Return the first condition that is true of an answer; one that cannot be worked out is not."""
     for check in checks:
         if evaluate(check.when, scope) is True:
-            message = say(check.say, scope)
-            told = f"{place}\n{value!r}\n{message}".encode()
-            return Doubt(message, check.refuses, hashlib.sha256(told).hexdigest()[:12])
+            return doubt(place, value, say(check.say, scope), refuses=check.refuses)
     return None
+
+
+def doubt(place: str, value: object, message: str, *, refuses: bool) -> Doubt:
+    """Return what is said of one answer at one place."""
+    told = f"{place}\n{value!r}\n{message}".encode()
+    return Doubt(message, refuses, hashlib.sha256(told).hexdigest()[:12])
 
 
 def confirmed(typed: Mapping[str, Sequence[str]]) -> frozenset[str]:
     """Return the marks of the answers that were said to be right."""
-    return frozenset(mark for texts in typed.get(SURE, ()) for mark in texts.split())
+    return frozenset(mark for name in (SURE, SAID_BEFORE) for texts in typed.get(name, ()) for mark in texts.split())
 
 
 def to_confirm(doubts: Iterable[Doubt], already: Collection[str]) -> str:

@@ -11,11 +11,13 @@ from functools import lru_cache
 from urllib.parse import quote
 
 from web.task_forms.checks import Check, read_checks
+from web.task_forms.limits import EARLIEST, TODAY, Limit, read_limits
 from web.task_forms.patterns import SafePattern, UnsafePattern
 
 MAX_FIELDS = 300
 MAX_DEPTH = 8
 CHOSEN = "chosen"  # part of the name under which a page keeps which button of an outcome was pressed last
+_NOT_PAST = (Limit(EARLIEST, TODAY),)
 _APART = 1_000  # more than a form has fields
 
 
@@ -82,7 +84,8 @@ class Field:
     pattern_message: str = ""
     text_kind: str = ""  # email or phone
     subtype: str = "date"  # of datetime: date, time, datetime
-    no_past: bool = False
+    limits: tuple[Limit, ...] = ()  # of a date
+    tells_day_off: bool = False
     options: tuple[Option, ...] = ()
     options_key: str = ""  # a variable that holds the options
     options_expression: str = ""
@@ -259,7 +262,8 @@ class _Reader:
             pattern_message=_text(own, "patternMessage"),
             text_kind=_text(validate, "validationType") if validate.get("validationType") in {"email", "phone"} else "",
             subtype=_text(component, "subtype") or "date",
-            no_past=component.get("disallowPassedDates") is True,
+            limits=read_limits(own) + (_NOT_PAST if component.get("disallowPassedDates") is True else ()),
+            tells_day_off=own.get("dayOff") is True,
             options=_options(component, needs_reason if isinstance(needs_reason, list) else []),
             options_key=_text(component, "valuesKey"),
             options_expression=_text(component, "valuesExpression"),

@@ -25,17 +25,18 @@ _NUMBER = re.compile(r"[+-]?\d+(\.\d+)?")
 _TIME = re.compile(r"([01]?\d|2[0-3])[:.]([0-5]\d)")
 _EMAIL = re.compile(r"[^@\s]{1,64}@[^@\s.]{1,63}(\.[^@\s.]{1,63}){1,5}")
 _PHONE = re.compile(r"\+?[0-9 ()-]{6,20}")
+_NAMES_YEAR = re.compile(r"ปี|พ\.ศ\.|\b[Yy]ear\b")
+_ENDS_AS_YEAR = re.compile(r"^ปี.*พ\.ศ\.\)?\s*$")
 _CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f]")
 
 
 @dataclass(frozen=True, slots=True)
 class Ask:
-    """One field with what was typed, its choices, and the day on which it is asked."""
+    """One field with what was typed, and its choices."""
 
     field: Field
     raw: Raw
     options: Sequence[Option]
-    today: dt.date
 
 
 class Wrong(Exception):
@@ -48,13 +49,13 @@ def clean_text(text: str) -> str:
     return unicodedata.normalize("NFC", text).replace("\u0e4d\u0e32", "\u0e33").strip()
 
 
-def read_value(field: Field, raw: Raw, options: Sequence[Option], today: dt.date) -> object:
+def read_value(field: Field, raw: Raw, options: Sequence[Option]) -> object:
     """Return the typed value of a field, None when it was left empty.
 
     Raises:
         Wrong: Something was typed that cannot be used.
     """
-    return _READERS[field.type](Ask(field, raw, options, today))
+    return _READERS[field.type](Ask(field, raw, options))
 
 
 def show_value(field: Field, value: object) -> dict[str, list[str]]:
@@ -119,9 +120,11 @@ def _number(ask: Ask) -> Decimal | None:
     if not typed:
         return None
     text = re.sub(r"[,\s\u00a0]", "", plain_digits(typed))
+    if _asks_for_year(field):
+        return _year(field, text)
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
         raise Wrong(_("%(label)s must be a number, like 1,250.50.", label=field.label))
-    number = Decimal(whole_year(int(text)) if _asks_for_year(field) and len(text) == _SHORT_YEAR else text)
+    number = Decimal(text)
     places = -int(number.as_tuple().exponent)
     if field.decimal_digits is not None and places > field.decimal_digits:
         raise Wrong(
@@ -136,10 +139,43 @@ def _number(ask: Ask) -> Decimal | None:
     return number
 
 
+def _year(field: Field, text: str) -> Decimal:
+    """Return a year that is asked for by itself; none is written with a comma."""
+    year = _buddhist(field, text)
+    if field.minimum is not None and year < field.minimum:
+        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=field.minimum))
+    if field.maximum is not None and year > field.maximum:
+        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=field.maximum))
+    return Decimal(year)
+
+
+def _buddhist(field: Field, text: str) -> int:
+    """Return a year of the Buddhist era in full."""
+    year = int(text) if text.isdecimal() and len(text) <= _MOST_DIGITS else 0
+    full = whole_year(year) if len(text) == _SHORT_YEAR and text.isdecimal() else year
+    if EARLIEST <= full + BUDDHIST_ERA <= LATEST:
+        raise Wrong(
+            _(
+                "%(label)s needs the year in the Buddhist era: %(christian)s is %(buddhist)s.",
+                label=field.label,
+                christian=text,
+                buddhist=full + BUDDHIST_ERA,
+            )
+        )
+    if not EARLIEST <= full <= LATEST:
+        raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
+    return full
+
+
 def _asks_for_year(field: Field) -> bool:
-    """Tell whether only a year of the Buddhist era can be meant: the limits leave nothing else."""
-    low, high = field.minimum, field.maximum
-    return low is not None and high is not None and EARLIEST <= low <= high <= LATEST
+    """Tell whether only a year of the Buddhist era can be meant: its limits, or its words, leave nothing else."""
+    limits = [limit for limit in (field.minimum, field.maximum) if limit is not None]
+    if not all(EARLIEST <= limit <= LATEST for limit in limits):
+        return False
+    words = f"{field.label} {field.prefix}"
+    if field.unit not in {"", "พ.ศ."}:
+        return False
+    return len(limits) > 1 or (_NAMES_YEAR if limits else _ENDS_AS_YEAR).search(words) is not None
 
 
 def _checkbox(ask: Ask) -> bool:
@@ -170,16 +206,12 @@ def _moment(ask: Ask) -> object:
         return None if time is None else f"{time:%H:%M:%S}"  # as FEEL's time() reads it
     date = _date(field, ask.raw)
     if field.subtype == "date":
-        if date and field.no_past and date < ask.today:
-            raise Wrong(_("%(label)s must be today or later.", label=field.label))
         return date
     time = _time(field, ask.raw)
     if date is None and time is None:
         return None
     if date is None or time is None:
         raise Wrong(_("%(label)s needs both date and time.", label=field.label))
-    if field.no_past and date < ask.today:
-        raise Wrong(_("%(label)s must be today or later.", label=field.label))
     return dt.datetime.combine(date, time, BANGKOK)
 
 
@@ -192,18 +224,7 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
         raise Wrong(_("%(label)s still needs: %(parts)s.", label=field.label, parts=", ".join(missing)))
     if not all(text.isdecimal() and len(text) <= _MOST_DIGITS for text in (day, month, year)):
         raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=field.label))
-    full = whole_year(int(year)) if len(year) == _SHORT_YEAR else int(year)
-    if EARLIEST <= full + BUDDHIST_ERA <= LATEST:
-        raise Wrong(
-            _(
-                "%(label)s needs the year in the Buddhist era: %(christian)s is %(buddhist)s.",
-                label=field.label,
-                christian=year,
-                buddhist=full + BUDDHIST_ERA,
-            )
-        )
-    if not EARLIEST <= full <= LATEST:
-        raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
+    full = _buddhist(field, year)
     try:
         return dt.date(full - BUDDHIST_ERA, int(month), int(day))
     except ValueError as error:

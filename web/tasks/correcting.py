@@ -15,16 +15,30 @@ from engine import RepairRefused, Task, TaskList
 from web import labels
 from web.access import signed_in
 from web.composition import Reading, reading, unit_of_work
-from web.page_forms import add_error, choice_field, choices, date_field, page_form, reason_field, schema, text_field
+from web.known_days import days_of_task
+from web.page_forms import (
+    Within,
+    add_error,
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    reason_field,
+    schema,
+    text_field,
+    years_away,
+)
 from web.sight import visible_task
 from web.task_forms import BoundForm, TaskForm, told
 from web.task_forms.decisions import OBSERVATIONS, is_decision
+from web.task_forms.limits import TODAY
 from web.task_forms.schema import set_apart
 from web.tasks.page import read_form
 from web.tasks.views import blueprint
 from workflows.organization.authority import CORRECTS
 from workflows.plans.corrections import correct, goes_the_same_way
 from workflows.plans.errors import NotCorrectable, ObservationRequired, ReasonRequired
+from workflows.plans.known_days import DAYS_BEFORE, PLAN_DAY
 from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.recalls import can_recall, recall
@@ -112,12 +126,14 @@ def _find(read: Reading, task: Task) -> Correction | None:
     words[decision.outcome] = labels.decision_word(view)
     is_open = found.is_open and named == str(decision.id)
     why = reason_field(_("Why it is taken back"), hint=_("The unit and the other bodies read this."))
+    fields = _fields(words, asked, are_many=len(recorded) > 1, body=decision.body)
+    plans = [one.document.plan_key for one in recorded if one.document]
     return Correction(
         title=found.document.title if found.document else task.name,
         standing=view,
         is_open=is_open,
         words=words,
-        form=page_form(read, schema("correction", *_fields(words, asked, are_many=len(recorded) > 1))),
+        form=page_form(read, schema("correction", *fields), days=days_of_task(read, task, plans=plans)),
         recall=page_form(read, set_apart(schema("recall", why))),
         can_recall=is_open and can_recall(read, task, decision),
     )
@@ -133,12 +149,12 @@ def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, s
     return words, {control.field.key for control in controls}
 
 
-def _fields(words: Mapping[str, str], asked: set[str], *, are_many: bool) -> list[dict[str, object]]:
+def _fields(words: Mapping[str, str], asked: set[str], *, are_many: bool, body: str) -> list[dict[str, object]]:
     for_all = _("Another number or date holds for all plans of this meeting.") if are_many else ""
     area = {"type": "textarea"}
     own = {
         "meeting_no": text_field("meeting_no", _("Number of the meeting"), hint=for_all, longest=40),
-        "meeting_date": date_field("meeting_date", _("Day of the resolution")),
+        "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(body)),
         OBSERVATIONS: text_field(OBSERVATIONS, _("Observations, one a line"), longest=20_000, required=False) | area,
     }
     return [
@@ -147,6 +163,12 @@ def _fields(words: Mapping[str, str], asked: set[str], *, are_many: bool) -> lis
         text_field("comment", _("Reason or opinion"), longest=5_000, required=False) | area,
         reason_field(_("Why it is corrected"), hint=_("The unit and the other bodies read this.")),
     ]
+
+
+def _limits(body: str) -> Within:
+    """Return between which days a body can have resolved."""
+    before = [f"{PLAN_DAY}{day}" for day in DAYS_BEFORE.get(body, ())]
+    return {"earliest": [*before, years_away(-5), years_away(-1, ask=True)], "latest": TODAY}
 
 
 def _page(

@@ -21,6 +21,7 @@ from web.effects import Shown as EffectsShown
 from web.formatting import bangkok_date
 from web.holders import holders_of
 from web.identity import Capacity, SignedIn
+from web.known_days import days_of_task
 from web.panels import Panel, Subject
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
@@ -103,6 +104,7 @@ def read_form(read: Reading, task: Task) -> TaskForm | None:
         evaluate=evaluate,
         today=bangkok_date(read.now),
         references=lambda kind: panels.references(read, task, kind),
+        days=days_of_task(read, task),
     )
 
 

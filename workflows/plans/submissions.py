@@ -15,6 +15,7 @@ from workflows.plans.documents import find_document, find_edition, get_edition, 
 from workflows.plans.enclosures import INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from workflows.plans.inputs import ACCEPT, is_signed
+from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.papers import DECIDED, papers_of
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
@@ -112,10 +113,11 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
     document = _document(session, event)
     cycle = session.get(Cycle, document.cycle_id) if document is not None else None
     held = day(event.variables, "meeting_date")
-    if cycle is not None and held is not None and (held - as_day(now)).days < cycle.notice_days:
+    if cycle is not None and held is not None and held < (first := first_meeting_day(cycle, as_day(now))):
         raise NoticeTooShort(
             f"Expected at least {cycle.notice_days} days before the meeting, but it is on {held.isoformat()}.",
             days=cycle.notice_days,
+            first=first,
         )
 
 

@@ -17,6 +17,7 @@ _NO_NAME: Final = re.compile(rf"[^\w{THAI_MARKS}]+")
 _PLAIN: Final = re.compile(ONE_WORD)
 _EXPRESSIONS: Final = frozenset({"hide", "source", "valuesExpression", "when", "text", "say"})
 """Where a form's JSON holds expressions, or texts with expressions in braces."""
+_LIMITS: Final = frozenset({"earliest", "latest"})
 _TEXTS: Final = frozenset({"text", "say"})
 _IN_BRACES: Final = re.compile(r"\{\{.+?\}\}")
 _NAMES: Final = frozenset({"reason", "valuesKey"})
@@ -60,7 +61,7 @@ def asks(expression: str, name: str) -> bool:
 
 def _inside(name: str, value: object) -> list[dict[str, Any]]:
     """Return what a value of a component's JSON holds that may ask for answers; its components are looked at apart."""
-    found = value if name == "checks" and isinstance(value, list) else [value]
+    found = value if name in {"checks", *_LIMITS} and isinstance(value, list) else [value]
     return [inner for inner in found if isinstance(inner, dict)]
 
 
@@ -77,12 +78,17 @@ def rename(document: FormDocument, old: str, new: str) -> None:
     def follow(text: str) -> str:
         return found.sub(lambda match: match[0] if match[0].startswith('"') else spelled(new), text)
 
+    def follow_day(day: object) -> object:
+        return follow(day) if isinstance(day, str) and day.startswith("=") else day
+
     def visit(holder: dict[str, Any]) -> None:
         for name, value in list(holder.items()):
             for inner in _inside(name, value):
                 visit(inner)
             if name in _NAMES and value == old:
                 holder[name] = new
+            elif name in {"day", *_LIMITS}:
+                holder[name] = [*map(follow_day, value)] if isinstance(value, list) else follow_day(value)
             elif name in _EXPRESSIONS and isinstance(value, str):
                 is_text = name in _TEXTS and not value.startswith("=")
                 holder[name] = _IN_BRACES.sub(lambda match: follow(match[0]), value) if is_text else follow(value)

@@ -25,6 +25,7 @@ from web.processes.forms.kinds import (
     name_place,
     names_beside,
 )
+from web.processes.forms.limits import LIMITS, limit_rows, limits_field, write_limits
 from web.processes.forms.names import LONGEST_NAME, is_usable, made_name, rename
 from web.processes.forms.options import option_rows, options_field, options_problem, write_options
 from web.task_forms import BoundForm
@@ -43,6 +44,7 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "unit": ("appearance", "suffixAdorner"),
     "subtype": ("subtype",),
     "not_past": ("disallowPassedDates",),
+    "day_off": ("saanphaen", "dayOff"),
     "shown": ("conditional", "hide"),
     "source": ("saanphaen", "source"),
     "paste": ("saanphaen", "paste"),
@@ -92,6 +94,8 @@ def change_part(document: FormDocument, part: Part, values: Settings) -> None:
         _write(component, _PLACES[name], new[name])
     if CHECKS in values:
         write_checks(component, _rows(values, CHECKS))
+    if LIMITS in values:
+        write_limits(component, _rows(values, LIMITS))
     if "label" in new or "subtype" in new:
         _write(component, (label_place(component),), label)
     if "options" in values:
@@ -122,6 +126,7 @@ def _known(document: FormDocument, part: Part) -> dict[str, Any]:
         "name": name_of(component),
         "options": [*option_rows(component), {}],  # an empty one for the next, where no script can add it
         CHECKS: [*check_rows(component), {}],
+        LIMITS: [*limit_rows(component), {}],
         "inside": part.inside,
         "places": _places(document, part),
         "conditions": conditions_for(document, part, str(found["shown"] or "")),
@@ -133,6 +138,8 @@ def _asked(document: FormDocument, part: Part) -> list[Mapping[str, object]]:
     component = part.component
     kind = kind_of(component)
     fields = [*_words(kind), *_own(kind, component)]
+    if kind == "datetime" and component.get("subtype") != "time":
+        fields += [_tick("day_off", _("Point out a day off")), limits_field(document, part)]
     rest: list[Mapping[str, object]] = []
     if kind not in WITHOUT_ANSWER:
         hint = _("Conditions and later steps ask for the answer by it. Left empty, it is made of the label.")
