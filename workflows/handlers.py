@@ -12,6 +12,7 @@ from workflows.plans import bundles, consultations, cycles, decisions, documents
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
+from workflows.plans.sendings import has_newer_draft
 from workflows.plans.states import Body, EditionState, Level, Outcome, Presence, Sector, Subject
 from workflows.plans.values import code, mapping, number, text
 
@@ -287,13 +288,13 @@ class Handlers:
         }
 
     def keep_answers(self, context: HandlerContext) -> Answer:
-        """Keep the answers."""
-        consultation, _ = _consultation(context)
+        """Keep the answers; the draft is sent anew where they ask for it, or where a newer one would stay behind."""
+        consultation, document = _consultation(context)
         answers = context.variables.get("answers")
         must_amend = consultations.keep_answers(
             context.session, consultation, answers, actor=context.actor, now=context.now
         )
-        return {"must_amend": must_amend}
+        return {"must_amend": must_amend or has_newer_draft(context.session, document, consultation.edition_number)}
 
     def close_consultation(self, context: HandlerContext) -> Answer:
         """Close the round."""

@@ -7,14 +7,14 @@ import io
 from collections.abc import Mapping
 from pathlib import Path
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 
 from engine import Actor, ProcessEngine, Task
 from tests.support.clock import ManualClock
 from workflows.files.store import DirectoryStore
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle, UnitOfCycle
-from workflows.plans.models import Document
+from workflows.plans.models import Decision, Document
 from workflows.plans.states import CycleKind, FileRole, Level
 from workflows.plans.steps import usual_calendar
 from workflows.plans.values import mapping, text
@@ -100,8 +100,10 @@ class Story:
     def upload(self, unit: str, *roles: FileRole) -> int:
         """Upload files to the working edition of a unit's plan, all of a package unless said; returns its number."""
         edition = None
+        with self.engine.reading() as read:
+            returns = read.session.scalar(select(func.count()).where(Decision.outcome == "return")) or 0
         for role in roles or PACKAGE:
-            stored = self.store.put(io.BytesIO(A_PDF))
+            stored = self.store.put(io.BytesIO(A_PDF + b"%mended\n" * returns))
             with self.engine.unit_of_work(Actor("planner", "planner")) as uow:
                 edition = commands.attach_file(uow, self.key(unit), stored, name="แผน.pdf", role=role).edition
         assert edition is not None

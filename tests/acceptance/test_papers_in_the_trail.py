@@ -17,7 +17,7 @@ from workflows.plans.package import kept_with
 from workflows.plans.queries import handed_in, plan_page
 from workflows.plans.states import FileRole
 
-BOOK = hashlib.sha256(A_PDF).hexdigest()
+BOOKS = {1: hashlib.sha256(A_PDF).hexdigest(), 2: hashlib.sha256(A_PDF + b"%mended\n").hexdigest()}
 
 
 def exported(story: Story, kind: str) -> list[dict[str, Any]]:
@@ -54,7 +54,7 @@ def test_the_export_proves_which_book_was_signed(story: Story) -> None:
     ]
     assert [one["body"] for one in decided] == ["province_committee", "governor", "central_team", "governor"]
     for line in (*sent, *decided):
-        assert {"role": "plan", "name": "แผน.pdf", "sha256": BOOK} in line["files"]
+        assert {"role": "plan", "name": "แผน.pdf", "sha256": BOOKS[line["edition"]]} in line["files"]
         listed = "\n".join(sorted(f"{file['role']}\t{file['name']}\t{file['sha256']}" for file in line["files"]))
         assert line["hash"] == hashlib.sha256(listed.encode()).hexdigest() == edition(story, line["edition"]).hash
 
@@ -108,7 +108,9 @@ def test_what_lay_before_the_screener_stays(story: Story) -> None:
         commands.detach_file(uow, seen)
     with story.engine.unit_of_work(PLANNER) as uow:
         commands.detach_file(uow, later)
-    assert exported(story, "edition_decided")[-1]["kept"] == [{"role": "minutes", "name": "ตามไป.pdf", "sha256": BOOK}]
+    assert exported(story, "edition_decided")[-1]["kept"] == [
+        {"role": "minutes", "name": "ตามไป.pdf", "sha256": BOOKS[1]}
+    ]
 
 
 def test_each_submission_keeps_its_own_letter(story: Story) -> None:

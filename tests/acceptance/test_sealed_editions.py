@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from threading import Barrier
 from typing import TypeVar
 
@@ -18,7 +18,7 @@ from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
 from workflows.plans import commands
 from workflows.plans.documents import files_of, get_document, get_edition, hash_of
 from workflows.plans.errors import EditionFrozen, ReasonRequired
-from workflows.plans.models import Decision, Document, Edition, Sending
+from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending
 from workflows.plans.sendings import standing_return
 from workflows.plans.showing import ShownChanged, ensure_shown, shown_by
 from workflows.plans.states import EditionState, FileRole, Outcome
@@ -124,6 +124,57 @@ def test_the_database_itself_keeps_what_was_sent(story: Story, statement: str) -
 
     with pytest.raises(DBAPIError, match=r"do(es)? not change|append-only"), story.engine.unit_of_work(PLANNER) as uow:
         uow.session.execute(text(statement))
+
+
+def _keep_with_plan(story: Story, name: str) -> int:
+    stored = story.store.put(io.BytesIO(A_PDF))
+    with story.engine.unit_of_work(PLANNER) as uow:
+        kept = commands.attach_file(uow, story.key(LAMPANG), stored, name=name, role=FileRole.SURVEY, to_edition=False)
+    return kept.file_id
+
+
+def test_the_database_itself_keeps_a_late_file_once_a_body_has_decided_with_it(story: Story) -> None:
+    story.open_cycle(LAMPANG)
+    story.to_committee(LAMPANG)
+    story.clock.advance(minutes=1)
+    before = _keep_with_plan(story, "ก่อนมติ.pdf")
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    story.clock.advance(minutes=1)
+    after = _keep_with_plan(story, "หลังมติ.pdf")
+
+    for statement in ("DELETE FROM plan_file", "UPDATE plan_file SET sha256 = 'x'"):
+        with story.engine.unit_of_work(PLANNER) as uow:
+            uow.session.execute(text(f"{statement} WHERE id = {after}"))
+        with pytest.raises(DBAPIError, match="do not change"), story.engine.unit_of_work(PLANNER) as uow:
+            uow.session.execute(text(f"{statement} WHERE id = {before}"))
+
+
+def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_them(story: Story) -> None:
+    """Between the governor's comparison and his commit, one file is to be taken out and another added."""
+    story.open_cycle(LAMPANG)
+    story.to_committee(LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    story.clock.advance(minutes=1)
+    shown = _keep_with_plan(story, "เห็น.pdf")
+    task = story.task("sign_submission", LAMPANG)
+    with story.engine.reading() as read:
+        seen = shown_by(read.session, task)
+
+    def remove() -> None:
+        with story.engine.unit_of_work(PLANNER) as uow:
+            commands.detach_file(uow, shown)
+
+    with ThreadPoolExecutor(2) as pool, story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
+        ensure_shown(uow.session, uow.tasks.hold(task.id), seen)
+        removed, added = pool.submit(remove), pool.submit(_keep_with_plan, story, "ไม่เห็น.pdf")
+        assert not wait([removed, added], timeout=0.3).done
+        uow.tasks.complete(task.id, LETTER | {"outcome": "sign"}, outcome="sign")
+
+    assert isinstance(removed.exception(), EditionFrozen)
+    with story.engine.reading() as read:
+        signed = document(story, read.session).submitted_at
+        files = [read.session.get_one(PlanFile, one) for one in (shown, added.result())]
+        assert [file.uploaded_at > signed for file in files] == [False, True]
 
 
 def test_a_repair_that_names_another_edition_seals_it(story: Story) -> None:

@@ -87,6 +87,11 @@ class Bodies(Story):
             self._browsers[office] = self.product.browser(self.product.holder(office).actor.id, office)
         return self._browsers[office]
 
+    def pass_days(self, days: int) -> None:
+        """Let days go by; everybody signs in anew."""
+        self.clock.advance(days=days)
+        self._browsers.clear()
+
     def page(self, task: Task, below: str = "") -> TestResponse:
         """Return a page of a task as its body sees it."""
         return self.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}{below}")

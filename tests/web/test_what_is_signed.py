@@ -166,13 +166,18 @@ def test_nobody_seals_files_that_her_page_did_not_show(story: Bodies) -> None:
 
 def test_a_better_book_is_not_sealed_beside_the_old_one_without_a_word(story: Bodies) -> None:
     add(story, "แผนลำปาง.pdf")
-    add(story, "แผนลำปาง.pdf", text="ดีกว่า")
+    with story.engine.unit_of_work() as uow:  # as drafts were stored before an upload replaced its namesake
+        book = uow.session.scalars(select(PlanFile)).one()
+        twin = {column.name: getattr(book, column.name) for column in PlanFile.__table__.columns}
+        uow.session.add(PlanFile(**twin | {"id": None}))
     task, sent = opened(story, "draft")
 
     refused = story.post(task, "/complete", sent | {"v:comment": "ร่างแรก"})
 
     assert "ไฟล์ชื่อซ้ำกัน: แผนลำปาง.pdf" in refusal(refused)
-    take_out(story, "แผนลำปาง.pdf")
+    add(story, "แผนลำปาง.PDF", text="ดีกว่า")
+    assert "แทนที่ไฟล์เดิมที่ชื่อเดียวกันแล้ว" in story.page(task).text
+    assert list(files(story.page(task))) == ["แผนลำปาง.pdf"]
     assert "ฉบับนี้มี" not in story.page(task).text
     add(story, "แผนลำปาง ใหม่.pdf")
     assert "เล่มแผนมากกว่าหนึ่งไฟล์: แผนลำปาง.pdf, แผนลำปาง ใหม่.pdf" in story.page(task).text
@@ -255,3 +260,105 @@ def test_an_upgrade_gives_a_closed_round_the_edition_back_that_it_was_on(story: 
     with database.connect() as connection:
         assert connection.execute(select(Consultation.edition_number, Consultation.amended_number)).all() == [(1, 2)]
     database.dispose()
+
+
+def reason_label(page: TestResponse) -> str:
+    (field,) = html.fromstring(page.text).xpath('//textarea[@name="v:comment"]/@id')
+    return words(page, f'//label[@for="{field}"]')
+
+
+def before_the_button(page: TestResponse) -> str:
+    return words(page, '//form//*[@aria-live]/p[contains(@class, "notice-due")]')
+
+
+@pytest.mark.parametrize("opinions", [1, 0])
+def test_a_draft_that_came_during_the_consultation_is_chosen_or_left_with_a_reason(story: Bodies, opinions) -> None:
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
+    meeting = {"meeting_date": story.product.day(7), "place": "หอประชุม", "channel": "onsite"}
+    story.do("plan_meeting", meeting | {"invitations": [{"sector": "civil", "name": "เครือข่าย"}]}, unit=LAMPANG)
+    story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
+    add(story, "หนึ่ง.pdf", text="ดีกว่า")
+    said = [{"sector": "civil", "text": "ขอเพิ่มพื้นที่"}] * opinions
+    story.do("hold_meeting", {"held_on": story.product.day(7), "opinions": said, "summary": "สรุป"}, unit=LAMPANG)
+    if "answer" in story.open(LAMPANG):
+        rows = story.task("answer", LAMPANG).variables["unanswered"]
+        answers = [{"id": row["id"], "disposition": "declined", "reason": "นอกพื้นที่"} for row in rows]
+        story.do("answer", {"answers": answers}, unit=LAMPANG)
+
+    task, sent = opened(story, "amend_draft")
+    assert sent["v:edition"] == "2"
+    assert "ไม่บังคับ" in reason_label(story.page(task))
+    asked = story.page(task, "/enclosures?v:edition=1").text
+    assert "ฉบับที่ 2 ใหม่กว่า" in asked
+    assert "hx-swap-oob" in asked
+    assert "ไม่บังคับ" not in asked
+    refused = story.send(task, {"v:edition": "1"})
+    assert "ฉบับที่ 2 ใหม่กว่า" in refusal(refused)
+    assert "ไม่บังคับ" not in reason_label(refused)
+    assert story.send(task, {"v:edition": "1", "v:comment": "ฉบับใหม่ยังไม่เสร็จ"}).status_code == 303
+    committee, _sent = opened(story, "committee_resolution")
+    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in before_the_button(story.page(committee))
+
+
+def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_auditor(story: Bodies) -> None:
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
+    meeting = {"meeting_date": story.product.day(4), "place": "หอประชุม", "channel": "onsite"}
+    story.do("plan_meeting", meeting | {"invitations": [{"sector": "civil", "name": "เครือข่าย"}]}, unit=LAMPANG)
+    signing = story.task("sign_invitation", LAMPANG)
+    assert words(story.page(signing), "//*[@data-notice]").endswith("ล่วงหน้า 4 วัน รอบนี้กำหนดไว้อย่างน้อย 3 วัน")
+    story.pass_days(2)
+    late = words(story.page(signing), "//*[@data-notice]")
+    assert "6 มีนาคม 2569" in late
+    assert "ล่วงหน้า 2 วัน รอบนี้กำหนดไว้อย่างน้อย 3 วัน โปรดส่งกลับ" in late
+    story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
+    story.pass_days(1)
+    story.do("hold_meeting", {"held_on": story.product.day(), "opinions": [], "summary": "สรุป"}, unit=LAMPANG)
+    if "answer" in story.open(LAMPANG):
+        story.do("answer", {"answers": []}, unit=LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+
+    signer = story.page(opened(story, "sign_submission")[0])
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
+    screener = story.page(story.task("screen", plan=LAMPANG))
+    auditor = story.browser("auditor@TH").get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
+
+    assert "ไม่บังคับ" not in reason_label(signer), "forms and minutes are missing"
+    for page in (signer, screener, auditor):
+        told = words(page, "//main")
+        assert "เชิญเมื่อ 4 มีนาคม 2569 ให้ประชุมวันที่ 6 มีนาคม 2569" in told
+        assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told
+
+
+def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correction(story: Bodies) -> None:
+    def following() -> str:
+        page = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}")
+        return words(page, '//section[@class="waits"]/p')
+
+    to_the_signature(story)
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
+    assert following().startswith("ขั้นต่อไป: ประกาศ")
+    story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
+    assert following() == "ขั้นต่อไป: ส่งแผน (หากแก้สาระสำคัญ ต้องรับฟังความคิดเห็นก่อน)"
+
+    add(story, "หนึ่ง.pdf")
+    assert "ฉบับที่ 2" in refusal(story.send(story.task("correct", LAMPANG), {"v:edition": "2"}))
+    add(story, "หนึ่ง.pdf", text="แก้แล้ว")
+    assert story.send(story.task("correct", LAMPANG), {"v:edition": "2"}).status_code == 303
+    assert following() == "ขั้นต่อไป: ส่วนกลางพิจารณา"
+
+
+def test_a_namesake_of_the_plan_as_a_whole_gives_way_until_it_has_gone_on(story: Bodies) -> None:
+    def kept() -> int:
+        with story.engine.reading() as read:
+            return len(read.session.scalars(select(PlanFile.id).where(PlanFile.edition_id.is_(None))).all())
+
+    add(story, "สำรวจ.pdf", "survey", keep="plan")
+    add(story, "สำรวจ.pdf", "survey", keep="plan", text="สอง")
+    assert kept() == 1
+    to_the_signature(story)
+    add(story, "สำรวจ.pdf", "survey", keep="plan", text="สาม")
+
+    assert kept() == 2
+    assert "ยังมี “สำรวจ.pdf” อีกไฟล์หนึ่ง" in story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}").text

@@ -8,6 +8,7 @@ from web.plans.beside import register
 from web.plans.circulars import circular_panel
 from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
+from web.plans.notice import notice_panel
 from web.plans.observations import remarks
 from web.plans.readers import readers
 from web.plans.views import blueprint
@@ -22,6 +23,7 @@ def install_panels(panels: Panels) -> None:
     register(panels)
     panels.add_panel(dossier_panel, order=6)
     panels.add_panel(circular_panel, order=6)
+    panels.add_panel(notice_panel, order=2)
     panels.add_row_notes(dossier_rows)
 
 

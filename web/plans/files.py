@@ -211,6 +211,7 @@ def _accepted(key: str, uploaded: Sequence[Uploaded]) -> AnyResponse:
             len(uploaded),
             edition=edition,
         )
+    told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
     if not request.headers.get("HX-Request"):
         flash(told, "done")
         return redirect(_back(key, edition), code=303)
@@ -221,6 +222,13 @@ def _accepted(key: str, uploaded: Sequence[Uploaded]) -> AnyResponse:
         added = {"kind": "edition", "value": str(edition), "label": labels.get(edition, str(edition))}
         answer.headers["HX-Trigger"] = json.dumps({"reference-added": added})
     return answer
+
+
+def _told_namesake(file: Uploaded) -> str:
+    if file.replaced:
+        return str(_("“%(name)s” has replaced the file of the same name.", name=file.name))
+    told = _("Another “%(name)s” stays beside it: it is of another kind, or was sent on already.", name=file.name)
+    return str(told)
 
 
 def _refused(key: str, wanted: Wanted, problems: Sequence[UploadProblem], *, status: int = 422) -> AnyResponse:

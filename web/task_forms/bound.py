@@ -52,6 +52,7 @@ class Control:
     asked: bool = False  # the error is a question: the answer may be right
     nearest: dt.date | None = None  # of a date beyond its limits: the day that would be taken
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
+    needed: bool = False  # by what stands beside the form, although the form itself does not ask for it
     note: str = ""  # of a row: markup that tells what it is about
 
     def value(self, part: str = "") -> str:

@@ -21,4 +21,4 @@ def enclosures(task_id: str) -> str:
         task = visible_task(read, current_user, task_id)
         form = read_form(read, task)
         bound = form.open(task.variables, request.args.to_dict(flat=False)) if form else None
-        return render_template("tasks/_enclosures.html", lacking=lacking_of(read, task, bound), task=task)
+        return render_template("tasks/_enclosures.html", lacking=lacking_of(read, task, bound), task=task, anew=True)

@@ -6,16 +6,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
+from flask_login import current_user
 
 from engine import Task
 from web import labels
 from web.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
+from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
 from workflows.plans.doubles import named_twice, rival_books
 from workflows.plans.enclosures import Demand, SendingStep, missing_at
-from workflows.plans.models import Edition
+from workflows.plans.models import Document, Edition
+from workflows.plans.reach import READS, Stage, reader_of
+from workflows.plans.sendings import left_behind, reason_asked, stays_in_consultation
 from workflows.plans.states import FileRole
 
 
@@ -26,16 +30,18 @@ class Lacking:
     words: str
     field: str = ""  # name of the field that chooses the edition
     html_id: str = ""
+    reason: Control | None = None  # the field for a reason; it knows whether one is needed
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
-    """Return what the chosen edition lacks; None where the step sends no edition on."""
+    """Return what the chosen edition lacks, and mark the field for a reason where that makes one needed."""
     if form is None:
         return None
-    choice = edition_choice(form)
-    if choice is None:
-        return Lacking(_lacks(read, task, str(task.variables.get("edition") or ""), form))
-    return Lacking(_lacks(read, task, choice.value(), form), choice.field.name, choice.first_input_id)
+    choice, reason = edition_choice(form), _reason_control(form)
+    words, needs_reason = _lacks(read, task, choice.value() if choice else str(task.variables.get("edition")), form)
+    if reason is not None:
+        reason.needed = needs_reason
+    return Lacking(words, choice.field.name, choice.first_input_id, reason) if choice else Lacking(words)
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:
@@ -51,6 +57,33 @@ def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> 
     return str(_("Still missing: %(names)s. Write in “%(field)s” why it goes without, or return the plan.", **facts))
 
 
+def told_reason(refused: DomainError, form: BoundForm | None) -> str:
+    """Return why an edition goes on only with a reason."""
+    facts = {"number": refused.facts["edition"], "last": refused.facts.get("last"), "field": reason_field(form)}
+    if refused.facts["why"] == "older":
+        told = _(
+            "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, "
+            "or write in “%(field)s” why the older one goes.",
+            **facts,
+        )
+    elif refused.facts["why"] == "newer":
+        told = _(
+            "Edition %(last)s is newer and would stay behind. Choose it, "
+            "or write in “%(field)s” why edition %(number)s goes.",
+            **facts,
+        )
+    elif refused.facts["why"] == "copy":
+        told = _(
+            "Edition %(number)s is a copy of the returned one. Exchange a file, or say why in “%(field)s”.", **facts
+        )
+    else:
+        told = _(
+            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why it goes again as it is.",
+            **facts,
+        )
+    return str(told)
+
+
 def told_twice(names: Sequence[str]) -> str:
     """Return which names stand twice in an edition, and what to do."""
     told = _("This edition holds more than one file called: %(names)s. Leave one, then send.", names=", ".join(names))
@@ -59,8 +92,8 @@ def told_twice(names: Sequence[str]) -> str:
 
 def reason_field(form: BoundForm | None) -> str:
     """Return what the field is called in which somebody gives a reason."""
-    known = (control.field.label for control in form.walk() if control.field.key == "comment") if form else iter(())
-    return next(known, str(_("Reason")))
+    control = _reason_control(form)
+    return control.field.label if control is not None else str(_("Reason"))
 
 
 def edition_choice(form: BoundForm | None) -> Control | None:
@@ -74,14 +107,36 @@ def chosen_edition(form: BoundForm | None) -> int | None:
     return int(choice.value()) if choice is not None and choice.value().isdecimal() else None
 
 
-def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> str:
+def _reason_control(form: BoundForm | None) -> Control | None:
+    return next((control for control in form.walk() if control.field.key == "comment"), None) if form else None
+
+
+def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str, bool]:
+    """Return what is to be said of an edition, and whether it goes on only with a reason."""
     document = find_document(read.session, task.business_key) if task.business_key else None
     if document is None:
-        return ""
+        return "", False
+    step = SendingStep(task.process_id, task.element_id)
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
-    missing = missing_at(read.session, SendingStep(task.process_id, task.element_id), document, edition)
-    lines = [told_missing(missing, form) if missing else "", _doubles(read, edition) if edition is not None else ""]
-    return " ".join(filter(None, lines))
+    missing = missing_at(read.session, step, document, edition)
+    lines, asked = [told_missing(missing, form) if missing else ""], None
+    if edition is not None:
+        if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
+            asked = reason_asked(read.session, document, edition)
+        lines += [told_reason(asked, form) if asked else _newer(read, document, edition), _doubles(read, edition)]
+    return " ".join(filter(None, lines)), asked is not None or Demand.REASON in missing.values()
+
+
+def _newer(read: Reading, document: Document, edition: Edition) -> str:
+    """Tell those of its own unit, who alone know of working copies, that a newer draft does not go along."""
+    is_own = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
+    newer = left_behind(read.session, edition) if is_own else None
+    told = _(
+        "There is a newer draft, edition %(newer)s. It has not been sent on: this step is about edition %(number)s.",
+        newer=newer,
+        number=edition.number,
+    )
+    return str(told) if newer is not None else ""
 
 
 def _doubles(read: Reading, edition: Edition) -> str:

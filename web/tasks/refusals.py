@@ -8,7 +8,7 @@ from flask_babel import ngettext
 from web.errors import TEXTS, status_of
 from web.formatting import date_time
 from web.task_forms import BoundForm
-from web.tasks.enclosures import edition_choice, reason_field, told_missing, told_twice
+from web.tasks.enclosures import edition_choice, told_missing, told_reason, told_twice
 from workflows.errors import DomainError
 from workflows.plans.doubles import NamedTwice
 from workflows.plans.enclosures import EnclosuresMissing
@@ -28,8 +28,8 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
     if refused.code == "notice_too_short":
         return [_("Between today and the meeting there must be at least %(num)s days.", num=facts["days"])]
-    if refused.code == "reason_required" and facts.get("why") in {"returned", "older", "copy"}:
-        return [_told_reason(refused, form)]
+    if refused.code == "reason_required" and "why" in facts and "edition" in facts:
+        return [told_reason(refused, form)]
     return _told_plainly(refused)
 
 
@@ -44,27 +44,6 @@ def _told_plainly(refused: DomainError) -> list[str]:
         return [_("The cluster has signed: this input cannot go into this edition. Keep it for the next one.")]
     text = TEXTS[status_of(refused)]
     return [str(text.happened), str(text.todo)]
-
-
-def _told_reason(refused: DomainError, form: BoundForm | None) -> str:
-    """Return why an edition goes on only with a reason."""
-    facts = {"number": refused.facts["edition"], "last": refused.facts.get("last"), "field": reason_field(form)}
-    if refused.facts["why"] == "older":
-        told = _(
-            "Edition %(number)s is older than edition %(last)s, which was sent last. Choose a newer one, "
-            "or write in “%(field)s” why the older one goes.",
-            **facts,
-        )
-    elif refused.facts["why"] == "copy":
-        told = _(
-            "Edition %(number)s is a copy of the returned one. Exchange a file, or say why in “%(field)s”.", **facts
-        )
-    else:
-        told = _(
-            "Edition %(number)s was returned. Send a new one, or write in “%(field)s” why it goes again as it is.",
-            **facts,
-        )
-    return str(told)
 
 
 def _told_differences(change: Difference) -> list[str]:

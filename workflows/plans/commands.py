@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from workflows.clocks import OrganizationPositions, keep_counts
+from workflows.files.kinds import KIND_OF_TYPE
+from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
 from workflows.organization.directory import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
@@ -40,6 +42,8 @@ class Uploaded:
     edition: int | None
     sha256: str
     name: str
+    replaced: bool = False  # another file of its kind and name has given way
+    doubles: bool = False  # one of its name stays: of another kind, or sealed with the plan as a whole
 
 
 def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
@@ -177,10 +181,15 @@ def attach_file(
     edition = None
     if to_edition:
         edition = copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+    place = edition.id if edition is not None else None
+    called = clean_name(name, KIND_OF_TYPE[stored.media_type])
+    before = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
     file = files.add_file(
         uow.session, document, stored, name=name, role=role, edition=edition, actor=uow.actor, now=uow.now
     )
-    return Uploaded(file.id, edition.number if edition is not None else None, file.sha256, file.name)
+    after = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
+    number = edition.number if edition is not None else None
+    return Uploaded(file.id, number, file.sha256, file.name, replaced=bool(before - after), doubles=len(after) > 1)
 
 
 def begin_edition(uow: UnitOfWork, plan_key: str) -> int:

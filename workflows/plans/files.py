@@ -33,25 +33,22 @@ def add_file(
 ) -> PlanFile:
     """Attach a stored file to a draft edition, or to the plan as a whole; what is sent twice is there once.
 
-    It takes the place of a copy that has its kind and name.
+    It takes the place of a file of its kind and name, unless that one has gone to a body with the plan as a whole.
 
     Raises:
         EditionFrozen: The edition does not change any more.
     """
     if edition is not None:
         ensure_draft(session, edition)
+    else:
+        session.refresh(document, with_for_update=True)
     place = edition.id if edition is not None else None
     clean = clean_name(name, KIND_OF_TYPE[stored.media_type])
-    same = select(PlanFile).where(
-        PlanFile.document_id == document.id,
-        PlanFile.edition_id == place,
-        PlanFile.role == role,
-        PlanFile.name == clean,
-    )
-    for copy in session.scalars(same.where(PlanFile.copied)).all():
-        session.delete(copy)
-    session.flush()
-    known = session.scalar(same.where(PlanFile.sha256 == stored.sha256))
+    same = [one for one in namesakes(session, document, place, clean) if one.role == role]
+    known = next((one for one in same if one.sha256 == stored.sha256 and not one.copied), None)
+    for one in same:
+        if one is not known and (edition is not None or not went_with_an_edition(session, one)):
+            remove_file(session, one, now=now)
     if known is not None:
         return known
     file = PlanFile(
@@ -62,7 +59,7 @@ def add_file(
         media_type=stored.media_type,
         size=stored.size,
         sha256=stored.sha256,
-        uploaded_at=now if edition is not None else _after_signature(document, now),
+        uploaded_at=now if edition is not None else _after_sealing(session, document, now),
         uploaded_by=actor.id,
         capacity=actor.capacity,
     )
@@ -73,10 +70,18 @@ def add_file(
     return file
 
 
-def _after_signature(document: Document, now: dt.datetime) -> dt.datetime:
-    """Return when a file comes to the plan: an upload that has waited for a signature began before it."""
-    signed = document.submitted_at
-    return now if signed is None or now > signed else signed + dt.timedelta(microseconds=1)
+def namesakes(session: Session, document: Document, edition_id: int | None, name: str) -> list[PlanFile]:
+    """Return the files of an edition, or of the plan as a whole, that are called so, in capitals or not."""
+    here = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id == edition_id)
+    return [file for file in session.scalars(here.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
+
+
+def _after_sealing(session: Session, document: Document, now: dt.datetime) -> dt.datetime:
+    """Return when a file comes to the plan: an upload that has waited for a signature or a decision began before it."""
+    until = sealed_until(session, document)
+    if until is None or (now >= until and now != document.submitted_at):
+        return now
+    return until + dt.timedelta(microseconds=1)
 
 
 def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:

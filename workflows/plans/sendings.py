@@ -10,11 +10,11 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.files.errors import FileRefused
-from workflows.plans.documents import files_of, seal
+from workflows.plans.documents import files_of, find_edition, seal
 from workflows.plans.doubles import ensure_named_once
-from workflows.plans.enclosures import SENDING_STEPS, SendingStep, ensure_enclosed
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep, ensure_enclosed
 from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, Sending, Step
+from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.papers import SENT, papers_of
 from workflows.plans.states import EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import text
@@ -29,7 +29,7 @@ def send_on(
         FileRefused: It has no files.
         NamedTwice: Some of its files cannot be told apart.
         EnclosuresMissing: It lacks what the step asks for.
-        ReasonRequired: A body has returned it, or a newer one was sent last, and nobody says why it goes on.
+        ReasonRequired: A body has returned it, or there is a newer one, and nobody says why it goes on.
     """
     if not files_of(session, edition):
         raise FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
@@ -37,27 +37,47 @@ def send_on(
     reason = _reason(event)
     step = SendingStep(event.process_id, event.element_id)
     missing = ensure_enclosed(session, step, document, edition, reason=reason)
-    if not reason and returned(session, document, edition) is not None:
-        raise ReasonRequired(
-            f"Expected a reason why edition {edition.number} goes unchanged to those who returned it, but got none.",
-            edition=edition.number,
-            why="returned",
-        )
-    last = sent_last(session, document)
-    if not reason and last is not None and edition.number < last:
-        raise ReasonRequired(
-            f"Expected a reason why edition {edition.number} goes on after the newer edition {last}, but got none.",
-            edition=edition.number,
-            last=last,
-            why="older",
-        )
-    if not reason and _is_a_returned_copy(session, document, edition):
-        raise ReasonRequired(
-            f"Expected a reason why edition {edition.number} is but a copy of the one that was returned, but got none.",
-            edition=edition.number,
-            why="copy",
-        )
+    if not reason and (asked := reason_asked(session, document, edition)) is not None:
+        raise asked
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+
+
+def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
+    """Return why an edition is sent on only with a reason, whatever files it has; None where it needs none."""
+    number = edition.number
+    if returned(session, document, edition) is not None:
+        told = f"Expected a reason why edition {number} goes unchanged to those who returned it, but got none."
+        return ReasonRequired(told, edition=number, why="returned")
+    last = sent_last(session, document)
+    if last is not None and number < last:
+        told = f"Expected a reason why edition {number} goes on after the newer edition {last}, but got none."
+        return ReasonRequired(told, edition=number, last=last, why="older")
+    if _is_a_returned_copy(session, document, edition):
+        told = f"Expected a reason why edition {number} is but a copy of the one that was returned, but got none."
+        return ReasonRequired(told, edition=number, why="copy")
+    if (newer := left_behind(session, edition)) is not None:
+        told = f"Expected a reason why edition {number} goes on and the newer draft {newer} does not, but got none."
+        return ReasonRequired(told, edition=number, last=newer, why="newer")
+    return None
+
+
+def left_behind(session: Session, edition: Edition) -> int | None:
+    """Return the number of a newer draft that holds other files than an edition; None where there is none."""
+    filled = select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists()
+    newer = select(Edition.number).where(Edition.document_id == edition.document_id, Edition.number > edition.number)
+    differs = newer.where(Edition.state == EditionState.DRAFT, Edition.hash != edition.hash, filled)
+    return session.scalar(differs.order_by(Edition.number.desc()).limit(1))
+
+
+def has_newer_draft(session: Session, document: Document, number: int | None) -> bool:
+    """Tell whether a draft would stay behind if the edition of this number went on."""
+    edition = find_edition(session, document, number) if number is not None else None
+    return edition is not None and left_behind(session, edition) is not None
+
+
+def stays_in_consultation(session: Session, step: SendingStep, document: Document, edition: Edition) -> bool:
+    """Tell whether a meeting is called on the edition that came to it, so that nothing is sent on."""
+    return step == MEETING and edition.state != EditionState.DRAFT and edition.number == sent_last(session, document)
 
 
 def hand_in(
@@ -156,8 +176,7 @@ def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
 
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
-    if not all(file.copied for file in files_of(session, edition)):
-        return False
+    """Tell whether it holds the very files that were returned: copied, or uploaded once more."""
     return session.scalar(_returns(document).where(Decision.edition_hash == edition.hash).limit(1)) is not None
 
 

@@ -18,8 +18,8 @@ from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.papers import DECIDED, papers_of
-from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last
-from workflows.plans.states import Disposition, EditionState, Outcome
+from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last, stays_in_consultation
+from workflows.plans.states import Disposition, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
 
@@ -70,7 +70,7 @@ def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datet
         send_on(session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now)
     elif step == MEETING:
         chosen = get_edition(session, document, number(event.variables, "edition") or 0)
-        if chosen.state == EditionState.DRAFT or chosen.number != sent_last(session, document):
+        if not stays_in_consultation(session, step, document, chosen):
             send_on(session, document, chosen, event, now)
         put_before(session, event.instance_id, chosen.number)
     elif (edition := _known_edition(session, document, named)) is not None:

@@ -12,6 +12,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
+from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
 
@@ -50,6 +51,7 @@ class Heard:
     summary: str
     came: int
     answers: Mapping[str | None, int]
+    notice: MeetingNotice | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,9 +168,11 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
         select(*by, func.count()).where(Opinion.consultation_id.in_(among)).group_by(*by).order_by(*by)
     ):
         answers[consultation][disposition] = count
+    notices = notices_of(session, ids)
     found: dict[int, list[Heard]] = defaultdict(list)
     for row in session.scalars(rounds.order_by(Consultation.round).limit(MOST_OF_A_PLAN * len(ids))):
-        found[row.document_id].append(Heard(row.round, row.held_on, row.summary, came[row.id], answers[row.id]))
+        heard = Heard(row.round, row.held_on, row.summary, came[row.id], answers[row.id], notices.get(row.id))
+        found[row.document_id].append(heard)
     return found
 
 

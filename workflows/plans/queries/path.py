@@ -18,6 +18,10 @@ from workflows.plans.steps import Stage, stages_of
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
+_AFTER_MENDING = {"correct": "submission", "amend": "committee"}
+"""Where a plan that was returned goes from the step in which it is mended, unless its substance changes."""
+_OBJECTING = "answer_rejection"
+_GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
 
 
 class StageState(StrEnum):
@@ -65,6 +69,7 @@ class StageView:
     finished_at: dt.datetime | None
     working_days_late: int
     left_out: LeftOutView | None = None
+    may_consult_first: bool = False  # of the next one after a return
 
 
 @dataclass(frozen=True, slots=True)
@@ -123,6 +128,23 @@ def path_of(
             )
         )
     return _with_skipped(found, ended=document.state in FINAL_STATES)
+
+
+def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageView | None:
+    """Return the stage that follows; after a return one that the plan goes through again, without its old date."""
+    path = [stage for stage in stages if stage.code != INPUTS]
+    by_code = {stage.code: stage for stage in path}
+    at_work = [step for step in steps if step.state == StepState.OPEN and step.stage in by_code]
+    for step in at_work:
+        if step.element_id in _AFTER_MENDING:
+            return replace(by_code[_AFTER_MENDING[step.element_id]], due=None, may_consult_first=True)
+        if step.element_id == _OBJECTING:
+            return replace(by_code[REVIEW], due=None)
+    here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
+    following = path[here + 1] if here + 1 < len(path) else None
+    if following is not None and following.code in _GONE_AGAIN and following.state is not StageState.UPCOMING:
+        return replace(following, due=None)
+    return next((stage for stage in path if stage.state is StageState.UPCOMING), None)
 
 
 def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, working_days: WorkingDays) -> StepView:

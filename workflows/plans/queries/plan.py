@@ -13,7 +13,7 @@ from workflows.plans.documents import get_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
-from workflows.plans.queries.path import StageState, StageView, StepView, path_of, step_view
+from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view
 from workflows.plans.queries.registers import (
     DecisionView,
     EditionView,
@@ -136,9 +136,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         cycle_name=cycle.name,
         stages=stages,
         waiting=tuple(step for step in steps if step.state == StepState.OPEN),
-        next_stage=next(
-            (stage for stage in stages if stage.state is StageState.UPCOMING and stage.code != "cluster_inputs"), None
-        ),
+        next_stage=next_stage(stages, steps),
         steps=steps,
         editions=editions_of(session, document),
         files=files_of_plan(session, document),

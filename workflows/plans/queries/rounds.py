@@ -18,6 +18,7 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
+from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.states import Presence, Sector
 
 
@@ -73,17 +74,19 @@ class ConsultationView:
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
     opinions: tuple[OpinionView, ...]
+    notice: MeetingNotice | None = None
 
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
     """Return the rounds of consultation on a plan with their registers."""
+    notices = notices_of(session, [document.id])
     found = session.scalars(
         select(Consultation).where(Consultation.document_id == document.id).order_by(Consultation.round)
     )
-    return tuple(_consultation(session, row) for row in found)
+    return tuple(_consultation(session, row, notices.get(row.id)) for row in found)
 
 
-def _consultation(session: Session, row: Consultation) -> ConsultationView:
+def _consultation(session: Session, row: Consultation, notice: MeetingNotice | None) -> ConsultationView:
     asked = session.scalars(
         select(Invitation).where(Invitation.consultation_id == row.id).order_by(Invitation.id)
     ).all()
@@ -105,6 +108,7 @@ def _consultation(session: Session, row: Consultation) -> ConsultationView:
         letter_number=row.letter_number,
         summary=row.summary,
         closed_at=row.closed_at,
+        notice=notice,
         sectors=tuple(
             SectorCount(sector, invited[sector], came[sector]) for sector in Sector if invited[sector] or came[sector]
         ),

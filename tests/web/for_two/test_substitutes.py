@@ -5,22 +5,15 @@ from __future__ import annotations
 import datetime as dt
 import re
 
-import pytest
-
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.test_acts_for_two import FIRST, SECOND, TODAY, day
+from tests.web.for_two.conftest import FIRST, SECOND
+from tests.web.for_two.test_acts_for_two import TODAY, day
 from tests.web.test_plan_pages import words
 
 AGENCY = "agency@TH-52-PCD"
 NEXT_WEEK = TODAY + dt.timedelta(days=7)
 COMMITTEE = "demo-th52-committee"
-
-
-@pytest.fixture
-def two(drafting: Product) -> Product:
-    drafting.for_two()
-    return drafting
 
 
 def change(browser: Browser, role: str, start: dt.date, seen: int = 0, **may: str) -> str:

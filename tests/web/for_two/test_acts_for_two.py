@@ -6,12 +6,12 @@ import datetime as dt
 import html
 import re
 
-import pytest
 from sqlalchemy import select
 
 from engine import Actor
 from tests.support.product import Product
 from tests.support.web import Browser
+from tests.web.for_two.conftest import FIRST, SECOND
 from tests.web.test_plan_pages import words
 from workflows.calendar.listing import holidays_of
 from workflows.notifications import MessageKind, page
@@ -22,26 +22,8 @@ from workflows.plans.enclosures import SendingStep, rules_of
 from workflows.plans.states import FileRole
 from workflows.repairs import acts_asked, note_alone
 
-FIRST, SECOND = "demo-th-system-admin", "demo-th-second-admin"
 TODAY = dt.date(2026, 3, 11)
 NEW_YEAR = dt.date(2026, 12, 30)
-
-
-@pytest.fixture
-def two(drafting: Product) -> Product:
-    """An installation that has never changed for what a second person is asked."""
-    drafting.for_two()
-    return drafting
-
-
-@pytest.fixture
-def first(two: Product) -> Browser:
-    return two.browser(FIRST)
-
-
-@pytest.fixture
-def second(two: Product) -> Browser:
-    return two.browser(SECOND)
 
 
 def text_of(product: Product) -> str:

@@ -5,14 +5,14 @@ from __future__ import annotations
 import datetime as dt
 import re
 
-import pytest
 from sqlalchemy import select
 
 from tests.support.drafting import LAMPANG
 from tests.support.product import Product
 from tests.support.repairs import WHY, hidden
-from tests.web.test_acts_for_two import FIRST, SECOND, TODAY, day
-from tests.web.test_authority_for_two import ALONE, GOVERNOR, HEAD, POSITION, account, kept, name, order
+from tests.web.for_two.conftest import FIRST, SECOND
+from tests.web.for_two.test_acts_for_two import TODAY, day
+from tests.web.for_two.test_authority_for_two import ALONE, GOVERNOR, HEAD, POSITION, account, kept, name, order
 from tests.web.test_plan_pages import upload, words
 from web.formatting import bangkok_date
 from web.plans.page import ALL
@@ -22,12 +22,6 @@ from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.organization.second_person import acts_for_two
 
 OFFICE, PLANNER = "/positions/province_office_head@TH-52", "demo-th52-planner"
-
-
-@pytest.fixture
-def two(drafting: Product) -> Product:
-    drafting.for_two()
-    return drafting
 
 
 def to_be_signed(product: Product):

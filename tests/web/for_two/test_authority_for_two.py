@@ -10,8 +10,9 @@ from sqlalchemy import select
 
 from tests.support.drafting import LAMPANG
 from tests.support.product import Product
-from tests.support.web import PASSWORD, Browser, Office
-from tests.web.test_acts_for_two import FIRST, SECOND, TODAY, day
+from tests.support.web import PASSWORD, Office
+from tests.web.for_two.conftest import FIRST, SECOND
+from tests.web.for_two.test_acts_for_two import TODAY, day
 from tests.web.test_plan_pages import upload, words
 from tests.web.test_staff_list_pages import fields, send, workbook
 from web.accounts.links import Standing, find_link
@@ -28,22 +29,6 @@ GOVERNOR, DEPUTY, HEAD, AUDITOR = "demo-th52-governor", "demo-th52-deputy", "dem
 POSITION = "/positions/governor@TH-52"
 SLIP = {"way": "paper", "here_only": "1"}
 ALONE, WAS_ALONE = "ท่านกำลังดำเนินการคนเดียว", "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง"
-
-
-@pytest.fixture
-def two(drafting: Product) -> Product:
-    drafting.for_two()
-    return drafting
-
-
-@pytest.fixture
-def first(two: Product) -> Browser:
-    return two.browser(FIRST)
-
-
-@pytest.fixture
-def second(two: Product) -> Browser:
-    return two.browser(SECOND)
 
 
 def account(product: Product, person: str, *, used: bool = True) -> int:

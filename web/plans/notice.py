@@ -1,0 +1,25 @@
+"""Whoever signs an invitation is told how much notice that gives: the days on the desk count, too."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+
+from engine import Task
+from web.composition import Reading
+from web.panels import Panel
+from workflows.plans.documents import find_document
+from workflows.plans.enclosures import INVITING
+from workflows.plans.queries.notice import notice_if_signed
+from workflows.plans.values import day, mapping
+
+
+def notice_panel(read: Reading, task: Task) -> Panel | None:
+    """The day of the meeting, and the notice that a signature of today gives."""
+    if task.element_id != INVITING or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    meeting_date = day(mapping(task.variables.get("meeting")), "date")
+    if document is None or meeting_date is None:
+        return None
+    notice = notice_if_signed(read.session, document, meeting_date, read.now)
+    return Panel("notice", str(_("Invitation")), "plans/_panel_notice.html", {"notice": notice}, first=True)

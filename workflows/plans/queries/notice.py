@@ -1,0 +1,54 @@
+"""How long before a consultative meeting people were invited to it, beside what the cycle asks for."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.calendar import day_of
+from workflows.plans.models import Consultation, Cycle, Document, Invitation
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingNotice:
+    """The day on which the invitation left, the day that it named, and that on which the meeting was held."""
+
+    invited_on: dt.date
+    meeting_date: dt.date
+    held_on: dt.date | None
+    asked: int  # calendar days
+
+    @property
+    def days(self) -> int:
+        """How many days those who were invited had; none where the invitation came afterwards."""
+        return max(((self.held_on or self.meeting_date) - self.invited_on).days, 0)
+
+    @property
+    def is_short(self) -> bool:
+        """Whether they had fewer than the cycle asks for."""
+        return self.days < self.asked
+
+
+def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
+    """Return by consultation the notice of each round of these plans to which somebody was invited."""
+    left = select(func.min(Invitation.invited_at)).where(Invitation.consultation_id == Consultation.id)
+    rounds = (
+        select(Consultation, left.scalar_subquery(), Cycle.notice_days)
+        .join(Document, Document.id == Consultation.document_id)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Consultation.document_id.in_(document_ids))
+    )
+    return {
+        one.id: MeetingNotice(day_of(invited_at), one.meeting_date, one.held_on, asked)
+        for one, invited_at, asked in session.execute(rounds)
+        if invited_at is not None and one.meeting_date is not None
+    }
+
+
+def notice_if_signed(session: Session, document: Document, meeting_date: dt.date, now: dt.datetime) -> MeetingNotice:
+    """Return the notice of an invitation that is signed now."""
+    return MeetingNotice(day_of(now), meeting_date, None, session.get_one(Cycle, document.cycle_id).notice_days)
