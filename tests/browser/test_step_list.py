@@ -136,6 +136,6 @@ def test_the_text_for_another_legal_basis_comes_and_goes_with_that_choice(
     laws.get_by_label("อื่น ๆ (พิมพ์เอง)").check()
     expect(text).to_be_visible()
     phone.get_by_role("button", name="บันทึก", exact=True).click()
-    expect(phone.get_by_text("กรอกฐานกฎหมายอื่น").first).to_be_visible()
+    expect(phone.get_by_text("กรอก “ฐานกฎหมายอื่น”").first).to_be_visible()
     laws.get_by_label("ไม่ได้ระบุ").check()
     expect(text).to_be_hidden()

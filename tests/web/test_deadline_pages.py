@@ -59,7 +59,7 @@ def test_the_board_names_who_is_late_and_by_how_many_working_days(product: Produ
     assert "เกินกำหนด 2 งาน" in said
     assert "ลำพูน" in said
     assert "ลำปาง" in said
-    assert re.search("เกิน 1[01] วันทำการ", said)
+    assert re.search("เกินกำหนด 1[01] วันทำการ", said)
 
 
 def test_somebody_sees_their_own_province_and_never_the_neighbour(product: Product) -> None:
@@ -202,12 +202,12 @@ def test_a_date_some_days_before_one_of_the_cycle_tells_both_and_how_it_is_count
 
     assert "วันครบกำหนดนี้จะเลื่อนตาม" in said
     assert re.search("5 วันทำการ ก่อนวัน.*ไม่นับวันนั้น", said)
-    assert "วันที่ 1" in said
+    assert "ลำดับที่ 1" in said
 
 
 def test_a_step_that_began_before_the_calendar_tells_how_it_is_counted_instead(product: Product) -> None:
     said = told_of_a_task_due(product, "cycle:draft", "FY2599-NEW")
 
     assert "ยังไม่มีวันของขั้นตอน “ยกร่างแผนจังหวัด”" in said
-    assert re.search("10 วันทำการ นับแต่วันถัดจากวัน.*โดยไม่นับวันนั้นเอง", said)
-    assert "วันที่ 1" in said
+    assert re.search("10 วันทำการ นับแต่วันถัดจากวัน", said)
+    assert "ลำดับที่ 1" in said

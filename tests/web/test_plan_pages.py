@@ -171,7 +171,7 @@ def test_the_first_sentence_says_what_is_waited_for_from_whom_since_when_and_unt
 def test_a_late_step_is_told_in_working_days(drafting: Product) -> None:
     page = as_(drafting, "demo-th51-planner").get(LAMPHUN).text
 
-    assert answer_of(page).endswith("เกิน 2 วันทำการ")
+    assert answer_of(page).endswith("เกินกำหนด 2 วันทำการ")
     assert 'class="answer is-late"' in page
 
 
@@ -192,10 +192,10 @@ def test_who_may_not_do_the_task_is_not_led_to_it(drafting: Product) -> None:
 @pytest.mark.parametrize(
     ("stage", "whom"),
     [
-        (ReviewStage.ARRIVED, "รอ “ผลการกลั่นกรอง” จากทีมบูรณาการกลาง"),
-        (ReviewStage.SCREENED, "รอ “ผลพิจารณาระดับภาค” จากฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือ"),
-        (ReviewStage.REGIONAL, "รอ “มติ ก.น.บ.” จากฝ่ายเลขานุการ ก.น.บ."),
-        (ReviewStage.POLICY, "รอ “มติคณะรัฐมนตรี” จากสำนักเลขาธิการคณะรัฐมนตรี"),
+        (ReviewStage.ARRIVED, "รอทีมบูรณาการกลางดำเนินการ “ผลการกลั่นกรอง”"),
+        (ReviewStage.SCREENED, "รอฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือดำเนินการ “ผลพิจารณาระดับภาค”"),
+        (ReviewStage.REGIONAL, "รอฝ่ายเลขานุการ ก.น.บ.ดำเนินการ “มติ ก.น.บ.”"),
+        (ReviewStage.POLICY, "รอสำนักเลขาธิการคณะรัฐมนตรีดำเนินการ “มติคณะรัฐมนตรี”"),
     ],
 )
 def test_a_plan_in_the_national_review_names_the_body(drafting: Product, stage: ReviewStage, whom: str) -> None:
@@ -257,7 +257,7 @@ def test_a_cluster_names_the_provinces_whose_input_is_missing(drafting: Product)
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
 
     assert "ยังขาดข้อมูล 1 จังหวัด: ลำพูน" in page
-    assert "รอ “ข้อมูลจากจังหวัด” จากกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน" in page
+    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูนดำเนินการ “ข้อมูลจากจังหวัด”" in page
     assert "เส้นทางท่องเที่ยว" in page
 
 

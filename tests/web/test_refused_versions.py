@@ -88,5 +88,5 @@ def test_a_note_or_name_that_is_too_long_is_told_and_kept(admin: Browser) -> Non
 
     assert answer.status_code == 422
     assert "ก" * 1_001 in answer.text
-    assert "เปลี่ยนอะไร เพราะอะไร ต้องไม่เกิน 1,000 ตัวอักษร" in answer.text
-    assert "ชื่อรุ่น ต้องไม่เกิน 60 ตัวอักษร" in answer.text
+    assert "“เปลี่ยนอะไร เพราะอะไร” ยาวได้ไม่เกิน 1,000 ตัวอักษร" in answer.text
+    assert "“ชื่อรุ่น” ยาวได้ไม่เกิน 60 ตัวอักษร" in answer.text

@@ -207,7 +207,7 @@ def test_a_legal_basis_is_chosen_and_one_that_was_written_can_be_chosen_at_every
 
     assert _chosen(first) == ["ไม่ได้ระบุ"]
     assert shipped in first
-    assert (missing.status_code, "กรอกฐานกฎหมายอื่น" in missing.text) == (422, True)
+    assert (missing.status_code, "กรอก “ฐานกฎหมายอื่น”" in missing.text) == (422, True)
     assert [_steps(office)[step].settings["law"] for step in ("draft", "decide")] == [own, shipped]
     assert _chosen(admin.get(f"{draft}/step?step=draft").text) == [own]
     assert own in admin.get(f"{draft}/step?step=decide").text

@@ -118,7 +118,7 @@ def test_wrong_values_are_shown_again_as_typed_with_a_summary(office: Office) ->
     answer = office.browser("somchai").post(f"/tasks/{task.id}/complete", {"v:title": "", "v:budget": "สิบ"})
 
     assert answer.status_code == 422
-    assert "กรอกชื่อแผน" in answer.text
+    assert "โปรดกรอก “ชื่อแผน”" in answer.text
     assert 'value="สิบ"' in answer.text
     assert 'href="#field-3"' in answer.text
     assert office.engine.task(task.id).state == "assigned"
@@ -131,7 +131,7 @@ def test_a_condition_hides_a_field_and_asks_for_it(office: Office) -> None:
     answer = browser.post(f"/tasks/{task.id}/complete", {**GOOD, "v:changed": "1"})
 
     assert answer.status_code == 422
-    assert "กรอกเปลี่ยนเพราะอะไร" in answer.text
+    assert "โปรดกรอก “เปลี่ยนเพราะอะไร”" in answer.text
 
 
 def test_only_declared_fields_are_handed_over(office: Office) -> None:

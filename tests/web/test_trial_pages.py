@@ -107,7 +107,7 @@ def test_time_goes_on_and_steps_are_taken_back(admin: Browser, office: Office) -
     back = trial.act("/back", moves="1").text
 
     assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in due
-    assert "เกิน 2 วันทำการ" in late
+    assert "เกินกำหนด 2 วันทำการ" in late
     assert "ก่อนครบกำหนด 1 วันทำการ" in late, "the reminder that would have been sent"
     assert "เลื่อนวันย้อนหลังไม่ได้" in past
     assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in back

@@ -187,7 +187,7 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -
     recall(bodies, cabinet)
     plan = text_of(bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-50')}").text, "//main")
     assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in plan
-    assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ ?“หนังสือแจ้งมติ”", plan)
+    assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ[^“]*“หนังสือแจ้งมติ”", plan)
     circular = bodies.task("circulate")
     listed = text_of(bodies.page(circular).text, "//*[@data-circular]")
     assert all(said in listed for said in ("เชียงใหม่", "อนุมัติ", "เร่งเบิกจ่าย"))

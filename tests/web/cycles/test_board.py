@@ -35,7 +35,7 @@ def test_each_cell_says_the_state_and_the_working_days(product: Product) -> None
     page = desk(product).get(f"/cycles/{CYCLE}").text
 
     assert cell(page, "TH-50", "work_plan") == "เกินกำหนด 2 วันทำการ"
-    assert cell(page, "TH-52", "work_plan") == "เสร็จ เกิน 2 วันทำการ"
+    assert cell(page, "TH-52", "work_plan") == "เสร็จ เกินกำหนด 2 วันทำการ"
     assert cell(page, "TH-52", "data_returns").startswith("ตามกำหนด เหลือ")
     assert cell(page, "TH-52", "draft") == "16 เม.ย. 69"
     assert "เกินกำหนด 2 หน่วยงาน จากทั้งหมด 4 หน่วยงาน" in page
