@@ -202,23 +202,19 @@ def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
     desk.send("ลงนาม")
 
     form = desk.sit_down(NETWORK).take("ให้ความเห็นต่อร่างแผน")
-    form.get_by_role("button", name="เพิ่มแถว").click()
-    form.get_by_label("เรื่องหรือส่วนของร่างแผน").last.fill("โครงการแหล่งน้ำ")
-    form.get_by_role("textbox", name="ความเห็น").last.fill("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
+    form.get_by_label("เรื่องหรือส่วนของร่างแผน").first.fill("โครงการแหล่งน้ำ")
+    form.get_by_role("textbox", name="ความเห็น").first.fill("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
     desk.send("ส่งความเห็น")
 
     product.clock.advance(days=10)
     form = desk.sit_down(PLANNER).take("บันทึกผลการประชุม")
-    write_date(form, "วันที่ประชุม", meeting)
-    for came in form.get_by_role("combobox", name="การมาประชุม").all():
-        came.select_option("attended")
     form.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา")
     desk.send("บันทึกและปิดรับความเห็น")
 
     form = desk.take("ตอบความเห็นทุกข้อ")
     expect(form).to_contain_text("ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน")
-    form.get_by_role("combobox", name="ผลการพิจารณา").select_option("accepted")
-    form.get_by_label("เหตุผล").fill("ปรับลำดับโครงการในบทที่ 3 แล้ว")
+    form.get_by_role("radio", name="รับ", exact=True).check()
+    form.get_by_role("textbox", name="เหตุผล").fill("ปรับลำดับโครงการในบทที่ 3 แล้ว")
     desk.send("ตอบทุกความเห็นแล้ว")
 
     form = desk.take("ปรับร่างแผน")

@@ -91,8 +91,8 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     product.clock.advance(days=10)
     before = product.open(key)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
-    when = {"v:held_on:day": str(day.day), "v:held_on:month": str(day.month), "v:held_on:year": str(day.year + 543)}
-    said = filled(planner.get(f"/tasks/{task}").text) | when | {"v:summary": "สรุปการประชุม"}
+    opinion = {"v:opinions:n0:sector": "civil", "v:opinions:n0:on_what": "แหล่งน้ำ", "v:opinions:n0:text": "ขอให้เร่ง"}
+    said = filled(planner.get(f"/tasks/{task}").text) | opinion | {"v:summary": "สรุปการประชุม"}
 
     question = planner.post(f"/tasks/{task}/complete", said)
     assert question.status_code == 200, html.fromstring(question.text).xpath('string(//*[@class="error-summary"])')
@@ -159,4 +159,4 @@ def test_the_day_of_a_meeting_has_come_and_another_than_the_invited_is_asked_abo
     assert "แจ้งล่วงหน้าไม่ครบ" in asked
     assert product.open(key) == ["hold_meeting"]
     held(0, html.fromstring(asked).xpath('string(//input[@name="sure"]/@value)'))
-    assert product.open(key) == ["answer"]
+    assert "hold_meeting" not in product.open(key)

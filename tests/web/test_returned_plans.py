@@ -30,7 +30,6 @@ def test_a_returned_plan_says_why_until_an_edition_is_sent_on(product: Product) 
     product.act(key, "plan_meeting", {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": []})
     product.act(key, "sign_invitation", {}, "sign")
     product.act(key, "hold_meeting", {"held_on": day, "attendance": [], "opinions": [], "summary": "สรุป"})
-    product.act(key, "answer", {"answers": []})
     said = {"meeting_no": "2/2569", "meeting_date": day, "comment": REASON, "observations": REMARK}
     product.act(key, "committee_resolution", said, "return")
     planner = product.browser(product.holder(PLANNER).actor.id, PLANNER)

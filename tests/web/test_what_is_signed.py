@@ -228,7 +228,6 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     assert "สอง.pdf" in decided(opinion)
     assert "ณ หอประชุมเขลางค์" in words(opinion, '//form[contains(@action, "/complete")]')
     story.do("hold_meeting", {"held_on": story.product.day(), "attendance": [], "opinions": []}, unit=LAMPANG)
-    story.do("answer", {"answers": []}, unit=LAMPANG)
     assert story.task("committee_resolution", LAMPANG).variables["edition"] == 2
     rounds = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
     assert "ร่างแผนฉบับที่ 2 การประชุม" in words(rounds, "//dl/*")

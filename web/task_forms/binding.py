@@ -14,13 +14,14 @@ from flask_babel import gettext as _
 from web.formatting import date_time, long_date
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
-from web.task_forms.decisions import asked_by
+from web.task_forms.decisions import asked_by, needs_reason
 from web.task_forms.doubting import Doubter
 from web.task_forms.for_all import set_for_all
 from web.task_forms.limits import Days
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
+from web.task_forms.several import answer_several
 from web.task_forms.tree import Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, clean_text, read_value
 
@@ -111,7 +112,8 @@ class TaskForm:
         reading = self._read(variables, kept)
         sent, filled = fill_in(reading.tree, kept, lambda entry: self._options(entry, reading))
         sent, for_all = set_for_all(reading.tree, sent, lambda entry: self._options(entry, reading))
-        if filled := filled | for_all:
+        sent, together = answer_several(reading.tree, sent)
+        if filled := filled | for_all | together:
             reading = self._read(variables, sent)
             reading.filled = {id_: told for id_, told in filled.items() if told.is_done}
             return self._with_errors(reading, {id_: told.message for id_, told in filled.items()})
@@ -269,6 +271,7 @@ class TaskForm:
         answers = reading.by_node.get(row.id) if row else None
         needed = entry.required or entry.outcome
         needed |= asked_by(entry, answers if isinstance(answers, dict) else {}, outcome.value if outcome else None)
+        needed |= row is not None and isinstance(answers, dict) and needs_reason(entry, row.field, answers)
         if decides and outcome and outcome.reason_required and entry.key == decides.reason_key and not entry.scope:
             needed = True
         empty = value is None or value == [] or (entry.type is FieldType.CHECKBOX and value is False)

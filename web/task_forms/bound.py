@@ -7,10 +7,13 @@ import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from flask_babel import gettext as _
+
 from web.task_forms.decisions import DECISION, OBSERVATIONS, decides_many, is_decision
 from web.task_forms.pasting import Filled
 from web.task_forms.records import Lookup
 from web.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
+from web.task_forms.several import TICKED, common_fields
 from workflows.plans.states import ASKS_FOR
 
 
@@ -83,6 +86,18 @@ class Control:
         return ForAll(options, usual, OBSERVATIONS in fields)
 
     @property
+    def together(self) -> tuple[Control, ...]:
+        """Of a table of which several rows can be answered at once: the inputs of the common answer."""
+        if self.row or not self.field.several or len(self.children) <= 1:
+            return ()
+        options = {child.field.key: child.options for child in self.children[0].children}
+        return tuple(Control(entry, options[entry.key], self.shown) for entry in common_fields(self.field))
+
+    def is_ticked(self, row: Control) -> bool:
+        """Tell whether a row of this table is to get the common answer."""
+        return row.row in self.shown.get(f"{self.field.name}:{TICKED}", ())
+
+    @property
     def unfolds(self) -> bool:
         """Tell whether a fold around it is open: where it is wrong, or says something that is not there by itself."""
         says = any(any(self.shown.get(name, ())) for name in self.field.names())
@@ -105,7 +120,22 @@ class Control:
     @property
     def row_name(self) -> str:
         """What a row shows without asking: by that people know it."""
-        return " · ".join(child.text for child in self.children if child.field.shown and child.text)
+        return " · ".join(child.text for child in self.children if child.names_its_row and child.text)
+
+    @property
+    def row_texts(self) -> list[Control]:
+        """The long texts that a row shows: they are read, and are no name."""
+        return [child for child in self.children if child.field.shown and not child.names_its_row and child.text]
+
+    @property
+    def names_its_row(self) -> bool:
+        """Tell whether it is part of the name of the row in which it stands."""
+        return self.field.shown and self.field.type is not FieldType.TEXTAREA
+
+    def called(self, number: int) -> str:
+        """Return how a message names this row: by its name, and by its number where it is shown with one."""
+        counted = _("Row %(number)s", number=number) if self.field.table or not self.row_name else ""
+        return " · ".join(filter(None, [counted, self.row_name]))
 
     def walk(self) -> Iterator[Control]:
         """Yield this control and those inside it."""
@@ -133,8 +163,14 @@ class BoundForm:
             yield from control.walk()
 
     def said(self) -> Iterator[tuple[Control, str]]:
-        """Yield what is said of controls as a summary tells it: in a row that has a name, with that in front."""
-        rows = {id(child): control.row_name for control in self.walk() if control.row for child in control.children}
+        """Yield what is said of controls as a summary tells it: in a row, with what that is called in front."""
+        rows = {
+            id(child): row.called(number)
+            for control in self.walk()
+            for number, row in enumerate(control.children, 1)
+            if row.row
+            for child in row.children
+        }
         for control in self.walk():
             if control.error:
                 name = rows.get(id(control))

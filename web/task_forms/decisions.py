@@ -29,3 +29,9 @@ def asked_by(entry: Field, row: Mapping[str, object], outcome: object) -> bool:
     if entry.scope:
         return entry.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == entry.key
     return ASKS_FOR.get(str(outcome)) == entry.key
+
+
+def needs_reason(entry: Field, parent: Field, row: Mapping[str, object]) -> bool:
+    """Tell whether a field holds the reason for a choice in its row that must have one."""
+    choices = (child for child in parent.children if child.reason_key == entry.key)
+    return any(one.reason_required and one.value == row.get(child.key) for child in choices for one in child.options)

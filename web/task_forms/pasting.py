@@ -10,11 +10,12 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.task_forms.schema import Field, FieldType, Option
+from web.task_forms.table_pasting import put_cells, takes_cells
 from web.task_forms.tree import MAX_ROWS, Node, Tree
 from web.task_forms.values import MAX_TEXTAREA, Raw, plain_digits, show_value
 from workflows.lists.dates import read_cell, writes_month_first
 from workflows.lists.pasted import Line, place, read_lines, without_name
-from workflows.thai import canonical
+from workflows.thai import canonical, tidy
 
 PASTED: Final = "pasted"
 """Part of the name under which a list gets what was pasted."""
@@ -57,6 +58,9 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
 
 def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], options: OptionsOf) -> Filled:
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
+    if takes_cells(node.field):
+        put = put_cells(node, lines, now, lambda field, cell: _written(field, cell, options, month_first=month_first))
+        return Filled(_message(put.count, len(put.left)), (*_told(put.left), *put.remarks))
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]
     if node.field.fixed_rows:
         names = [_name_of(row) for row in node.children]
@@ -135,12 +139,14 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
         told = read_cell(cell, month_first=month_first)
         return show_value(field, told.first) if told is not None and told.first == told.last else {}
     if field.type in _CHOICES:
-        same = (option.code for option in options(field) if canonical(cell) in {canonical(option.label), option.code})
+        same = (
+            one.code for one in options(field) if canonical(cell) in map(canonical, (one.label, one.code, *one.also))
+        )
         code = next(same, None)
         return {field.name: [code]} if code is not None else {}
     if field.type is FieldType.NUMBER and not any(char.isdecimal() for char in plain_digits(cell)):
         return {}
-    return {field.name: [cell]} if field.type in _WORDS else {}
+    return {field.name: [cell if field.type is FieldType.TEXTAREA else tidy(cell)]} if field.type in _WORDS else {}
 
 
 def _name_of(row: Node) -> str:

@@ -58,6 +58,7 @@ class Option:
     explain: str = ""  # for an outcome: what will happen
     reason_required: bool = False
     quiet: bool = False  # for an outcome: not the usual way, shown less loudly
+    also: tuple[str, ...] = ()  # other words for it in what is pasted
 
     @property
     def code(self) -> str:
@@ -97,12 +98,14 @@ class Field:
     unit: str = ""
     hide: str = ""  # FEEL; true hides
     outcome: bool = False  # its options are the buttons at the end
-    reason_key: str = ""  # of an outcome: the field that holds the reason
+    reason_key: str = ""  # of an outcome, or a choice in a row: the field that holds the reason
     source: str = ""  # FEEL for what is filled in at first; of a list: its rows
     fixed_rows: bool = False  # of a list: rows come from the source only
     ordered: bool = False  # of a list: its rows can change places
     keep: tuple[str, ...] = ()  # of a list: keys of the source's rows handed back without being shown
     pasted: bool = False  # of a list: lines of a table can be pasted into it
+    table: bool = False  # of a list: one line for a row
+    several: bool = False  # of a table: several rows can be answered at once
     checks: tuple[Check, ...] = ()  # what is asked about the answer, or refused
     shown: bool = False  # shown as text, not asked; in a list also handed back unchanged
     folded: bool = False  # behind a fold, for what is rarely needed
@@ -281,6 +284,8 @@ class _Reader:
             ordered=own.get("ordered") is True,
             keep=tuple(str(name) for name in keep) if isinstance(keep := own.get("keep"), list) else (),
             pasted=own.get("paste") is True,
+            table=own.get("table") is True,
+            several=own.get("table") is True and own.get("several") is True,
             checks=read_checks(own.get("checks")),
             shown=own.get("shown") is True,
             folded=own.get("folded") in (True, "always"),
@@ -345,6 +350,7 @@ def read_option(value: object, needs_reason: list[object] | None = None) -> Opti
         explain=str(value.get("explain", "")),
         reason_required=value.get("reasonRequired") is True or code in (needs_reason or []),
         quiet=value.get("quiet") is True or code in {"return", "reject"},
+        also=tuple(map(str, also)) if isinstance(also := value.get("also"), list) else (),
     )
 
 

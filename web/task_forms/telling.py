@@ -34,7 +34,7 @@ def told(bound: BoundForm) -> list[tuple[str, str]]:
         if control.field.type in _SILENT or id(control) in read_only:
             continue
         row = rows.get(id(control))
-        if row is not None and control.field.shown and not all(child.field.shown for child in row.children):
+        if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
             continue  # it names the others
         texts = _texts(control)
         if texts:

@@ -9,6 +9,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from engine import mended
 from workflows.thai import canonical
 
 _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
@@ -23,6 +24,7 @@ class Line:
 
     number: int
     cells: Sequence[str]
+    written: Sequence[str] = ()  # the same with their line breaks and their digits
 
     @property
     def text(self) -> str:
@@ -40,7 +42,10 @@ class Placed:
 
 def read_lines(text: str) -> list[Line]:
     """Return the lines of a pasted table, without empty ones before and after it."""
-    lines = [Line(number, [canonical(cell) for cell in cells]) for number, cells in enumerate(_records(text), 1)]
+    lines = [
+        Line(number, [canonical(cell) for cell in cells], [mended(cell).strip() for cell in cells])
+        for number, cells in enumerate(_records(text), 1)
+    ]
     while lines and not lines[-1].text:
         lines.pop()
     first = next((index for index, line in enumerate(lines) if line.text), 0)
@@ -72,6 +77,20 @@ def place(lines: Sequence[Line], names: Sequence[str]) -> Placed:
         {row: line for row, line in rows.items() if line.text},
         [line for line in left if line.text],
     )
+
+
+def row_named(cells: Sequence[str], names: Sequence[str]) -> int | None:
+    """Return the row that one of some cells names: by its name, its beginning, or with a title before it."""
+    plain = [_plain(name) for name in names]
+    said = [word for cell in cells if (word := _plain(cell))]
+    same = next((plain.index(word) for word in said if word in plain), None)
+    if same is not None:
+        return same
+    for word in reversed(said):
+        alike = [row for row, name in enumerate(plain) if name.startswith(word) or word.endswith(name)]
+        if len(alike) == 1 and _is_name(word, plain[alike[0]]):
+            return alike[0]
+    return None
 
 
 def without_name(line: Line, name: str) -> list[str]:

@@ -175,20 +175,32 @@ def keep_answers(
     """Keep the answer to every opinion; tells whether the draft must be amended.
 
     Raises:
-        ReasonRequired: An opinion has no reason to its answer.
+        ReasonRequired: An opinion has no answer, or no reason where it is not accepted as it is.
     """
     by_id = {int(text(row, "id") or 0): row for row in rows(answers)}
     for opinion in opinions_of(session, consultation):
         row = by_id.get(opinion.id)
-        if row is None or not text(row, "reason"):
-            raise ReasonRequired("Expected an answer with a reason to every opinion, but one has none.")
-        opinion.disposition = code(Disposition, row.get("disposition"))
+        if row is None:
+            raise ReasonRequired("Expected an answer to every opinion, but one has none.")
+        opinion.disposition = disposition_of(row)
         opinion.reason = text(row, "reason")
         opinion.answered_at = now
         opinion.answered_by = actor.id
     session.flush()
     taken = (Disposition.ACCEPTED, Disposition.PARTLY)
     return any(opinion.disposition in taken for opinion in opinions_of(session, consultation))
+
+
+def disposition_of(answer: Mapping[str, object]) -> Disposition:
+    """Return what an answer does with its opinion.
+
+    Raises:
+        ReasonRequired: It does not accept all of it, and does not say why.
+    """
+    disposition = code(Disposition, answer.get("disposition"))
+    if disposition != Disposition.ACCEPTED and not text(answer, "reason"):
+        raise ReasonRequired("Expected a reason to every opinion that is not accepted, but one has none.")
+    return disposition
 
 
 def close(session: Session, consultation: Consultation, *, edition: int | None, now: dt.datetime) -> None:

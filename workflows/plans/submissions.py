@@ -8,18 +8,18 @@ from collections.abc import Callable, Mapping
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.consultations import consulted_in, put_before
+from workflows.plans.consultations import consulted_in, disposition_of, put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
 from workflows.plans.enclosures import INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
-from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
+from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.papers import DECIDED, papers_of
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last, stays_in_consultation
-from workflows.plans.states import Disposition, Outcome
+from workflows.plans.states import Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
 
@@ -139,9 +139,7 @@ def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.dat
 
 def _answers(_session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
     for row in rows(event.variables.get("answers")):
-        code(Disposition, row.get("disposition"))
-        if not text(row, "reason"):
-            raise ReasonRequired("Expected an answer with a reason to every opinion, but one has none.")
+        disposition_of(row)
 
 
 def _document(session: Session, event: engine.events.InstanceEvent) -> Document | None:

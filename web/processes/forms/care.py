@@ -28,6 +28,7 @@ def care_fields(kind: str) -> list[Mapping[str, object]]:
     fields = [text_field("source", _("Filled in at first with"), hint=hint, longest=LONGEST, required=False)]
     if kind == LIST:
         fields.append({"type": "checkbox", "key": "paste", "label": _("Lines of Excel or Word can be pasted")})
+        fields.append({"type": "checkbox", "key": "table", "label": _("Shown as a table, one line for a row")})
     else:
         fields += [
             {"type": "checkbox", "key": "said", "label": _("Only shown, not asked")},

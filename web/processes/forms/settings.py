@@ -48,6 +48,7 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "shown": ("conditional", "hide"),
     "source": ("saanphaen", "source"),
     "paste": ("saanphaen", "paste"),
+    "table": ("saanphaen", "table"),
     "said": ("saanphaen", "shown"),
 }
 """Where the JSON of a field has what is asked under a name; the label, the name and the options are written apart."""

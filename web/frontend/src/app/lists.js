@@ -1,12 +1,14 @@
 // Adds, moves and removes rows of a list in a form; the row to copy comes from the server in a <template>. Lines of a
 // table that are pasted into a field of the list go to the box for them, and from there into their rows.
+import { copiedTable } from "./copied-table.js";
 
+export const INPUTS = "input:not([type=hidden]), select, textarea";
 const ROW = "__row__";
 
 export function startLists() {
   document.addEventListener("click", (event) => {
     const add = event.target.closest("[data-list-add]");
-    if (add) addRow(add.closest("[data-list]"));
+    if (add) addRow(add.closest("[data-list]")).querySelector(INPUTS)?.focus();
     const remove = event.target.closest("[data-list-remove]");
     if (remove) removeRow(remove.closest("[data-list-row]"));
     const up = event.target.closest("[data-list-up]");
@@ -17,10 +19,18 @@ export function startLists() {
 
 function pasteLines(event) {
   const box = event.target.closest?.("[data-list]")?.querySelector("[data-paste]");
-  const text = event.clipboardData?.getData("text/plain") ?? "";
-  if (!box || event.target.matches("textarea") || !/[\t\n]/.test(text.trim())) return;
+  if (!box || !event.clipboardData) return;
+  const inCell = event.target.closest("[data-entry-table]") !== null;
+  const plain = event.clipboardData.getData("text/plain");
+  const table = copiedTable(event.clipboardData);
+  const text = table || plain;
+  // Paragraphs and numbered lists are one long text; only a table leaves the cell.
+  const isCells = table || (inCell && !event.clipboardData.getData("text/html") && /[^\s.)•-]\t/.test(plain));
+  if (event.target.matches("textarea") ? !isCells || !(inCell || box.contains(event.target)) : !/[\t\n]/.test(text.trim())) return;
   event.preventDefault();
   box.open = true;
+  const at = box.querySelector("[data-pasted-at]");
+  if (at) at.value = inCell ? event.target.name : "";
   box.querySelector("textarea").value = text;
   box.querySelector("button").click(); // the server knows the rows, and how people write dates
 }
@@ -33,7 +43,7 @@ function moveUp(button) {
   button.form?.dispatchEvent(new Event("input", { bubbles: true }));
 }
 
-function addRow(list) {
+export function addRow(list) {
   const rows = list.querySelector("[data-list-rows]");
   const ids = [...rows.querySelectorAll('input[type="hidden"][name$=":row"]')].map((input) => Number(input.value.slice(1)));
   const next = `n${Math.max(-1, ...ids) + 1}`;
@@ -41,7 +51,7 @@ function addRow(list) {
   copy.innerHTML = list.querySelector("template").innerHTML.replaceAll(ROW, next);
   const row = copy.content.querySelector("[data-list-row]");
   rows.append(row);
-  row.querySelector("input:not([type=hidden]), select, textarea")?.focus();
+  return row;
 }
 
 function removeRow(row) {
@@ -49,6 +59,6 @@ function removeRow(row) {
   const form = row.closest("form");
   const next = row.nextElementSibling ?? row.previousElementSibling;
   row.remove();
-  (next?.querySelector("input:not([type=hidden]), select, textarea") ?? rows).focus();
+  (next?.querySelector(INPUTS) ?? rows).focus();
   form?.dispatchEvent(new Event("input", { bubbles: true })); // the draft must forget it too
 }

@@ -1,0 +1,105 @@
+"""The minutes of a meeting with twelve opinions, and the answers to them: pasted, typed and sent without a mouse."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.browser import Complaints, flaws, served, sign_in
+from tests.support.product import Product
+from tests.web.test_shown_editions import PLANNER, to_the_draft
+
+pytestmark = pytest.mark.browser
+INVITED = [f"สำนักงานสมมติที่ {number} จังหวัดลำพูน" for number in range(1, 9)]
+SAID = "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน และใช้ข้อมูลฐานปีล่าสุด"
+COPY = """async kinds => navigator.clipboard.write([new ClipboardItem(
+  Object.fromEntries(Object.entries(kinds).map(([kind, text]) => [kind, new Blob([text], {type: kind})])))])"""
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(sqlite_url, tmp_path)
+    yield product
+    product.close()
+
+
+def to_the_meeting(product: Product) -> str:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    invited = [{"sector": "regional", "name": name} for name in INVITED]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    return key
+
+
+def take(product: Product, page: Page, address: str, key: str, element: str) -> None:
+    task = product.task(key, element).id
+    product.engine.claim(task, product.holder(PLANNER).actor)
+    page.goto(f"{address}/tasks/{task}")
+
+
+def paste(page: Page, kinds: dict[str, str]) -> None:
+    page.evaluate(COPY, kinds)
+    with page.expect_navigation():
+        page.keyboard.press("Control+V")
+
+
+def keys(page: Page, *pressed: str) -> None:
+    for key in pressed:
+        page.keyboard.press(key)
+
+
+def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
+    key, page, complaints = to_the_meeting(product), desk, Complaints(desk)
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 1))
+    with served(product.app) as address:
+        sign_in(page, address, person=product.holder(PLANNER).actor.id)
+        take(product, page, address, key, "hold_meeting")
+
+        came.first.locator(":checked").focus()
+        paste(page, {"text/plain": f"{INVITED[4]}\tไม่มา\r\n{INVITED[2]}\tผู้แทน\r\n"})
+        expect(came.nth(4).locator(":checked")).to_have_value("absent")
+        keys(page, "ArrowDown", "ArrowRight")
+        expect(came.nth(1).locator(":checked")).to_have_value("represented")
+
+        cells = f"<td><p>ประชาชน</p></td><td><p>&nbsp;</p></td><td><p>แหล่งน้ำ</p></td><td><p>{SAID}</p>"
+        word = f"<table><tr>{cells}<p>ข้อ ๒</p></td></tr>{f'<tr>{cells}</td></tr>' * 9}</table>"
+        said.first.locator("textarea").focus()
+        paste(page, {"text/html": word, "text/plain": "ประชาชน"})
+        expect(said.first.locator("textarea")).to_have_value(f"{SAID}\nข้อ ๒")
+        said.nth(9).locator("textarea").focus()
+        for _more in range(2):
+            keys(page, "Control+Enter", "End", "Tab", "Tab")
+            page.keyboard.insert_text("ถนน")
+            keys(page, "Tab")
+            page.keyboard.insert_text(SAID)
+        page.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้อง")
+        assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 75, "two lines of text a row"
+        assert flaws(page) == []
+        with page.expect_navigation():
+            page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
+
+        take(product, page, address, key, "answer")
+        rows = page.locator("[data-entry-table] tbody tr")
+        expect(rows).to_have_count(12)
+        expect(rows.first.get_by_text("ข้อ ๒")).to_have_css("font-weight", "400")
+        rows.nth(2).get_by_role("radio", name="ไม่รับ").press("Space")
+        page.get_by_role("group", name="ตอบหลายข้อพร้อมกัน").get_by_role("radio").first.press("Space")
+        with page.expect_navigation():
+            keys(page, "Tab", "Tab", "Enter")
+        expect(rows.locator("[value=accepted]:checked")).to_have_count(11)
+        page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
+        page.get_by_role("link", name="แถวที่ 3 · ประชาชน · แหล่งน้ำ").press("Enter")
+        page.keyboard.insert_text("ซ้ำกับข้อ 2")
+        assert flaws(page) == []
+        with page.expect_navigation():
+            page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
+
+    assert product.open(key) == ["amend_draft"]
+    assert complaints.serious() == []

@@ -1,0 +1,132 @@
+"""Minutes and answers as tables: what is pasted keeps its row, column and text; several are answered at once."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+import pytest
+
+import engine
+from tests.support.task_forms import TODAY, typed
+from web.task_forms import BoundForm, TaskForm, parse_form
+from workflows.definitions import bundle
+
+pytestmark = pytest.mark.usefixtures("english")
+INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
+KNOWN = {
+    "meeting": {"date": TODAY},
+    "invited": [
+        {"id": number, "sector_name": "ราชการส่วนภูมิภาค", "name": name, "status": "attended"}
+        for number, name in enumerate(INVITED)
+    ],
+    "unanswered": [
+        {"id": number, "speaker": "ประชาชน", "on_what": f"บทที่ {number}", "text": "ขอให้ทบทวน " * 50}
+        for number in (1, 2, 3)
+    ],
+}
+
+
+def shipped(name: str) -> TaskForm:
+    schema = parse_form(bundle("consultation")[f"consultation-{name}.form"])
+    return TaskForm(schema, evaluate=engine.evaluate, today=TODAY)
+
+
+def minutes(more: Mapping[str, str | list[str]]) -> BoundForm:
+    came = {f"attendance:s{row}:status": "attended" for row in range(3)}
+    return shipped("record").submit(KNOWN, typed(**{"opinions:row": ["n0"], **came, **more}))
+
+
+def table(bound: BoundForm, key: str) -> list[list[str]]:
+    (found,) = (control for control in bound.controls if control.field.key == key)
+    return [[cell.value() for cell in row.children if cell.field.has_value] for row in found.children]
+
+
+def remarks(bound: BoundForm) -> list[str]:
+    return [line for control in bound.controls if control.filled for line in control.filled.left]
+
+
+def test_the_day_of_the_meeting_is_that_of_the_invitation() -> None:
+    day = next(control for control in shipped("record").open(KNOWN).controls if control.field.key == "held_on")
+
+    assert [day.value(part) for part in ("day", "month", "year")] == ["24", "11", "2569"]
+
+
+@pytest.mark.parametrize(
+    ("pasted", "at", "expected", "told"),
+    [
+        ("ไม่มา\r\nมา\r\nผู้แทน\r\n", "", ["absent", "attended", "represented"], 0),
+        ("การมาประชุม\nไม่มา\n\nผู้แทน", "", ["absent", "attended", "represented"], 1),
+        ("ไม่มา\nผู้แทน", "v:attendance:s1:status", ["attended", "absent", "represented"], 1),
+        (f"ที่\tหน่วยงาน\tการมาประชุม\n1\t{INVITED[2]}\tลา\n2\tสำนักงานเกษตร\tส่งผู้แทน\n3\tนายก{INVITED[1]}\tมา", "",
+         ["represented", "attended", "absent"], 0),
+        ("ก\tไม่มา\nข\tไม่มา\nค\tไม่มา", "", ["attended"] * 3, 3),
+        (f"{INVITED[1]}\tมาสาย", "", ["attended", "", "attended"], 1),
+        (f"{INVITED[0]}\tไม่มา\n{INVITED[1]}\tมาสาย", "", ["absent", "", "attended"], 2),
+    ],
+)  # fmt: skip
+def test_who_came_is_pasted_by_name_or_in_order(pasted: str, at: str, expected: list[str], told: int) -> None:
+    bound = minutes({"attendance:pasted": pasted, "attendance:pasted-at": at})
+
+    assert [status for (status,) in table(bound, "attendance")] == expected
+    assert len(remarks(bound)) == told
+
+
+@pytest.mark.parametrize(
+    ("pasted", "expected"),
+    [
+        ('ประชาชน\t\tน้ำ\t"ข้อ ๑\nข้อ ๒"', ["citizen", "", "น้ำ", "ข้อ ๑\nข้อ ๒"]),
+        ("1.\tอปท.\tเทศบาล\tน้ำ\tขอฝาย", ["local", "เทศบาล", "น้ำ", "ขอฝาย"]),
+        ("เทศบาล\tน้ำ\tขอฝาย", ["", "เทศบาล", "น้ำ", "ขอฝาย"]),
+        ("ที่\tความเห็น\tภาคส่วน\tเรื่อง\tผู้ให้ความเห็น\n1\tขอฝาย\tเอกชน\tน้ำ\tหอการค้า", ["business", "หอการค้า", "น้ำ", "ขอฝาย"]),
+    ],
+)
+def test_a_pasted_opinion_keeps_its_columns_and_its_text(pasted: str, expected: list[str]) -> None:
+    bound = minutes({"opinions:pasted": pasted})
+
+    assert table(bound, "opinions") == [expected]
+    assert remarks(bound) == []
+
+
+def test_pasting_writes_over_nothing_and_tells_what_has_no_place() -> None:
+    bound = minutes({"opinions:n0:text": "พิมพ์ไว้", "opinions:pasted": "ชาวนา\tกลุ่ม\tน้ำ\tขอฝาย\tด่วน"})
+
+    assert table(bound, "opinions") == [["", "", "", "พิมพ์ไว้"], ["", "กลุ่ม", "น้ำ", "ขอฝาย"]]
+    assert remarks(bound) == ["Row 2: “ชาวนา” does not fit “ภาคส่วน”.", "Row 2: there is no column for “ด่วน”."]
+
+
+def test_a_column_goes_down_from_the_cell_in_which_it_is_pasted() -> None:
+    sent = {"opinions:n0:on_what": "น้ำ", "opinions:pasted": "ขอฝาย\nขอถนน", "opinions:pasted-at": "v:opinions:n0:text"}
+
+    assert table(minutes(sent), "opinions") == [["", "", "น้ำ", "ขอฝาย"], ["", "", "", "ขอถนน"]]
+
+
+def test_only_what_is_not_accepted_needs_a_reason_and_the_error_names_its_row() -> None:
+    chosen = {f"answers:s{row}:disposition": code for row, code in enumerate(("accepted", "partly", "declined"))}
+
+    bound = shipped("answers").submit(KNOWN, typed(**chosen))
+
+    assert [error.message.partition(":")[0] for error in bound.errors] == [
+        "Row 2 · ประชาชน · บทที่ 2",
+        "Row 3 · ประชาชน · บทที่ 3",
+    ]
+    assert all(error.html_id.startswith("field-6-") for error in bound.errors)
+
+
+@pytest.mark.parametrize(
+    ("ticked", "expected"),
+    [
+        ([], [["accepted", "ดี"], ["declined", "ซ้ำ"], ["declined", "ซ้ำ"]]),
+        (["s0", "s2", "s9"], [["declined", "ดี\nซ้ำ"], ["", ""], ["declined", "ซ้ำ"]]),
+    ],
+)
+def test_one_answer_goes_to_the_ticked_or_the_unanswered_and_is_seen_first(
+    ticked: list[str], expected: list[list[str]]
+) -> None:
+    own = {"answers:s0:disposition": "accepted", "answers:s0:reason": "ดี", "answers:ticked": ticked}
+    common = {"answers:together:disposition": "declined", "answers:together:reason": "ซ้ำ"}
+
+    bound = shipped("answers").submit(KNOWN, typed(**own, **common))
+
+    assert table(bound, "answers") == expected
+    assert not bound.values
+    assert not any(error.filled for error in shipped("answers").submit(KNOWN, bound.typed).errors)

@@ -1,0 +1,171 @@
+"""Cells of Excel or Word that are pasted into a list shown as a table: each keeps its column and its text."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.task_forms.schema import Field, FieldType
+from web.task_forms.tree import MAX_ROWS, Node
+from workflows.lists.pasted import Line, row_named
+from workflows.thai import tidy
+
+AT: Final = "pasted-at"
+"""Part of the name under which a list is told in which of its inputs somebody pasted."""
+Typed = dict[str, Sequence[str]]
+Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
+"""Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
+_CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
+_COUNTING: Final = frozenset({"ที่", "ลำดับ", "ลำดับที่", "ข้อ", "#", "no", "no."})
+
+
+@dataclass(slots=True)
+class Put:
+    """How many lines went into rows, which into none, and what is to be looked at."""
+
+    count: int = 0
+    left: list[Line] = field(default_factory=list)
+    remarks: list[str] = field(default_factory=list)
+
+
+def takes_cells(entry: Field) -> bool:
+    """Tell whether a list is a table of any number of rows, or one with a single choice for each of its own."""
+    asked = _asked(entry)
+    return entry.table and (not entry.fixed_rows or (len(asked) == 1 and asked[0].type in _CHOICES))
+
+
+def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written) -> Put:
+    """Write pasted lines into what is typed, from the cell on in which they were pasted."""
+    at = "".join(now.pop(f"{node.field.name}:{AT}", ())[:1])
+    cells = (
+        (down, across)
+        for down, row in enumerate(node.children)
+        for across, child in enumerate(child for child in row.children if child.field.has_value)
+        if at in child.field.names()
+    )
+    row, column = next(cells, (0, 0))
+    if node.field.fixed_rows:
+        return _choose(node, lines, now, written, first=row)
+    return _add(node, [line for line in lines if line.text], now, written, start=(row, column))
+
+
+def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, first: int) -> Put:
+    """Set the choice of each row that a line names; lines that hold nothing but a choice go in order."""
+    (asked,) = _asked(node.field)
+    naming = [child.key for child in node.field.children if child.shown][-1:]
+    names = [" ".join(str(row.base.get(key) or "") for key in naming) for row in node.children]
+    if lines and _is_heading(lines[0], node.field.children, written):
+        first, lines = first - lines[0].number, lines[1:]
+    said = [[cell for cell in line.cells if cell and written(asked, cell)] for line in lines]
+    rest = [[cell for cell in line.cells if cell and cell not in own] for line, own in zip(lines, said, strict=True)]
+    named = [row_named(cells, names) for cells in rest]
+    beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
+    in_order = all(row is None for row in named) and all(map(_counts, beside))
+    put, taken = Put(), set[int]()
+    for index, line in enumerate(lines):
+        row = first + line.number - 1 if in_order else named[index]
+        if not line.text:
+            continue
+        if row is None or row >= len(names) or row in taken:
+            put.left.append(line)
+            continue
+        taken.add(row)
+        entry = asked.in_row(node.field, node.children[row].row)
+        if len(set(said[index])) == 1:
+            now.update(written(entry, said[index][0]))
+            put.count += 1
+        else:
+            now[entry.name] = [""]  # what stood there is not what was pasted
+            put.left.append(line)
+    if len(names) - len(taken) <= put.count:  # else only some rows were meant
+        passed_over = (name for row, name in enumerate(names) if row not in taken)
+        put.remarks += [_("No line for “%(name)s”: what stood there stays.", name=name) for name in passed_over]
+    return put
+
+
+def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int]) -> Put:
+    """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
+    parent, put = node.field, Put()
+    if lines and _is_heading(lines[0], parent.children, written):
+        columns, lines = _headed(lines[0], _asked(parent)), lines[1:]
+    else:
+        columns = _in_order(lines, _asked(parent), written, first=start[1])
+    rows = [row.row for row in node.children]
+    free = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
+    number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
+    for line in lines:
+        if not free and len(rows) >= MAX_ROWS:
+            put.left.append(line)
+            continue
+        if not free:
+            number += 1
+            rows.append(f"n{number}")
+        row = free.pop(0) if free else rows[-1]
+        put.count += 1
+        for place, cell in enumerate(line.written):
+            column = columns[place] if place < len(columns) else None
+            entry = written(column.in_row(parent, row), cell) if column and cell else {}
+            now.update(entry)
+            if cell and not entry and not (place == 0 and column is None and _counts(cell)):
+                put.remarks.append(_not_taken(rows.index(row) + 1, cell, column))
+    now[f"{parent.name}:row"] = rows
+    return put
+
+
+def _headed(line: Line, asked: Sequence[Field]) -> list[Field | None]:
+    """Return the field of each column by its heading; one that is worded otherwise is the field in its place."""
+    named = [next((entry for entry in asked if _heads(cell, entry)), None) for cell in line.cells]
+    named = [entry if entry not in named[:place] else None for place, entry in enumerate(named)]
+    unknown = [place for place, cell in enumerate(line.cells) if named[place] is None and cell.lower() not in _COUNTING]
+    missing = [entry for entry in asked if entry not in named]
+    if len(unknown) == len(missing):
+        for place, entry in zip(unknown, missing, strict=True):
+            named[place] = entry
+    return named
+
+
+def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *, first: int) -> list[Field | None]:
+    """Return the field of each column from the one in which it was pasted, or from as far left as they need."""
+    width = max((len(line.cells) for line in lines), default=0)
+    takes_numbers = asked[first].type is FieldType.NUMBER and width <= len(asked)
+    counted = width > 1 and not takes_numbers and all(_counts(line.cells[0]) for line in lines)
+    width -= counted
+    first = max(0, min(first, len(asked) - width))
+    if first + width < len(asked) and asked[first].type in _CHOICES:
+        # A table of the office may have no column for the choice with which ours begins.
+        first += not any(written(asked[first], cell) for line in lines for cell in line.cells[counted : counted + 1])
+    return [*([None] if counted else []), *asked[first:]]
+
+
+def _is_heading(line: Line, fields: Sequence[Field], written: Written) -> bool:
+    """Tell whether half of a line's cells are what columns are called, and none is a choice that heads none."""
+    cells = [cell for cell in line.cells if cell]
+    called = [cell for cell in cells if cell.lower() in _COUNTING or any(_heads(cell, entry) for entry in fields)]
+    chosen = [cell for cell in cells for entry in fields if entry.type in _CHOICES and written(entry, cell)]
+    return 2 * len(called) >= len(cells) and set(chosen) <= set(called) and (not chosen or len(called) == len(cells))
+
+
+def _heads(cell: str, entry: Field) -> bool:
+    return cell == tidy(entry.label)
+
+
+def _counts(cell: str) -> bool:
+    return cell.strip("().").isdecimal()
+
+
+def _is_free(parent: Field, row: str, columns: Sequence[Field | None], now: Typed) -> bool:
+    names = (name for column in columns if column for name in column.in_row(parent, row).names())
+    return not any("".join(now.get(name, ())).strip() for name in names)
+
+
+def _asked(parent: Field) -> list[Field]:
+    return [child for child in parent.children if child.has_value]
+
+
+def _not_taken(number: int, cell: str, column: Field | None) -> str:
+    if column is None:
+        return str(_("Row %(number)s: there is no column for “%(text)s”.", number=number, text=cell))
+    return str(_("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=number, text=cell, label=column.label))
