@@ -116,7 +116,7 @@ from engine.views import (
     Task,
     Token,
 )
-from engine.words import fold, mended
+from engine.words import fold, mended, sought_words
 
 if TYPE_CHECKING:
     from engine.bpmn.layout import in_utf_8, with_layout
@@ -157,7 +157,7 @@ if TYPE_CHECKING:
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
     from engine.services.migration_batches import BatchedMigrations
     from engine.services.proposals import ApprovedDrafts
-    from engine.services.search import find_subjects, words_are_indexed
+    from engine.services.search import Named, find_subjects, words_are_indexed
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
@@ -210,6 +210,7 @@ _LATE = {
     "attest": "engine.execution.transaction",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",
+    "Named": "engine.services.search",
     "words_are_indexed": "engine.services.search",
     "file_name": "engine.services.anchor_series",
     "Bundle": "engine.services.bundles",
@@ -327,6 +328,7 @@ __all__ = [
     "MigrationPlan",
     "MigrationState",
     "MigrationVerdict",
+    "Named",
     "NotAuthorized",
     "NotFound",
     "Obstacle",
@@ -407,6 +409,7 @@ __all__ = [
     "read_anchors",
     "read_decisions",
     "read_variables",
+    "sought_words",
     "sqlite3",
     "upgrade",
     "validate",

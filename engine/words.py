@@ -49,6 +49,17 @@ def fold(text: str) -> str:
     return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).split())
 
 
+def sought_words(text: str) -> list[str]:
+    """Return the words of a search, folded and each once; signs that stand alone between words are none."""
+    typed = list(dict.fromkeys(fold(text).split()))
+    return [word for word in typed if any(map(str.isalnum, word))] or typed
+
+
+def own_words(name: str | None, of_step: str | None) -> str | None:
+    """Return by what a task is found beside the name of its step; None where it bears that name."""
+    return fold(name) if name and name != of_step else None
+
+
 def storable(text: str) -> bool:
     """Tell whether each database holds a text as it is: it has no NUL and no half of a surrogate pair."""
     return "\0" not in text and not _HALF.search(text)

@@ -20,6 +20,7 @@ from engine.spiff.migration import Kept, Migrated, Route, migrate
 from engine.spiff.steps import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.states import JobKind, TaskState
 from engine.store.task import NEVER
+from engine.words import own_words
 
 _HEAD: Final = ""
 _NO_SETTINGS: Final = UserTaskSettings()
@@ -216,7 +217,7 @@ def _said_otherwise(row: Columns, wait: Wait, was: Element, now: Element) -> dic
     old, new = was.user_task or _NO_SETTINGS, now.user_task or _NO_SETTINGS
     after: dict[str, object] = {}
     if (old.name, was.name) != (new.name, now.name):
-        after["name"] = wait.name or now.id
+        after["name"], after["words"] = wait.name or now.id, own_words(wait.name, now.name)
     if old.candidate_groups != new.candidate_groups:
         after["candidate_groups"] = write_names(wait.candidate_groups)
     if old.candidate_users != new.candidate_users:

@@ -18,6 +18,7 @@ from engine.execution.task_ids import insert_tasks
 from engine.execution.transaction import Transaction
 from engine.spiff.steps import Wait, WaitKind
 from engine.states import JobKind, TaskState
+from engine.words import own_words
 
 DEFAULT_PRIORITY: Final = 50
 
@@ -69,6 +70,7 @@ def _task(
         "part": wait.part,
         "element_id": wait.element_id,
         "name": wait.name or wait.element_id,
+        "words": own_words(wait.name, run.deployed.process.elements[wait.element_id].name),
         "state": str(TaskState.ASSIGNED if wait.assignee else TaskState.CREATED),
         "assignee": wait.assignee or None,
         "candidate_groups": write_names(wait.candidate_groups),

@@ -26,7 +26,7 @@ from engine.services.inbox_lists import (
     page_of,
     size_of,
 )
-from engine.services.search import Sought, seek
+from engine.services.search import Found, Named, Sought, seek
 from engine.store.prepared import first_rows, keep_plans
 from engine.store.task import ANYBODY, NEVER, NOBODY
 from engine.views import Task
@@ -73,7 +73,8 @@ class InboxFilter:
     person: str
     groups: frozenset[str] = frozenset()
     task_id: str | None = None
-    text: str = ""  # in the task's name, or in the words of its subject (`engine.describe_subjects`)
+    text: str = ""  # each word in the name, the subject (`engine.describe_subjects`), the number, or among `named`
+    named: tuple[Named, ...] = ()  # whom its words name
     process_id: str = ""
     due_from: dt.datetime | None = None
     due_before: dt.datetime | None = None
@@ -98,7 +99,7 @@ class Inbox:
     def __init__(self, tx: Transaction) -> None:
         self._tx = tx
         keep_plans(tx.connection)
-        self._sought: dict[str, tuple[Sought, Mapping[str, str]]] = {}
+        self._sought: dict[tuple[str, tuple[Named, ...]], Found] = {}
         self._sizes: dict[tuple[str, Withheld | None], _Size] = {}
         self._few_at_steps: dict[tuple[str, str], bool] = {}
         self._by_due: dict[_Asked, tuple[int, ...]] = {}
@@ -237,9 +238,10 @@ class Inbox:
             withheld = None
         sought: Sought | None = None
         if wanted.text.strip():
-            sought, words = self._seek(wanted.text)
+            own = Named("", frozenset({wanted.person}), wanted.groups)
+            sought, words = self._seek(wanted).sought(None if which is TaskList.WAITING else own)
             values |= words
-            if sought.is_nowhere:
+            if sought is None:
                 return None
         values |= {f"name_{place}": name for place, name in enumerate(names)}
         values |= dict(withheld.values) if withheld is not None else {}
@@ -255,10 +257,11 @@ class Inbox:
         )
         return _Question(whole, values)
 
-    def _seek(self, text: str) -> tuple[Sought, Mapping[str, str]]:
-        if text not in self._sought:
-            self._sought[text] = seek(self._tx.connection, text)
-        return self._sought[text]
+    def _seek(self, wanted: InboxFilter) -> Found:
+        asked = (wanted.text, wanted.named)
+        if asked not in self._sought:
+            self._sought[asked] = seek(self._tx.connection, *asked)
+        return self._sought[asked]
 
     def _waiting_question(self, wanted: InboxFilter, question: _Question) -> _Question:
         """Return what waits in the way that is the quickest: every way ends soon where the others would not.
@@ -269,7 +272,7 @@ class Inbox:
         sought = question.shape.sought
         if wanted.task_id is not None:
             return question.by(Walk.WAITING_BY_URGENCY)
-        if sought is not None and sought.only_few_subjects:
+        if sought is not None and sought.first.only_few_subjects:
             return question.by(Walk.WAITING_BY_SUBJECT)
         size = self._size_of(wanted)
         if size.is_small:

@@ -32,7 +32,8 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.services.search import Hits, Sought, among, as_it_comes, asked_for_each, beginning_at
+from engine.services.search import Sought
+from engine.services.walking import among, as_it_comes, asked_for_each, beginning_at
 from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
 from engine.store.prepared import Prepared
 from engine.store.task import DONE, NEVER, NOBODY, OPEN
@@ -88,13 +89,13 @@ class Shape:
     @property
     def is_at_steps(self) -> bool:
         """Tell whether only tasks at some steps can be in it: of a process, or with a text in their names alone."""
-        return self.process or (self.sought is not None and self.sought.subjects is Hits.NONE)
+        return self.process or (self.sought is not None and self.sought.first.only_steps)
 
     @property
     def begins_at_names(self) -> bool:
         """Tell whether the list is walked from the steps that have the text in their names."""
         walks_steps = self.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
-        return walks_steps and self.sought is not None and self.sought.subjects is Hits.NONE
+        return walks_steps and self.sought is not None and self.sought.first.only_steps
 
 
 @lru_cache(maxsize=2_000)
@@ -174,9 +175,9 @@ def _tasks(shape: Shape) -> Select[Any]:
     elif shape.walk is Walk.WAITING_BY_SUBJECT:
         mine = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID).distinct()
         query = select(TaskRow.__table__)
-        if shape.sought is not None and shape.sought.only_few_subjects:
-            mine = mine.where(_MINE.c.business_key.in_(shape.sought.keys()))
-            shape = replace(shape, sought=None)
+        if shape.sought is not None and (first := shape.sought.first).only_few_subjects:
+            mine = mine.where(_MINE.c.business_key.in_(first.keys()))
+            shape = shape if first.elsewhere else replace(shape, sought=shape.sought.without_first())
         if shape.ends_soon:
             mine = _newest(mine)
         # Without OFFSET PostgreSQL would ask whether a subject is shown for each step that was done of it.
@@ -209,7 +210,7 @@ def _at_steps(shape: Shape) -> Select[Any]:
     query = select(TaskRow.__table__)
     if shape.sought is None or not shape.begins_at_names:
         return query
-    steps = shape.sought.steps().subquery("steps")
+    steps = shape.sought.first.steps().subquery("steps")
     # Nothing is added so that SQLite cannot look the steps up for each task: a handful of steps leads to their tasks.
     of_version = T.definition_id == steps.c.definition_id + literal_column("0")
     return query.join(steps, and_(of_version, T.element_id == steps.c.element_id))
@@ -257,7 +258,7 @@ def _held_by(shape: Shape, name: Any) -> Select[Any]:
     if shape.process:
         query = query.where(among(_C.definition_id, _versions()))
     if shape.sought is not None:
-        query = query.where(shape.sought.condition(_C, by_subject=False))
+        query = query.where(shape.sought.condition(_C))
     if shape.after is not After.NOTHING:
         at, last = _moment("after_at"), bindparam("after_last", type_=BigInteger())
         query = query.where(_C.due_at >= at, tuple_(_C.due_at, _C.task_id) > tuple_(at, last))
@@ -281,8 +282,10 @@ def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
     by_step = shape.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
     if shape.process:
         found.append(T.definition_id.in_(_versions()) if by_step else among(T.definition_id, _versions()))
-    if shape.sought is not None and not shape.begins_at_names:
-        found.append(shape.sought.condition(T, by_step=by_step))
+    sought = shape.sought.without_first() if shape.sought is not None and shape.begins_at_names else shape.sought
+    if sought is not None:
+        by_subject = shape.walk is not Walk.WAITING_BY_SUBJECT and not shape.begins_at_names
+        found.append(sought.condition(T, by_step=by_step and not shape.begins_at_names, by_subject=by_subject))
     if shape.withheld is not None:
         found.append(_is_shown(shape.withheld, T.business_key))
     return found

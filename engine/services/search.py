@@ -1,56 +1,65 @@
-"""Tasks by words: which names of tasks and which subjects have a text, as a condition that a list can walk with."""
+"""Tasks by words: where each word stands (step, subject, the task itself, who has it), as conditions for a list."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from dataclasses import dataclass
+from collections.abc import Collection, Iterable, Mapping
+from dataclasses import dataclass, replace
 from enum import Enum
 from functools import lru_cache
 from typing import Any, Final
 from weakref import WeakKeyDictionary
 
+import orjson
 from sqlalchemy import (
     JSON,
+    BigInteger,
     ColumnElement,
+    CompoundSelect,
     Connection,
     Engine,
     Select,
     Text,
+    and_,
     bindparam,
     case,
     cast,
     column,
-    false,
     func,
     inspect,
+    literal,
     literal_column,
     or_,
     select,
     table,
-    true,
     tuple_,
+    union_all,
 )
-from sqlalchemy.ext.compiler import compiles
-from sqlalchemy.sql.compiler import SQLCompiler
-from sqlalchemy.sql.functions import FunctionElement
-from sqlalchemy.types import NullType
 
-from engine.store import SubjectRow, TaskNameRow
+from engine.services.walking import among, asked_for_each, beginning_at
+from engine.store import SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.prepared import Prepared, first_rows
 from engine.store.subject import SHORTEST_PART, WORDS_INDEX, WORDS_TABLE
-from engine.words import ESCAPE, fold, pattern, phrase
+from engine.store.task import TAKEN
+from engine.words import ESCAPE, pattern, phrase, sought_words
 
 _S: Final = SubjectRow.__table__.c
 _N: Final = TaskNameRow.__table__.c
+_T: Final = TaskRow.__table__.c
+_C: Final = TaskCandidateRow.__table__.c
+_NAMED: Final = TaskRow.__table__.alias("named")
+_MOST_DIGITS: Final = 18  # of a number that both databases hold
 _FTS: Final = table(WORDS_TABLE, column("rowid"))
 MANY: Final = 1_000
 """Subjects from which on a list asks each of its own whether it has the text, instead of all that have it."""
+
+MANY_TASKS: Final = 3_000
+"""Tasks that have a word by themselves, or by who has them, from which on a list does not begin at their subjects."""
 
 _indexed: WeakKeyDictionary[Engine, bool] = WeakKeyDictionary()
 
 
 class Hits(Enum):
-    """How many subjects have a text."""
+    """How many subjects have a word."""
 
     NONE = 0
     FEW = 1
@@ -58,35 +67,57 @@ class Hits(Enum):
 
 
 @dataclass(frozen=True, slots=True)
-class Sought:
-    """Where a text was found, and so how a list looks for it."""
+class Named:
+    """The people and candidate groups that a word of a search names; only the host knows what they are called."""
 
+    word: str  # one of `sought_words`
+    people: frozenset[str] = frozenset()
+    groups: frozenset[str] = frozenset()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Word:
+    """Where one word was found, and so how a list looks for it; its values bear its `place` in their names."""
+
+    place: int
+    on_sqlite: bool
     in_names: bool
     subjects: Hits
-    on_sqlite: bool
+    in_tasks: bool = False  # a name that was worked out, or the number of a task
+    people: bool = False
+    groups: bool = False
+    scattered: bool = False  # the tasks that have it in these three ways are too many to begin at their subjects
 
     @property
     def is_nowhere(self) -> bool:
         """Tell whether no task can have it."""
-        return not self.in_names and self.subjects is Hits.NONE
+        return not self.in_names and self.subjects is Hits.NONE and not self.elsewhere
+
+    @property
+    def elsewhere(self) -> bool:
+        """Tell whether tasks have it otherwise than by step and subject."""
+        return self.in_tasks or self.people or self.groups
 
     @property
     def only_few_subjects(self) -> bool:
-        """Tell whether a list is found quickest through the subjects that have it."""
-        return not self.in_names and self.subjects is Hits.FEW
+        """Tell whether open tasks are found quickest through the subjects of those that have it."""
+        return not self.in_names and self.subjects is not Hits.MANY and not self.scattered
+
+    @property
+    def only_steps(self) -> bool:
+        """Tell whether only tasks at some steps have it."""
+        return self.subjects is Hits.NONE and not self.elsewhere
 
     def keys(self) -> Select[tuple[str]]:
-        """Return the business keys of the few subjects that have it, as they were found: no list looks again."""
-        found = bindparam("subject_keys", type_=Text())
-        each = func.json_each(found) if self.on_sqlite else func.json_array_elements_text(cast(found, JSON))
-        return select(each.table_valued(column("value", Text())).c.value)
+        """Return the few business keys whose open tasks may have it, as they were found: no list looks again."""
+        return self._each("reach")
 
     def steps(self) -> Select[tuple[int, str]]:
         """Return the steps (version and element) that have it in their names, each once."""
-        return _names()
+        return _names(self._value("like"))
 
-    def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = True) -> ColumnElement[bool]:
-        """Return the condition that a task (its step and subject) has it in its name or subject.
+    def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = False) -> ColumnElement[bool]:
+        """Return the condition that a task, or a row of its candidates, has it.
 
         `by_step` and `by_subject` let the database begin at the steps or subjects that have it, where these are few;
         else each task is asked on its way.
@@ -94,33 +125,141 @@ class Sought:
         found: list[ColumnElement[bool]] = []
         if self.in_names:
             step = tuple_(task.definition_id, task.element_id)
-            found.append(step.in_(_names()) if by_step else among(step, _names()))
+            found.append(step.in_(self.steps()) if by_step else among(step, self.steps()))
         if self.subjects is Hits.FEW:
-            found.append(task.business_key.in_(self.keys()) if by_subject else among(task.business_key, self.keys()))
+            keys = self._each("keys")
+            found.append(task.business_key.in_(keys) if by_subject else among(task.business_key, keys))
         elif self.subjects is Hits.MANY:
-            found.append(asked_for_each(select(_S.id).where(_S.key == task.business_key, _has_words(_S.words))))
+            has = _has_words(_S.words, self._value("like"))
+            found.append(asked_for_each(select(_S.id).where(_S.key == task.business_key, has)))
+        is_candidate = task is _C
+        if self.in_tasks:
+            own = _own(self._value("like"), bindparam(f"word_{self.place}_number", type_=BigInteger())).subquery()
+            found.append(among(task.task_id if is_candidate else task.id, select(own.c.id)))
+        if self.people:
+            whose = task.assignee if is_candidate else func.coalesce(task.completed_by, task.assignee)
+            found.append(among(whose, self._each("people")))
+        if self.groups:
+            found.append(among(task.candidate, self._each("candidates")) if is_candidate else self._is_offered(task))
         return or_(*found)
 
+    def _is_offered(self, task: Any) -> ColumnElement[bool]:
+        offered = _each(task.candidate_groups, on_sqlite=self.on_sqlite)
+        return asked_for_each(offered.where(offered.selected_columns[0].in_(self._each("groups"))).correlate(TaskRow))
 
-def seek(connection: Connection, text: str) -> tuple[Sought, Mapping[str, str]]:
-    """Look where a text is; returns that, with the values that its condition needs."""
-    folded = fold(text)
-    on_sqlite = connection.dialect.name == "sqlite"
-    by_phrase = on_sqlite and len(folded) >= SHORTEST_PART and words_are_indexed(connection)
-    values = {"words_like": pattern(folded), "words_phrase": phrase(folded)}
-    some = _some_subjects(on_sqlite=on_sqlite, by_phrase=by_phrase)
-    in_names, subjects = first_rows(connection, (_IN_NAMES, values), (some, values))
-    assert in_names is not None
-    assert subjects is not None
-    hits = Hits.MANY if subjects["found"] > MANY else Hits.FEW if subjects["found"] else Hits.NONE
-    return Sought(bool(in_names["found"]), hits, on_sqlite), values | {"subject_keys": subjects["keys"]}
+    def _value(self, name: str) -> Any:
+        return bindparam(f"word_{self.place}_{name}", type_=Text())
+
+    def _each(self, name: str) -> Select[tuple[str]]:
+        return _each(self._value(name), on_sqlite=self.on_sqlite)
+
+
+@dataclass(frozen=True, slots=True)
+class Sought:
+    """The words of a search, all of which a task must have; the one that narrows it most comes first."""
+
+    words: tuple[Word, ...]
+
+    @property
+    def first(self) -> Word:
+        """The word at which a list begins, if at any."""
+        return self.words[0]
+
+    def without_first(self) -> Sought | None:
+        """Return what is still to be asked of tasks that have the first word."""
+        return Sought(self.words[1:]) if self.words[1:] else None
+
+    def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = False) -> ColumnElement[bool]:
+        """Return the condition that a task has all words; the database may begin at the first."""
+        first = self.first.condition(task, by_step=by_step, by_subject=by_subject and self.first.only_few_subjects)
+        return and_(first, *(word.condition(task) for word in self.words[1:]))
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """Where the words of a search stand, each with the values that its condition needs."""
+
+    words: tuple[tuple[Word, Named, Mapping[str, object]], ...]
+
+    def sought(self, own: Named | None) -> tuple[Sought | None, Mapping[str, object]]:
+        """Return how a list looks for them; None where one is nowhere.
+
+        `own` are the person and groups of whom a list holds all tasks; without, it is about open tasks of others.
+        """
+        asked = []
+        for word, named, values in self.words:
+            people, groups = named.people, named.groups
+            if own is not None:
+                people, groups = people & own.people, groups & own.groups
+            is_held = own is not None or values["is_held"]
+            there = replace(word, people=bool(people and is_held), groups=bool(groups and is_held))
+            if there.is_nowhere:
+                return None, {}
+            asked.append((there, values if own is None else {**values, **_whose(people, groups)}))
+        asked.sort(key=lambda one: (not one[0].only_few_subjects, not one[0].only_steps, len(str(one[1]["reach"]))))
+        words = tuple(replace(word, place=place) for place, (word, _values) in enumerate(asked))
+        return Sought(words), {
+            f"word_{place}_{name}": value
+            for place, (_word, values) in enumerate(asked)
+            for name, value in values.items()
+        }
+
+
+def seek(connection: Connection, text: str, named: Iterable[Named] = ()) -> Found:
+    """Look where each word of a text is."""
+    known = {one.word: one for one in named}
+    return Found(tuple(_seek(connection, known.get(word, Named(word))) for word in sought_words(text) or [""]))
+
+
+def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[str, object]]:
+    word, on_sqlite = named.word, connection.dialect.name == "sqlite"
+    values: dict[str, object] = {"like": pattern(word), "phrase": phrase(word), "number": _number(word)}
+    values |= _whose(named.people, named.groups)
+    statements = [
+        _IN_NAMES,
+        _some_subjects(on_sqlite=on_sqlite, by_phrase=_by_phrase(connection, word)),
+        _some_tasks(on_sqlite=on_sqlite),
+        *([_some_held(on_sqlite=on_sqlite)] if named.people or named.groups else []),
+    ]
+    in_names, subjects, *tasks = (row or {} for row in first_rows(connection, *((one, values) for one in statements)))
+    found = Word(
+        place=0,
+        on_sqlite=on_sqlite,
+        in_names=bool(in_names["found"]),
+        subjects=Hits.MANY if subjects["found"] > MANY else Hits.FEW if subjects["found"] else Hits.NONE,
+        in_tasks=bool(tasks[0]["found"]),
+        scattered=any(some["found"] > MANY_TASKS for some in tasks),
+    )
+    reach = {key for some in (subjects, *tasks) for key in orjson.loads(some["keys"] or "[]") if key is not None}
+    is_held = any(some["found"] for some in tasks[1:])
+    return found, named, values | {"keys": subjects["keys"], "reach": _json(reach), "is_held": is_held}
+
+
+def _number(word: str) -> int:
+    """Return the task that a word names by its number; 0 is none."""
+    digits = word.removeprefix("#")
+    return int(digits) if digits.isascii() and digits.isdecimal() and len(digits) <= _MOST_DIGITS else 0
+
+
+def _whose(people: Iterable[str], groups: Collection[str]) -> dict[str, str]:
+    return {"people": _json(people), "groups": _json(groups), "candidates": _json(f"g:{group}" for group in groups)}
+
+
+def _json(texts: Iterable[str]) -> str:
+    return orjson.dumps(list(texts)).decode()
 
 
 def find_subjects(connection: Connection, text: str) -> Select[tuple[str]]:
-    """Return the business keys of all subjects that have a text in their words."""
-    folded = fold(text)
-    by_phrase = connection.dialect.name == "sqlite" and len(folded) >= SHORTEST_PART and words_are_indexed(connection)
-    return _subjects(by_phrase=by_phrase).params(words_like=pattern(folded), words_phrase=phrase(folded))
+    """Return the business keys of all subjects that have each word of a text, in any order."""
+    has = [
+        _is_in_subject(literal(pattern(word)), literal(phrase(word)), by_phrase=_by_phrase(connection, word))
+        for word in sought_words(text)
+    ]
+    return select(_S.key).where(*has)
+
+
+def _by_phrase(connection: Connection, word: str) -> bool:
+    return connection.dialect.name == "sqlite" and len(word) >= SHORTEST_PART and words_are_indexed(connection)
 
 
 def words_are_indexed(connection: Connection) -> bool:
@@ -136,78 +275,65 @@ def words_are_indexed(connection: Connection) -> bool:
     return known
 
 
-def asked_for_each(found: Select[Any]) -> ColumnElement[bool]:
-    """Return that a question about a row has an answer, asked for each row of a walk as it comes.
-
-    It says what EXISTS says, but PostgreSQL would turn that into a join and leave the order of the walk.
-    """
-    return found.limit(literal_column("1")).scalar_subquery().is_not(None)
-
-
-def among(key: ColumnElement[Any], found: Select[Any]) -> ColumnElement[bool]:
-    """Return that a key is among those found, which are gathered once, before the walk.
-
-    It says what IN says, but stands in a CASE, or PostgreSQL would begin at them and leave the order of the walk.
-    """
-    return as_it_comes(key.in_(found))
-
-
-class beginning_at(FunctionElement[Any]):  # noqa: N801 - a function of SQL
-    """A key is among those found, and the database begins at them: at each it goes to its place in an index.
-
-    It says what IN says. PostgreSQL would guess how many are found, and where that seems much read all rows instead.
-    """
-
-    type = NullType()  # else SQLite would be asked whether it is 1, and use no index
-    inherit_cache = True
-
-    def __init__(self, key: ColumnElement[Any], found: Select[Any]) -> None:
-        super().__init__(key, found.scalar_subquery())
-
-
-@compiles(beginning_at)
-def _in(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
-    key, found = (compiler.process(clause, **options) for clause in element.clauses)
-    return f"{key} IN {found}"
-
-
-@compiles(beginning_at, "postgresql")
-def _any_of_array(element: beginning_at, compiler: SQLCompiler, **options: Any) -> str:
-    key, found = (compiler.process(clause, **options) for clause in element.clauses)
-    return f"{key} = ANY (ARRAY{found})"
-
-
-def as_it_comes(condition: ColumnElement[bool]) -> ColumnElement[bool]:
-    """Return a condition about whose rarity PostgreSQL guesses nothing: it takes it to hold for every second row.
-
-    Of a question about other tables it would think that hardly a row passes, and read all instead of walking.
-    """
-    return case((condition, true()), else_=false())
-
-
-def _has_words(words: Any) -> ColumnElement[bool]:
-    has: ColumnElement[bool] = words.like(bindparam("words_like", type_=Text()), escape=ESCAPE)
+def _has_words(words: Any, like: Any) -> ColumnElement[bool]:
+    has: ColumnElement[bool] = words.like(like, escape=ESCAPE)
     return has
 
 
-def _names() -> Select[tuple[int, str]]:
-    return select(_N.definition_id, _N.element_id).where(_has_words(_N.words))
+def _each(texts: Any, *, on_sqlite: bool) -> Select[tuple[str]]:
+    """Return the texts of a list in JSON."""
+    each = func.json_each(texts) if on_sqlite else func.json_array_elements_text(cast(texts, JSON))
+    return select(each.table_valued(column("value", Text())).c.value)
 
 
-def _subjects(*, by_phrase: bool) -> Select[tuple[str]]:
+def _names(like: Any) -> Select[tuple[int, str]]:
+    return select(_N.definition_id, _N.element_id).where(_has_words(_N.words, like))
+
+
+def _own(like: Any, number: Any) -> CompoundSelect[Any]:
+    """Return the tasks that have a word in a name of their own, or as their number."""
+    tasks = select(_NAMED.c.id, _NAMED.c.business_key)
+    named = tasks.where(_NAMED.c.words.is_not(None), _has_words(_NAMED.c.words, like))
+    return union_all(named, tasks.where(_NAMED.c.id == number))
+
+
+def _is_in_subject(like: Any, words: Any, *, by_phrase: bool) -> ColumnElement[bool]:
     if not by_phrase:
-        return select(_S.key).where(_has_words(_S.words))
-    words = bindparam("words_phrase", type_=Text())
-    return select(_S.key).where(_S.id.in_(select(_FTS.c.rowid).where(literal_column(WORDS_TABLE).op("MATCH")(words))))
+        return _has_words(_S.words, like)
+    return _S.id.in_(select(_FTS.c.rowid).where(literal_column(WORDS_TABLE).op("MATCH")(words)))
+
+
+def _some(keys: Select[Any], most: int, *, on_sqlite: bool) -> Prepared:
+    """Return the statement that counts rows up to a limit; it tells their `keys` where they are few."""
+    some = keys.limit(literal_column(str(most + 1))).subquery()
+    each = some.c[0].distinct()
+    listed = func.json_group_array(each) if on_sqlite else cast(func.json_agg(each), Text())
+    few = case((func.count() <= most, listed))
+    return Prepared(select(func.count().label("found"), few.label("keys")).select_from(some))
 
 
 @lru_cache
 def _some_subjects(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
-    """Return the statement that counts the subjects that have a text; it tells their `keys` where they are few."""
-    some = _subjects(by_phrase=by_phrase).limit(literal_column(str(MANY + 1))).subquery()
-    keys = func.json_group_array(some.c.key) if on_sqlite else cast(func.json_agg(some.c.key), Text())
-    few = case((func.count() <= MANY, keys))
-    return Prepared(select(func.count().label("found"), few.label("keys")).select_from(some))
+    has = _is_in_subject(_LIKE, bindparam("phrase", type_=Text()), by_phrase=by_phrase)
+    return _some(select(_S.key).where(has), MANY, on_sqlite=on_sqlite)
 
 
-_IN_NAMES: Final = Prepared(select(_names().exists().label("found")))
+@lru_cache
+def _some_tasks(*, on_sqlite: bool) -> Prepared:
+    own = _own(_LIKE, bindparam("number", type_=BigInteger())).subquery()
+    return _some(select(own.c.business_key), MANY_TASKS, on_sqlite=on_sqlite)
+
+
+@lru_cache
+def _some_held(*, on_sqlite: bool) -> Prepared:
+    """Return the statement about the open tasks that some people have, or that are offered to some groups."""
+    people, groups = (_each(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates"))
+    held = union_all(
+        select(_T.business_key).where(TAKEN, beginning_at(_T.assignee, people)),
+        select(_C.business_key).where(beginning_at(_C.candidate, groups)),
+    ).subquery()
+    return _some(select(held.c.business_key), MANY_TASKS, on_sqlite=on_sqlite)
+
+
+_LIKE: Final = bindparam("like", type_=Text())
+_IN_NAMES: Final = Prepared(select(_names(_LIKE).exists().label("found")))

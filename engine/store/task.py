@@ -16,6 +16,7 @@ TAKEN = text("state IN ('created', 'assigned') AND assignee IS NOT NULL")
 DONE = text("state = 'completed'")
 OPEN_OF = text("state IN ('created', 'assigned') AND business_key IS NOT NULL")
 DONE_OF = text("state = 'completed' AND business_key IS NOT NULL")
+NAMED = text("words IS NOT NULL")
 
 NOBODY: Final = ""
 """Stands for the assignee of a task that nobody has taken."""
@@ -63,6 +64,8 @@ class TaskRow(Base):
             sqlite_where=OPEN_OF,
             postgresql_where=OPEN_OF,
         ),
+        # A search: the few tasks whose name was worked out when they opened.
+        Index("ix_bpm_task_named", "id", "words", "business_key", sqlite_where=NAMED, postgresql_where=NAMED),
     )
 
     id: Mapped[Key]
@@ -73,6 +76,7 @@ class TaskRow(Base):
     part: Mapped[Txt]
     element_id: Mapped[Txt]
     name: Mapped[Txt]
+    words: Mapped[Txt | None]  # its name as it is searched, where that is not the name of its step
     state: Mapped[Txt]
     assignee: Mapped[Txt | None]
     candidate_groups: Mapped[Json | None]

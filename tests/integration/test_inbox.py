@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 from sqlalchemy import Connection, insert, select
 
-from engine import InvalidArgument, ProcessDefinition, describe_subjects, open_database
+from engine import InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
 from engine.services.inbox import Inbox, InboxFilter, TaskList, Withheld
 from engine.store import DefinitionRow, DeploymentRow, InstanceRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.task import ANYBODY, NEVER, NOBODY
@@ -293,6 +293,44 @@ def test_text_is_found_in_names_keys_and_what_the_host_says_of_them(rows: Rows, 
     rows.describe("p2", "แผนพัฒนาจังหวัดลำพูน")
 
     assert names(rows, TaskList.MINE, me(text=text)) == found
+
+
+@pytest.mark.parametrize(("few_tasks", "few", "many"), [(3_000, 6_000, 3_000), (0, 6_000, 0), (0, 0, 3_000)])
+def test_each_word_is_found_on_its_own_in_every_way_to_walk(
+    rows: Rows, monkeypatch: pytest.MonkeyPatch, few_tasks: int, few: int, many: int
+) -> None:
+    monkeypatch.setattr("engine.services.inbox._FEW_TASKS", few_tasks)
+    monkeypatch.setattr("engine.services.inbox._FEW", few)
+    monkeypatch.setattr("engine.services.search.MANY_TASKS", many)
+    for key, title in (("north", "แผนเชียงใหม่"), ("south", "แผนลำปาง")):
+        mine = {"completed_by": "me", "candidate_groups": f'["{LAMPANG}"]'}
+        rows.task(f"วางแผน {title[3:5]}", state="completed", ended_at=NOW, business_key=key, **mine)
+        rows.describe(key, title)
+    others = {"groups": (LAMPHUN,), "candidate_groups": f'["{LAMPHUN}"]'}
+    rows.task("บันทึกการประชุม", business_key="north", assignee="you", **others)
+    rows.task("บันทึกการประชุมย่อย", business_key="south", groups=("farm",), candidate_groups='["desk","farm"]')
+    rows.task("กลั่นกรอง", business_key="south", words=fold("กลั่นกรองแผนน่าน"), **others)
+    rows.task("ลงนาม", business_key="north", assignee="me", words=fold("ลงนามแผนน่าน"))
+    named = (
+        Named("สมชาย", people=frozenset({"you"})),
+        Named("มาลี", people=frozenset({"me"})),
+        Named("เกษตร", groups=frozenset({"farm"})),
+        Named("ยุทธศาสตร์", groups=frozenset({LAMPANG})),
+    )
+
+    def found(text: str, which: TaskList = TaskList.WAITING) -> list[str]:
+        listed = names(rows, which, me(text=text, named=named))
+        assert inbox(rows).count(which, me(text=text, named=named)) == len(listed)
+        return listed
+
+    assert found("เชียงใหม่ บันทึกการประชุม") == found("ประชุม · เชียงใหม่") == ["บันทึกการประชุม"]
+    assert found("ประชุม สมชาย") == found("สมชาย") == found("3") == found("#๓ บันทึก") == ["บันทึกการประชุม"]
+    assert found("เกษตร") == found("ย่อย บันทึก") == found("ลำปาง เกษตร ประชุม") == ["บันทึกการประชุมย่อย"]
+    assert found("น่าน") == found("ลำปาง น่าน กลั่น") == ["กลั่นกรอง"]
+    assert found("เชียงใหม่ เกษตร") == found("ลำปาง สมชาย") == found("มาลี") == found("9" * 30) == []
+    assert found("น่าน มาลี ยุทธศาสตร์", TaskList.MINE) == found("6", TaskList.MINE) == ["ลงนาม"]
+    assert found("ยุทธศาสตร์ เชียงใหม่ มาลี", TaskList.DONE) == found("1", TaskList.DONE) == ["วางแผน เช"]
+    assert found("สมชาย", TaskList.MINE) == found("เกษตร", TaskList.DONE) == []
 
 
 def test_a_due_window_and_a_process_narrow_the_list(rows: Rows) -> None:

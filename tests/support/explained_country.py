@@ -24,12 +24,12 @@ SCALE = Scale(plans=400, open_tasks=12_000, done_tasks=28_000, messages=40_000)
 NOW = "2026-11-24T02:30:00+00:00"
 PLANNER, MINISTRY, ADMIN = "province_strategy@TH-52", "nesdc@TH", "system_admin@TH"
 BIG = {
-    "bpm_task", "mine", "bpm_task_candidate", "bpm_history", "bpm_process_instance", "bpm_job", "plan_step",
+    "bpm_task", "mine", "named", "bpm_task_candidate", "bpm_history", "bpm_process_instance", "bpm_job", "plan_step",
     "clock_clock", "note_notification",
 }  # fmt: skip
 # Along a partial index: what is open, due or failed, up to the limit of a list; the sums of a board over what is open.
 WALKS = re.compile(
-    r"SCAN (?:bpm_task USING (?:COVERING )?INDEX ix_bpm_task_open_|bpm_job USING INDEX ix_bpm_job_(?:due|troubled)"
+    r"SCAN (?:(?:bpm_task|named) USING (?:COVERING )?INDEX ix_bpm_task_(?:open_|named)|bpm_job USING INDEX ix_bpm_job_(?:due|troubled)"
     r"|clock_clock USING (?:COVERING )?INDEX ix_clock_clock_open)"
 )
 WHOLE = re.compile(rf"\b(?:Seq Scan on|SCAN) (?:{'|'.join(sorted(BIG))})\b")

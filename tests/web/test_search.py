@@ -8,6 +8,7 @@ import pytest
 
 from engine import describe_subjects
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Browser, Office
+from workflows.organization.models import Person
 
 LAMPANG, NEIGHBOUR = "plan:TH-52", "plan:TH-51"
 
@@ -45,6 +46,22 @@ def test_any_part_of_a_name_or_subject_finds_the_task(planner: Browser, text: st
 def test_signs_mean_themselves(planner: Browser, text: str) -> None:
     assert found(planner, text) == 0
     assert found(planner, "ลำปาง") == 1
+
+
+def test_each_word_may_name_step_plan_office_person_or_number(planner: Browser, office: Office) -> None:
+    task = office.taken("somchai", key=LAMPANG)
+    office.engine.complete(task.id, {"title": "ก"}, "somchai")
+    (decide,) = office.engine.tasks(business_key=LAMPANG, element_id="decide")
+    office.engine.claim(decide.id, "wichai")
+    with office.engine.unit_of_work() as uow:
+        uow.session.merge(Person(id="wichai", name="นายวิชัย คำแสน"))
+    (shown,) = re.findall(r"data-task-number>([^<]+)", planner.get("/tasks?tab=waiting&q=พิจารณา").text)
+
+    for text in ("2575 พิจารณา", "พิจารณา ผู้ว่าราชการจังหวัดลำปาง", "คำแสน ลำปาง", "นายวิชัย", shown, f"{decide.id} พิจารณา"):
+        assert found(planner, text, tab="waiting") == 1, text
+    assert shown == f"เลขที่ {decide.id}"
+    assert found(planner, "ยกร่าง คำแสน", tab="waiting") == 0
+    assert found(office.browser("lamphun"), shown, tab="waiting") == 0
 
 
 def test_what_others_work_on_is_not_found(planner: Browser, office: Office) -> None:
@@ -91,7 +108,7 @@ def test_a_subject_is_found_by_its_new_words_only(planner: Browser, office: Offi
         describe_subjects(uow.session, {LAMPANG: "แผนพัฒนาเขลางค์นคร"})
 
     assert found(planner, "เขลางค์") == 1
-    assert found(planner, "ลำปาง") == 0
+    assert found(planner, "2571") == 0
 
 
 def test_without_an_index_of_words_searches_find_the_same(planner: Browser, office: Office) -> None:

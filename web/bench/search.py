@@ -1,9 +1,9 @@
 """Words of Thai titles at 500,000 tasks: what a person finds in each of the lists by typing a few letters.
 
 Asked for over HTTP as in `inbox`, in the same names; a row is what 95 of 100 answers for one kind of words stay below:
-one that nearly every title has, one of a province, one of a step, two words, letters within a word, and one that is
-nowhere. `search` is the slowest row. The floor is what one has without an index over words: a bare SELECT that looks
-into every title with LIKE. A ratio below 1 is therefore what the index is worth.
+one that nearly every title has, one of a province, one of a step, two words, a province or an office with a step,
+letters within a word, and one that is nowhere. `search` is the slowest row. The floor is what one has without an index
+over words: a bare SELECT that looks into every title with LIKE. A ratio below 1 is therefore what the index is worth.
 """
 
 from __future__ import annotations
@@ -28,6 +28,8 @@ _WORDS: Final = {
     "province": "แม่ฮ่องสอน",
     "step": "ลงนาม",
     "two-words": "จังหวัด ลำปาง",
+    "place-and-step": "เชียงใหม่ ประชุม",
+    "office-and-step": "เกษตร ส่งข้อมูล",
     "within-a-word": "ฒนาจัง",
     "nowhere": "อวกาศยาน",
 }

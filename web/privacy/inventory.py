@@ -370,7 +370,7 @@ INVENTORY: Final = (
     _table(
         "bpm_task",
         Way.REPLACED,
-        "plain:business_key,wait_id,part,element_id,name,state,candidate_groups,form_id "
+        "plain:business_key,wait_id,part,element_id,name,words,state,candidate_groups,form_id "
         "person:assignee,candidate_users,handed_by,completed_by",
         ("who has which task", OFFICE, PLAN, ARCHIVED),
     ),

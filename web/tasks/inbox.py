@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
@@ -14,10 +15,14 @@ from web.panels import Panels, Subject
 from web.people import DayCounter
 from web.sight import task_filter
 from workflows.calendar import BANGKOK
+from workflows.organization.named import named_by
 from workflows.organization.roles import unit_of
 
 PAGE = 50
 SHORTEST_SEARCH = 2
+_BEFORE_A_NUMBER = re.compile(
+    r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE
+)  # as rows write it, and people copy it
 NAMED = {TaskList.MINE: COUNT_LIMIT, TaskList.TAKEABLE: COUNT_LIMIT, TaskList.WAITING: PART_LIMIT}
 """The lists whose numbers stand beside their names, up to which end; what is done only ever grows.
 
@@ -100,8 +105,10 @@ def read_inbox(
 ) -> Inbox:
     """Return one page of the inbox."""
     bounds = due_bounds(read.now)
-    searched = wish.text if len(wish.text) >= SHORTEST_SEARCH else ""
-    whole = replace(task_filter(user), text=searched, process_id=wish.process)
+    searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
+    words = _BEFORE_A_NUMBER.sub("", wish.text) if searched else ""
+    named = named_by(read.session, words) if words else ()
+    whole = replace(task_filter(user), text=words, named=named, process_id=wish.process)
     limits = dict.fromkeys(TaskList, PART_LIMIT) if searched else NAMED
     counts = read.inbox.counts(limits, replace(whole, process_id=""))
     if wish.open_choice:

@@ -31,7 +31,7 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from engine import Prepared, PreparedOfSome, UtcDateTime, fold
+from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
 from workflows.organization.acting import ActingKind
 from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words, comes_later, covers
@@ -176,6 +176,20 @@ def find_choosable(session: Session, person: str, among: Among, at: dt.datetime)
     return next(iter(_with_posts(connection, known, at)), None)
 
 
+def people_called(session: Session, word: str) -> frozenset[str]:
+    """Return all who have a word in their name, whatever their positions are called."""
+    words = typed_words(mended(word))
+    some = _having(session.connection(), words) if words else []
+    if not some:
+        return frozenset()
+    # The index knows positions too: of a word that many have there, the names themselves are asked.
+    has = (
+        Person.id.in_(some) if len(some) < _LOOKED_AT else Person.name.icontains(mended(words[0][-1]), autoescape=True)
+    )
+    found = session.connection().execute(select(Person.id, Person.name).where(has))
+    return frozenset(person for person, name in found if has_words(words, spaced(*name_words(name))))
+
+
 def _order(words: Sequence[Word], tiers: Sequence[Collection[str]]) -> Callable[[Candidate], tuple[object, ...]]:
     """Return how people are sorted: the likely ones, those whose name begins with what was typed, by name."""
     places = {person: place for place, tier in reversed([*enumerate(tiers)]) for person in tier}
@@ -211,7 +225,7 @@ def _fitting(
     session: Session, people: Sequence[Candidate], words: Sequence[Word], *, listed: Collection[str]
 ) -> Iterator[Candidate]:
     """Yield those who have the words today; of who is not listed the words must be the whole name or address."""
-    said = _names(session, {post.position for each in people for post in each.posts})
+    said = position_words(session, {post.position for each in people for post in each.posts})
     typed = {form for word in words for form in word}
     for each in people:
         title, name = name_words(each.name)
@@ -223,7 +237,7 @@ def _fitting(
             yield each if each.person in listed else replace(each, email="")
 
 
-def _names(session: Session, positions: Collection[str]) -> Mapping[str, str]:
+def position_words(session: Session, positions: Collection[str]) -> Mapping[str, str]:
     """Return in which words positions are looked for: title, office and province, in both languages."""
     titles = [position_titles(session, positions, language=language) for language in ("th", "en")]
     offices = {position: split_group(position)[1] for position in positions}
