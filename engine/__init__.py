@@ -120,6 +120,7 @@ from engine.words import fold, mended, sought_words
 
 if TYPE_CHECKING:
     from engine.bpmn.layout import in_utf_8, with_layout
+    from engine.bpmn.merging import Merged, Touch, merge_diagrams, touched_parts
     from engine.bpmn.steps import DiagramSteps, Step, Way
     from engine.decisions import (
         UNREADABLE_TEXTS,
@@ -166,6 +167,10 @@ if TYPE_CHECKING:
 _LATE = {
     "DiagramSteps": "engine.bpmn.steps",
     "Step": "engine.bpmn.steps",
+    "Merged": "engine.bpmn.merging",
+    "Touch": "engine.bpmn.merging",
+    "merge_diagrams": "engine.bpmn.merging",
+    "touched_parts": "engine.bpmn.merging",
     "Way": "engine.bpmn.steps",
     "Rehearsal": "engine.rehearsal",
     "ApprovedDrafts": "engine.services.proposals",
@@ -322,6 +327,7 @@ __all__ = [
     "LeftOut",
     "LimitExceeded",
     "Limits",
+    "Merged",
     "Message",
     "MigrationBatch",
     "MigrationItem",
@@ -376,6 +382,7 @@ __all__ = [
     "TimeChoice",
     "TimeMove",
     "Token",
+    "Touch",
     "UnitOfWork",
     "UtcDateTime",
     "Variables",
@@ -403,6 +410,7 @@ __all__ = [
     "is_variable_path",
     "knows_revision",
     "mended",
+    "merge_diagrams",
     "needed_with",
     "new_decision",
     "open_database",
@@ -411,6 +419,7 @@ __all__ = [
     "read_variables",
     "sought_words",
     "sqlite3",
+    "touched_parts",
     "upgrade",
     "validate",
     "validate_each",

@@ -238,6 +238,11 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
             "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),
             "before": (io.BytesIO(A_PROCESS), "wall.bpmn"),
         },
+        "processes.tell_drawn": {
+            "revision": "1",
+            "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),
+            "before": (io.BytesIO(A_PROCESS), "wall.bpmn"),
+        },
         "processes.copy_draft": {"revision": "1", "files": (io.BytesIO(A_PROCESS), "wall.bpmn")},
         "processes.save_draft": {"revision": "1", "files": (io.BytesIO(A_PROCESS), "wall.bpmn")},
         "processes.present_at_draft": {},

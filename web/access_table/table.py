@@ -333,6 +333,7 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "processes.draft_diagram", _l("The diagram of a draft"), managed_lines()),
         Route("POST", "processes.present_at_draft", _l("Who else has a draft open"), managed_lines()),
         Route("POST", "processes.save_draft", _l("Keep what was drawn"), managed_lines()),
+        Route("POST", "processes.tell_drawn", _l("What a change of a diagram does"), managed_lines()),
         Route("POST", "processes.compare_meanwhile", _l("What two drew on a draft at the same time"), managed_lines()),
         Route("POST", "processes.copy_draft", _l("Keep what was drawn as a draft of its own"), managed_lines()),
         Route("POST", "processes.propose_draft", _l("Propose a draft to a second person"), managed_lines()),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 
 from flask_babel import gettext as _
 
@@ -11,6 +11,7 @@ from web.composition import Reading
 from web.labels import MESSAGE_TEXTS
 from web.processes.comparison import Sentence, sentences
 from web.processes.form_changes import form_sentences
+from web.processes.known_values import Known
 from web.processes.table_changes import table_sentences
 from web.processes.version_words import VersionWords
 
@@ -31,36 +32,41 @@ def marks_of(changes: Sequence[Sentence]) -> dict[str, list[str]]:
     return found
 
 
-def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: VersionWords) -> Iterator[Sentence]:
-    old, new = _beside(before), _beside(after)
-    for key in sorted(old.keys() | new.keys()):
-        was, now = old.get(key), new.get(key)
-        name = (later if now else earlier).form(key) if _is_form(now or was) else key
-        if was is None:
-            text = _("Form “%(name)s” is new", name=name) if _is_form(now) else _("File “%(name)s” is new", name=name)
-            kind = ChangeKind.ADDED
-        elif now is None:
-            left = _("Form “%(name)s” is left out", name=name)
-            text = left if _is_form(was) else _("File “%(name)s” is left out", name=name)
-            kind = ChangeKind.REMOVED
-        elif was.sha256 != now.sha256:
-            text, kind = _("File “%(name)s” is changed", name=name), ChangeKind.CHANGED
-        else:
-            continue
-        yield from (Sentence(kind, "", told) for told in _inside(key, name, was, now, later) or [text])
+def within_file(file: str, form: str, was: bytes | None, now: bytes | None, known: Callable[[str], Known]) -> list[str]:
+    """Return what changes in a file beside the diagrams, which is None where there is none.
 
-
-def _inside(file: str, name: str, was: BundleFile | None, now: BundleFile | None, words: VersionWords) -> list[str]:
-    """Return what changes within a file, where people can read it."""
+    Args:
+        file: Its name.
+        form: What people call the form in it; empty where it is none.
+        was: Before.
+        now: After.
+        known: Answers the values that a decision can look at.
+    """
     text, _dot, language = file.removesuffix(".txt").partition(".")
     if file.endswith(".txt") and language and text in MESSAGE_TEXTS:
         about = f"{MESSAGE_TEXTS[text]} ({language})"
         if now is None:
             return [_("Messages “%(about)s” have the text for all processes again", about=about)]
         return [_("Messages “%(about)s” are worded anew", about=about)]
-    if file.lower().endswith(".dmn"):
-        return table_sentences(file, was.content if was else None, now.content if now else None, words.looked_at)
-    return form_sentences(name, was.content, now.content) if was and now and _is_form(now) else []
+    if file.lower().endswith(".dmn") and (told := table_sentences(file, was, now, known)):
+        return told
+    if was is None:
+        return [_("Form “%(name)s” is new", name=form) if form else _("File “%(name)s” is new", name=file)]
+    if now is None:
+        return [_("Form “%(name)s” is left out", name=form) if form else _("File “%(name)s” is left out", name=file)]
+    return form_sentences(form, was, now) if form else [_("File “%(name)s” is changed", name=file)]
+
+
+def _of_files(before: Bundle, after: Bundle, earlier: VersionWords, later: VersionWords) -> Iterator[Sentence]:
+    old, new = _beside(before), _beside(after)
+    for key in sorted(old.keys() | new.keys()):
+        was, now = old.get(key), new.get(key)
+        if was is not None and now is not None and was.sha256 == now.sha256:
+            continue
+        form = (later if now else earlier).form(key) if _is_form(now or was) else ""
+        kind = ChangeKind.ADDED if was is None else ChangeKind.REMOVED if now is None else ChangeKind.CHANGED
+        told = within_file(key, form, was.content if was else None, now.content if now else None, later.looked_at)
+        yield from (Sentence(kind, "", text) for text in told)
 
 
 def _beside(bundle: Bundle) -> dict[str, BundleFile]:

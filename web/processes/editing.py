@@ -34,6 +34,7 @@ from web.processes.editor_words import editor_words
 from web.processes.function_words import told_functions
 from web.processes.gate_texts import told_all
 from web.processes.known_values import ToldValues, known_in
+from web.processes.merging import SameSteps, save_merged
 from web.processes.pieces import READY, drawn_pieces
 from web.processes.remedies import with_remedies
 from web.processes.versions import answer_file
@@ -84,21 +85,34 @@ def edit_draft(draft_id: int) -> str:
 @requires_role(ADMINISTRATOR)
 @takes_files
 def save_draft(draft_id: int) -> tuple[Response, int]:
-    """Keep what was drawn; a stale save is refused with who was faster, and nothing is lost on either side."""
+    """Keep what was drawn, together with what others drew meanwhile; where that was the same step, ask first."""
     revision, files = sent_files()
+    file, sent = request.form.get("file", ""), request.files.get("before")
+    before = sent.stream.read() if sent is not None else None
 
     def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues]:
-        draft = uow.drafts.save(draft_id, files, revision=revision)
+        if before is None or uow.drafts.get(draft_id).revision == revision:
+            draft = uow.drafts.save(draft_id, files, revision=revision)
+        else:  # an answer counts for what was seen when it was asked for
+            seen = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
+            winner = request.form.get("winner", "") if seen else ""
+            draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
         return draft, uow.drafts.problems(draft_id), uow.drafts.files(draft_id), known_in(uow, draft_id).told()
 
     try:
         draft, problems, present, known = transact(save)
-    except (DraftChanged, DraftNotEditable):
+    except (DraftChanged, DraftNotEditable, SameSteps) as refused:
         with reading() as read:
-            return jsonify(_standing(read, read.drafts.get(draft_id))), 409
+            standing = _standing(read, read.drafts.get(draft_id))
+        if isinstance(refused, SameSteps):
+            steps = ", ".join(f"“{name}”" for name in refused.names) or _("the same part of the diagram")
+            standing["same"] = _("Both of you have changed %(steps)s. All else is put together.", steps=steps)
+        return jsonify(standing), 409
     except (InvalidArgument, LimitExceeded):
         return jsonify(message=_("This cannot be kept: the file is too large or holds no diagram.")), 422
-    return jsonify(revision=draft.revision, problems=with_remedies(told_all(problems, present)), known=known), 200
+    merged = present[file].decode() if file in files and present[file] != files[file] else None
+    told = with_remedies(told_all(problems, present))
+    return jsonify(revision=draft.revision, problems=told, known=known, merged=merged), 200
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/copy")

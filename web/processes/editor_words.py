@@ -25,6 +25,7 @@ OURS: Final = (
     "Make a new table", "Open the field", "Choose another kind", "Take it out",
     "Urgency, from 0 to 100", "Draw a way", "Put it in", "Mend it", "To the files",
     "nothing to mend", "Not given", "Another one (write it yourself)", "Write it here",
+    "No step has this name",
 )  # fmt: skip
 """Of our own panel (web/frontend/src/modeler)."""
 DRAWING: Final = (

@@ -1,18 +1,21 @@
-"""What two people drew on the same draft at the same time: a late save is answered with both changes, side by side."""
+"""What was drawn, in sentences: by two people at the same step, side by side; and what somebody has just undone."""
 
 from __future__ import annotations
 
+from collections.abc import Iterable
 from dataclasses import dataclass
 
-from flask import render_template, request
+from flask import jsonify, render_template, request
 from werkzeug.exceptions import BadRequest
+from werkzeug.wrappers import Response
 
 from web.access import requires_role
 from web.composition import Reading, reading
 from web.intake import takes_files
 from web.processes.blueprint import ADMINISTRATOR, blueprint
-from web.processes.bundle_changes import changes_between, marks_of
+from web.processes.bundle_changes import marks_of
 from web.processes.comparison import Sentence
+from web.processes.draft_changes import changes_of, in_short
 from web.processes.editing import chosen_diagram, sent_files
 
 
@@ -34,25 +37,32 @@ class Side:
 @takes_files
 def compare_meanwhile(draft_id: int) -> str:
     """Show what was drawn here beside what somebody else has saved; nothing is written."""
+    with reading() as read:
+        kept = read.drafts.files(draft_id)
+        file, began, drawn = _sent(kept)
+        theirs, own = (_side(read, draft_id, file, began, content) for content in (kept[file], drawn))
+        return render_template("processes/_meanwhile.html", theirs=theirs, own=own)
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/told")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def tell_drawn(draft_id: int) -> Response:
+    """Say in one line what a change of the diagram does, for whoever has undone it; nothing is written."""
+    with reading() as read:
+        file, began, drawn = _sent(read.drafts.files(draft_id))
+        return jsonify(told=in_short(_side(read, draft_id, file, began, drawn).changes))
+
+
+def _sent(kept: Iterable[str]) -> tuple[str, bytes, bytes]:
+    """Return which diagram an editor tells of, what it was, and what it is."""
     _revision, files = sent_files()
     before = request.files.get("before")
     if before is None:
         raise BadRequest
-    began = before.stream.read()
-    with reading() as read:
-        kept = read.drafts.files(draft_id)
-        file = chosen_diagram(kept, request.form.get("file", ""))
-        theirs = _side(read, draft_id, file, began, kept[file])
-        own = _side(read, draft_id, file, began, files.get(file, began))
-        return render_template("processes/_meanwhile.html", theirs=theirs, own=own)
+    file, began = chosen_diagram(kept, request.form.get("file", "")), before.stream.read()
+    return file, began, files.get(file, began)
 
 
 def _side(read: Reading, draft_id: int, file: str, before: bytes, after: bytes) -> Side:
-    was, now = (
-        {bundle.process.id: bundle for bundle in read.drafts.bundles(draft_id, instead={file: content})}
-        for content in (before, after)
-    )
-    changes = [
-        change for key, bundle in now.items() if key in was for change in changes_between(read, was[key], bundle)
-    ]
-    return Side(changes, after.decode("utf-8", "replace"))
+    return Side(changes_of(read, draft_id, {file: before}, {file: after}), after.decode("utf-8", "replace"))

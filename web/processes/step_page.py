@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask import abort, render_template
 from flask_babel import gettext as _
 
-from engine import DeploymentRejected, DiagramSteps, Draft, DraftState
+from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, Step
 from web.composition import Reading
 from web.formatting import date_time
 from web.processes.choices import Choices, choices_of
@@ -45,6 +46,10 @@ class StepsPage:
     def line(self, step: str) -> StepLine:
         """Return a step, without an id the first; 404 where there is none."""
         return next((line for line in self.lines if step in ("", line.step.id)), None) or abort(404)
+
+    def seal(self, step: str) -> str:
+        """Return by what a form says how it has shown a step."""
+        return seal_of(self.line(step).step)
 
     def faster(self) -> str:
         """Say who has changed the draft meanwhile, and what that means for what was sent."""
@@ -117,6 +122,11 @@ class StepsPage:
         if sent.get("condition") and form is not None:
             return self.asked(line, sent["condition"], form, refused=refused)
         return self.shown(line, form=form, refused=refused, sent=sent)
+
+
+def seal_of(step: Step) -> str:
+    """Return what stays the same as long as nobody changes a step or the ways on from it."""
+    return hashlib.sha256(repr(step).encode()).hexdigest()
 
 
 def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) -> StepsPage:

@@ -21,15 +21,17 @@ from engine import (
     LimitExceeded,
     StateConflict,
     UnitOfWork,
+    form_ids,
 )
 from web.access import requires_role
 from web.composition import reading, transact
 from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.draft_changes import changes_of, in_short
 from web.processes.editing import chosen_diagram
-from web.processes.parts import beside, by_itself
+from web.processes.parts import beside, by_itself, origin
 from web.processes.pieces import EVENTS, PIECES
 from web.processes.step_form import settings_from
-from web.processes.step_page import open_page
+from web.processes.step_page import open_page, seal_of
 from web.task_forms import BoundForm
 
 Sent = Mapping[str, str]
@@ -208,13 +210,23 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
 def undo_step(draft_id: int) -> Response:
     """Undo the latest change that was made from the list, or on another page about the draft's files."""
     revision = request.form.get("revision", 0, type=int)
+
+    def undo(uow: UnitOfWork) -> str:
+        changed = uow.drafts.files(draft_id)
+        uow.drafts.undo(draft_id, revision=revision)
+        return in_short(changes_of(uow, draft_id, uow.drafts.files(draft_id), changed))
+
     try:
-        transact(lambda uow: uow.drafts.undo(draft_id, revision=revision))
+        flash(_("Undone: %(what)s", what=transact(undo)), "done")
     except StateConflict:
         flash(_("This cannot be undone any more: the draft was changed in another way since."), "due")
-    else:
-        flash(_("Undone."), "done")
-    place = _UNDONE_AT.get(request.form.get("place", ""), "processes.draft_steps")
+    where, key = request.form.get("place", ""), request.form.get("key", "")
+    if key and where == "decisions":  # which leads to all of them where it is gone
+        return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
+    with reading() as read:
+        if where == "forms" and key in form_ids(read.drafts.files(draft_id)):
+            return redirect(url_for("processes.draft_form", draft_id=draft_id, form=key, **origin()), code=303)
+    place = _UNDONE_AT.get(where, "processes.draft_steps")
     return redirect(url_for(place, draft_id=draft_id, file=request.form.get("file")), code=303)
 
 
@@ -223,15 +235,15 @@ def _to_step(draft_id: int, file: str, step: str) -> Response:
 
 
 def _changed(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None = None) -> Response | tuple[str, int]:
-    """Do a change on the draft as the page showed it; else say why not, with all that was typed still there."""
+    """Do a change if its step is as the page showed it; else say why not, with all that was typed still there."""
     revision, file = sent.get("revision", ""), sent.get("file", "")
 
     def change(uow: UnitOfWork) -> str:
         draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
-        if str(draft.revision) != revision:
-            raise DraftChanged(revision=draft.revision)
         name = chosen_diagram(files, file)
         steps = DiagramSteps(files[name], name)
+        if str(draft.revision) != revision and sent.get("seen") not in map(seal_of, steps.steps()):
+            raise DraftChanged(revision=draft.revision)
         following = act.do(steps, sent)
         forms = PIECES[sent["piece"]].forms if act is ACTS["add"] else {}
         brought = {form: content for form, content in forms.items() if form not in files}

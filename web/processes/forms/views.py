@@ -203,7 +203,9 @@ def _faster(page: FormPage, lines: Sequence[DifferentLine], bound: BoundForm | N
 def _beside(page: FormPage, **more: object) -> Response:
     """Answer the words beside the form, and what else changes on the page; `more` is why it was not kept."""
     kept = {} if more else {"version": page.mark}
-    return beside("form-editor", render_template("processes/_form_state.html", page=page, **more), **kept)
+    return beside(
+        "form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **more), **kept
+    )
 
 
 def _to_form(draft_id: int, form: str, **more: Any) -> Response:

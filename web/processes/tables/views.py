@@ -252,7 +252,9 @@ def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
 
 def _beside(page: TablePage, **more: object) -> Response:
     kept = {} if more else {"version": page.mark}
-    return beside("grid-editor", render_template("processes/_decision_state.html", page=page, **more), **kept)
+    return beside(
+        "grid-editor", render_template("processes/_decision_state.html", page=page, came=origin(), **more), **kept
+    )
 
 
 def _gone(draft_id: int) -> Response:

@@ -15,6 +15,7 @@ import saanphaen from "./saanphaen.json";
 import { startSaving } from "./saving.js";
 import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
+import { tellUndone } from "./undone.js";
 import { openView } from "./view.js";
 import { translateRest, untranslated, wordsModule } from "./words.js";
 
@@ -70,6 +71,7 @@ async function start() {
   const show = startFindings({ modeler, place, mend, files });
   show(settings.problems, settings.file);
   startTools(modeler, place, settings.file);
+  tellUndone(modeler, place.querySelector("[data-undone]"), settings.file);
   const rest = () => void place.toggleAttribute("data-idle", !modeler.get("selection").get().length); // the findings have the panel's room
   modeler.on("selection.changed", rest);
   rest();

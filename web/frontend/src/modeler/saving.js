@@ -1,12 +1,27 @@
-// Keeps what is drawn on the server a moment after each change; a stale save loses nothing on either side.
+// Keeps what is drawn on the server a moment after each change; what others drew meanwhile is put together with it.
+import { isBusy, replaceDiagram } from "./view.js";
+
 const PAUSE = 1500;
+
+/** Send a diagram, and the one that it was made of, with some more fields and files. */
+export function sendDrawn(address, file, { xml, before, forms = {}, ...fields }) {
+  const body = new FormData();
+  for (const [name, value] of Object.entries({ file, ...fields })) body.append(name, value);
+  body.append("files", new Blob([xml], { type: "application/xml" }), file);
+  if (before) body.append("before", new Blob([before], { type: "application/xml" }), file);
+  for (const [name, content] of Object.entries(forms)) body.append("files", new Blob([content], { type: "application/json" }), name);
+  const token = document.querySelector('meta[name="csrf-token"]').content;
+  return fetch(address, { method: "POST", headers: { "X-CSRFToken": token }, body });
+}
 
 export function startSaving({ modeler, settings, addresses, state, conflict, onChecked }) {
   let revision = settings.revision;
   let timer;
   let running = Promise.resolve();
   let unsaved = false;
-  let kept = settings.xml; // what the server had when it answered last
+  let kept = settings.xml; // on which is drawn: what the server had of this page when it answered last
+  let decided = {}; // whose change is kept where both changed the same step
+  let seen;
   const brought = {}; // forms of pieces that the draft does not have yet, by file name
 
   const say = (words) => {
@@ -14,16 +29,7 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
     state.dataset.state = words;
   };
   const drawn = async () => (await modeler.saveXML({ format: true })).xml;
-  const send = async (address, xml, before) => {
-    const body = new FormData();
-    body.append("revision", revision);
-    body.append("file", settings.file);
-    body.append("files", new Blob([xml], { type: "application/xml" }), settings.file);
-    if (before) body.append("before", new Blob([before], { type: "application/xml" }), settings.file);
-    for (const [name, content] of Object.entries(brought)) body.append("files", new Blob([content], { type: "application/json" }), name);
-    const token = document.querySelector('meta[name="csrf-token"]').content;
-    return fetch(address, { method: "POST", headers: { "X-CSRFToken": token }, body });
-  };
+  const send = (address, xml, before, more) => sendDrawn(address, settings.file, { xml, before, revision, forms: brought, ...more });
   const save = async () => {
     if (!unsaved || conflict.open) return;
     unsaved = false;
@@ -31,7 +37,8 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
     try {
       const sent = Object.keys(brought);
       const xml = await drawn();
-      const answer = await send(addresses.save, xml);
+      const answer = await send(addresses.save, xml, kept, decided);
+      decided = {};
       if (answer.status === 409) {
         unsaved = true;
         await tellConflict(await answer.json(), xml);
@@ -39,9 +46,10 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
       }
       if (!answer.ok) throw new Error(`the server answered ${answer.status}`);
       const told = await answer.json();
-      revision = told.revision;
       kept = xml;
       for (const name of sent) delete brought[name];
+      if (told.merged) takeOver(told);
+      else revision = told.revision;
       onChecked(told);
       say(unsaved ? "changed" : "saved");
     } catch (error) {
@@ -51,7 +59,23 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
       console.error("the draft could not be saved", error);
     }
   };
-  const tellConflict = async ({ title, by, at }, xml) => {
+  // What others drew is shown once nobody is in the middle of something here; until then each save is put together anew.
+  const takeOver = (told) => {
+    const drawnOn = kept;
+    const show = async () => {
+      if (unsaved || kept !== drawnOn) return;
+      if (isBusy(modeler)) return void setTimeout(() => (running = running.then(show)), 300);
+      await replaceDiagram(modeler, told.merged);
+      [revision, kept] = [told.revision, told.merged];
+      onChecked(told);
+      say("merged");
+    };
+    running = running.then(show).catch((error) => console.error("what others drew could not be shown", error));
+  };
+  const tellConflict = async ({ title, by, at, same, revision: theirs }, xml) => {
+    seen = theirs;
+    conflict.querySelector("[data-same]").textContent = same ?? "";
+    for (const part of conflict.querySelectorAll("[data-if-same]")) part.hidden = !same;
     Object.assign(state, { textContent: title }).dataset.state = "stale";
     conflict.querySelector("h2").textContent = title;
     conflict.querySelector("[data-by]").textContent = `${by} · ${at}`;
@@ -66,7 +90,15 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
     return running;
   };
 
-  modeler.on("commandStack.changed", () => {
+  for (const button of conflict.querySelectorAll("[data-winner]")) {
+    button.addEventListener("click", () => {
+      decided = { winner: button.dataset.winner, seen };
+      conflict.close();
+      queue();
+    });
+  }
+  modeler.on("commandStack.changed", ({ trigger }) => {
+    if (trigger === "clear") return;
     unsaved = true;
     say("changed");
     clearTimeout(timer);

@@ -1,10 +1,17 @@
-// The buttons above the diagram: undo, zoom, and taking the drawing along as a file.
-import { showWhole } from "./view.js";
+// The buttons above the diagram: undo, zoom, the whole window, finding, and taking the drawing along as a file.
+import { findSteps } from "./finding.js";
+import { isBusy, showShape, showWhole } from "./view.js";
 
 export function startTools(modeler, place, file) {
   const stack = modeler.get("commandStack");
   const stem = file.replace(/\.[^.]+$/, "");
+  const whole = place.querySelector('[data-editor-act="window"]');
   const acts = {
+    window: () => {
+      takeWindow(place, whole);
+      modeler.get("canvas").resized();
+    },
+    find: findSteps(modeler),
     undo: () => stack.undo(),
     redo: () => stack.redo(),
     fit: () => showWhole(modeler),
@@ -12,8 +19,8 @@ export function startTools(modeler, place, file) {
     out: () => modeler.get("zoomScroll").stepZoom(-1),
     bpmn: async () => keep((await modeler.saveXML({ format: true })).xml, "application/xml", file),
     svg: async () => keep(await drawing(modeler), "image/svg+xml", `${stem}.svg`),
-    png: async () => keepPicture(await pictureOf(await drawing(modeler)), `${stem}.png`),
-    print: async () => printPicture(await pictureOf(await drawing(modeler))),
+    png: async () => (await pictureOf(modeler)).toBlob((blob) => keep(blob, "image/png", `${stem}.png`), "image/png"),
+    print: async () => printPicture(await pictureOf(modeler)),
   };
   for (const button of place.querySelectorAll("[data-editor-act]")) {
     button.addEventListener("click", () => {
@@ -21,6 +28,21 @@ export function startTools(modeler, place, file) {
       acts[button.dataset.editorAct]();
     });
   }
+  const isInMiddle = () => isBusy(modeler) || modeler.get("searchPad").isOpen() || document.querySelector("dialog[open], .menu[open], .bio-properties-panel-popup");
+  document.addEventListener("keydown", ({ key }) => key === "Escape" && place.hasAttribute("data-whole") && !isInMiddle() && acts.window(), true);
+  place.querySelector("[data-step-list]").addEventListener("click", (event) => {
+    const line = event.target.closest("#step-list > li");
+    if (!line || event.ctrlKey || event.metaKey) return;
+    event.preventDefault();
+    event.stopPropagation();
+    showShape(modeler, line.id.slice("step-".length));
+  });
+  const mark = () => {
+    const selected = modeler.get("selection").get().map(({ id }) => `step-${id}`);
+    for (const line of place.querySelectorAll("#step-list > li")) line.ariaCurrent = selected.includes(line.id) ? "true" : null;
+  };
+  modeler.on("selection.changed", mark);
+  place.addEventListener("htmx:afterSettle", mark);
   const refresh = () => {
     place.querySelector('[data-editor-act="undo"]').disabled = !stack.canUndo();
     place.querySelector('[data-editor-act="redo"]').disabled = !stack.canRedo();
@@ -50,27 +72,44 @@ async function drawing(modeler) {
   return svg.replace(/(<svg[^>]*>)/, `$1<style>${rules.join("")}</style>`);
 }
 
-async function pictureOf(svg) {
-  const picture = new Image();
-  picture.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg)}`;
-  await picture.decode();
+// A picture is ready before the letters that it carries are: so it brings the shapes, and this page writes on them.
+async function pictureOf(modeler) {
+  const { svg } = await modeler.saveSVG();
+  const shapes = new Image();
+  shapes.src = `data:image/svg+xml;charset=utf-8,${encodeURIComponent(svg.replace(/<text\b.*?<\/text>/gs, ""))}`;
+  await shapes.decode();
+  const [left, top] = /viewBox="([^"]+)"/.exec(svg)[1].split(" ").map(Number);
+  const scale = Math.min(2, 8000 / Math.max(shapes.width, shapes.height));
+  const picture = Object.assign(document.createElement("canvas"), { width: shapes.width * scale, height: shapes.height * scale });
+  const context = picture.getContext("2d");
+  context.fillStyle = "#ffffff";
+  context.fillRect(0, 0, picture.width, picture.height);
+  context.drawImage(shapes, 0, 0, picture.width, picture.height);
+  const layer = modeler.get("canvas").getActiveLayer();
+  const onPicture = new DOMMatrix().scale(scale).translate(-left, -top).multiply(layer.getCTM().inverse());
+  for (const line of layer.querySelectorAll("tspan")) {
+    const { fill, fontFamily, fontSize, fontWeight } = getComputedStyle(line);
+    context.setTransform(onPicture.multiply(line.parentNode.getCTM()));
+    Object.assign(context, { fillStyle: fill, font: `${fontWeight} ${fontSize} ${fontFamily}` });
+    context.fillText(line.textContent, line.getAttribute("x"), line.getAttribute("y"));
+  }
   return picture;
 }
 
 function printPicture(picture) {
-  picture.className = "printed-drawing";
-  picture.alt = document.title;
+  Object.assign(picture, { className: "printed-drawing", role: "img", ariaLabel: document.title });
   document.body.append(picture);
   window.addEventListener("afterprint", () => picture.remove(), { once: true });
   window.print();
 }
 
-async function keepPicture(picture, name) {
-  const scale = Math.min(2, 8000 / Math.max(picture.width, picture.height));
-  const canvas = Object.assign(document.createElement("canvas"), { width: picture.width * scale, height: picture.height * scale });
-  const context = canvas.getContext("2d");
-  context.fillStyle = "#ffffff";
-  context.fillRect(0, 0, canvas.width, canvas.height);
-  context.drawImage(picture, 0, 0, canvas.width, canvas.height);
-  canvas.toBlob((blob) => keep(blob, "image/png", name), "image/png");
+// The editor lies over the whole page; what it covers is out of reach of the keyboard, too.
+function takeWindow(place, button) {
+  const whole = place.toggleAttribute("data-whole");
+  button.ariaPressed = String(whole);
+  for (let part = place; part !== document.body; part = part.parentElement) {
+    for (const other of part.parentElement.children) {
+      if (other !== part && !other.matches("dialog, .bio-properties-panel-popup")) other.inert = whole;
+    }
+  }
 }

@@ -22,6 +22,35 @@ export function openView(modeler) {
   canvas.scrollToElement(first, { top: 100, left: leftOf(canvas), bottom: 100, right: 200 });
 }
 
+/** Select a shape and bring it into sight, also where it lies in a folded sub-process. */
+export function showShape(modeler, id) {
+  const shape = modeler.get("elementRegistry").get(id);
+  if (!shape?.parent) return;
+  const canvas = modeler.get("canvas");
+  canvas.scrollToElement(shape, { top: 100, left: leftOf(canvas), bottom: 100, right: 140 });
+  modeler.get("selection").select(shape);
+  canvas.getContainer().scrollIntoView({ block: "nearest" });
+}
+
+/** Tell whether somebody is in the middle of something that another diagram in its place would break off. */
+export const isBusy = (modeler) =>
+  Boolean(
+    modeler.get("directEditing").isActive() ||
+      modeler.get("dragging").context() ||
+      modeler.get("popupMenu").isOpen() ||
+      document.activeElement?.closest(".bio-properties-panel, .bio-properties-panel-popup")?.querySelector(":is(input, textarea, [contenteditable]):focus"),
+  );
+
+/** Put another diagram in the place of this one; what is in sight and what is selected stay. */
+export async function replaceDiagram(modeler, xml) {
+  const [canvas, shapes, selection] = ["canvas", "elementRegistry", "selection"].map((name) => modeler.get(name));
+  const [root, { x, y, width, height }, selected] = [canvas.getRootElement().id, canvas.viewbox(), selection.get()];
+  await modeler.importXML(xml);
+  if (canvas.findRoot(root)) canvas.setRootElement(canvas.findRoot(root));
+  canvas.viewbox({ x, y, width, height });
+  selection.select(selected.map(({ id }) => shapes.get(id)).filter(Boolean));
+}
+
 // The left edge of the diagram stands beside the palette, `middle` in the middle of the height.
 function show(canvas, scale, middle) {
   const { inner, outer } = canvas.viewbox();
