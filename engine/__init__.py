@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from engine import events
 from engine.anchors import Anchor, ChainHead, SignedAnchor
 from engine.bpmn.differences import Change, ChangeKind, differences
+from engine.bpmn.links import link_targets
 from engine.bpmn.model import (
     Definitions,
     Element,
@@ -17,6 +18,7 @@ from engine.bpmn.model import (
     Process,
     SequenceFlow,
 )
+from engine.bpmn.starts import begins_alone
 from engine.clock import SystemClock
 from engine.codec import dumps as write_variables
 from engine.codec import loads as read_variables
@@ -70,6 +72,7 @@ from engine.ports import (
     AsksWhen,
     AuthorityPolicy,
     BpmnError,
+    ChangeRule,
     Clock,
     DefinitionRule,
     DueDateCalendar,
@@ -271,6 +274,7 @@ __all__ = [
     "Change",
     "ChangeKind",
     "ChangeRefused",
+    "ChangeRule",
     "Clock",
     "ConcurrentUpdate",
     "DatabaseUnavailable",
@@ -394,6 +398,7 @@ __all__ = [
     "WrittenDecision",
     "as_json",
     "attest",
+    "begins_alone",
     "compile_expression",
     "current_revision",
     "decide",
@@ -409,6 +414,7 @@ __all__ = [
     "in_utf_8",
     "is_variable_path",
     "knows_revision",
+    "link_targets",
     "mended",
     "merge_diagrams",
     "needed_with",

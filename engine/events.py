@@ -37,6 +37,7 @@ class DraftMoved(Event):
     proposed_by: str | None
     changed_by: str
     effective_at: dt.datetime | None
+    authors: tuple[str, ...] = ()  # all who have edited or proposed it
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

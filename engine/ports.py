@@ -166,6 +166,14 @@ class DefinitionRule(Protocol):
         ...
 
 
+class ChangeRule(Protocol):
+    """A check of the host at deploy that needs what is installed: its own tables, or the version in force."""
+
+    def __call__(self, session: Session, file: str, process: Process, in_force: Process | None) -> Sequence[Problem]:
+        """Return what is wrong with a process of a file that is to take the place of the one in force, if any."""
+        ...
+
+
 class EventListener(Protocol):
     """Follows what happened, inside the same transaction (the host's clocks, notifications, read models)."""
 
@@ -256,3 +264,5 @@ class Ports:
     duties: Sequence[Duty] = ()
     reserved: Reserved | None = None
     inverses: Mapping[str, Inverse] = field(default_factory=dict)  # of handlers, by their type of work
+    change_rules: Sequence[ChangeRule] = ()
+    need_grounds: Collection[str] = ()  # codes of warnings with the fact `name` that a proposal passes only on grounds

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from flask import flash
 from flask_babel import gettext as _
 from flask_login import current_user
@@ -34,7 +36,9 @@ def may_approve_repair(read: Reading, author: str) -> bool:
     return may_approve(author) or stands_alone(read.session, current_user.person_id, read.now)
 
 
-def approve_draft(uow: UnitOfWork, draft_id: int, *, revision: int, note: str = "") -> Draft:
+def approve_draft(
+    uow: UnitOfWork, draft_id: int, *, revision: int, note: str = "", confirmed: Collection[str] = ()
+) -> Draft:
     """Approve a proposal; going back to an earlier version sets the scenarios aside that it undoes.
 
     Raises:
@@ -44,7 +48,7 @@ def approve_draft(uow: UnitOfWork, draft_id: int, *, revision: int, note: str = 
     if uow.proposals.goes_back_to(draft_id) is not None:
         set_aside(uow, draft_id)
     single = composition().settings.single_administrator
-    return uow.proposals.approve(draft_id, revision=revision, note=note, single=single)
+    return uow.proposals.approve(draft_id, revision=revision, note=note, single=single, confirmed=confirmed)
 
 
 def waiting_proposals(read: Reading) -> list[Draft]:
@@ -52,9 +56,7 @@ def waiting_proposals(read: Reading) -> list[Draft]:
     if ADMIN not in current_user.actor.groups:
         return []
     return [
-        draft
-        for draft in read.drafts.find(states=[DraftState.PROPOSED])
-        if may_approve(draft.proposed_by, draft.changed_by)
+        draft for draft in read.drafts.find(states=[DraftState.PROPOSED]) if may_approve(*read.drafts.authors(draft.id))
     ]
 
 

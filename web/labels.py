@@ -32,6 +32,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PROPOSAL_WAITS: _l("A change of a process, or a repair, waits for your approval"),
     MessageKind.PROPOSAL_DECIDED: _l("What you have proposed was decided on"),
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
+    MessageKind.NOBODYS_TASK: _l("A task waits for a position in which nobody is"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
     MessageKind.WAY_IN: _l("Somebody else has changed your name, or opened a way into your account"),

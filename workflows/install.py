@@ -51,7 +51,8 @@ from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.states import Level
 from workflows.plans.submissions import check_submission
 from workflows.recounts import Recounting
-from workflows.rules import definition_rules
+from workflows.required_steps import NEED_GROUNDS, required_steps
+from workflows.rules import definition_rules, known_offices
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -177,6 +178,8 @@ def open_with(
         handlers=handlers,
         inverses=INVERSES,
         rules=definition_rules(roles=roles, handlers=handlers),
+        change_rules=(known_offices, required_steps),
+        need_grounds=NEED_GROUNDS,
         messages=messages(),
         listeners=(
             check_submission,

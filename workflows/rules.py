@@ -9,16 +9,26 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
+from workflows.organization.nobodys_tasks import existing
+from workflows.organization.roles import ROLES, split_group
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
+from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
 
 if TYPE_CHECKING:
-    from engine import Definitions, Element, Expression
+    from sqlalchemy.orm import Session
+
+    from engine import Definitions, Element, Expression, Process
 
 UNKNOWN_ROLE: Final = Rule(
     "unknown_role",
     "Expected a role of the table of roles, but found `{role}`.",
     "Choose one of the roles, written `role@unit`.",
+)
+UNKNOWN_OFFICE: Final = Rule(
+    "unknown_office",
+    "Expected a position that exists, but there is no `{role}` at `{unit}`: the task would reach nobody.",
+    "Choose the role and its unit from the lists.",
 )
 NOBODY_MAY_TAKE_IT: Final = Rule(
     "nobody_may_take_it",
@@ -75,6 +85,7 @@ DOMAIN_RULES: Final = {
     rule.code: rule
     for rule in (
         UNKNOWN_ROLE,
+        UNKNOWN_OFFICE,
         NOBODY_MAY_TAKE_IT,
         TASK_WITHOUT_FORM,
         STEP_OF_NOBODY,
@@ -85,6 +96,8 @@ DOMAIN_RULES: Final = {
         UNKNOWN_HANDLER,
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
+        REQUIRED_STEP_GONE,
+        REQUIRED_STEP_AVOIDED,
     )
 }
 """Rule by code: for pages that say it in Thai."""
@@ -107,6 +120,8 @@ FIELD_TYPES = frozenset(
 MAX_FORM_DEPTH = 8
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
+_WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
+_ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 
 
 def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
@@ -126,10 +141,29 @@ class KnownRoles:
         for element in _elements(definitions):
             unknown = {role for text in _texts(element) for role in _roles_in(text)} - self._roles
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=role) for role in sorted(unknown)]
+            problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
             settings = element.user_task
             if settings is not None and settings.candidate_groups is None and settings.assignee is None:
                 problems.append(_problem(definitions, element, NOBODY_MAY_TAKE_IT))
         return problems
+
+
+def known_offices(session: Session, file: str, process: Process, _in_force: Process | None) -> Sequence[Problem]:
+    """A role at a unit that the diagram itself names is a position of the organisation (engine.ChangeRule)."""
+    named = [
+        (element, group)
+        for element in process.elements.values()
+        for text in _texts(element)
+        for group in _WHOLE_GROUP.findall(text)
+        if split_group(group)[0] in ROLES
+    ]
+    there = existing(session, (group for _element, group in named)) if named else set()
+    return [
+        UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
+        for element, group in named
+        if group not in there
+        for role, unit in [split_group(group)]
+    ]
 
 
 class KnownForms:
@@ -219,6 +253,18 @@ def _texts(element: Element) -> Iterator[str]:
         yield groups.text if groups.is_feel else ",".join(f'"{name.strip()}"' for name in groups.text.split(","))
     if element.call is not None:
         yield from (_feel(mapping.source) for mapping in element.inputs)
+
+
+def _without_unit(element: Element) -> list[str]:
+    """Return the candidate groups that are written out and name no unit."""
+    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    if groups is None:
+        return []
+    if groups.is_feel:
+        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_TEXTS.fullmatch(groups.text) else []
+    else:
+        names = [name.strip() for name in groups.text.split(",")]
+    return [name for name in names if name and not name.partition("@")[2]]
 
 
 def _feel(expression: Expression) -> str:

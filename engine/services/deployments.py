@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from functools import lru_cache
 from typing import Any, Final
 
@@ -28,6 +28,7 @@ from engine.services.pages import bounded
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
 from engine.validation import (
+    OPEN_WAYS,
     START_EVENT_VALUE,
     GateResult,
     Known,
@@ -99,6 +100,14 @@ class Deployments:
     def check(self, files: Files) -> list[Problem]:
         """Ask the gate about files without deploying them: every problem at once."""
         return list(self._validate(files).problems)
+
+    def check_proposed(self, files: Files) -> list[Problem]:
+        """Ask the gate as approval does: a way that stops refuses, and so does what needs grounds (`ChangeRule`)."""
+        refusing = OPEN_WAYS.union(self._tx.ports.need_grounds)
+        return [
+            dataclasses.replace(problem, severity=Severity.ERROR) if problem.rule in refusing else problem
+            for problem in self.check(files)
+        ]
 
     def deploy(
         self, files: Files, *, note: str = "", version_tag: str | None = None, author: str | None = None
@@ -310,7 +319,16 @@ class Deployments:
         deployed = frozenset(self._tx.connection.execute(select(_D.key).distinct()).scalars())
         messages = frozenset(self._tx.ports.messages)
         known = Known(processes=deployed, decisions=deployed_decisions(self._tx), messages=messages)
-        return validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
+        result = validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
+        return dataclasses.replace(result, problems=(*result.problems, *self._of_change(result, deployed)))
+
+    def _of_change(self, result: GateResult, deployed: frozenset[str]) -> Iterator[Problem]:
+        rules = self._tx.ports.change_rules
+        for definitions in result.definitions if rules else ():
+            for process in executable_processes(definitions):
+                in_force = self.process(self.latest(process.id).id) if process.id in deployed else None
+                for rule in rules:
+                    yield from rule(self._tx.session, definitions.file, process, in_force)
 
     def _define(self, act: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
         tx = self._tx

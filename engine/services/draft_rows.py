@@ -19,7 +19,10 @@ if TYPE_CHECKING:
     from sqlalchemy import Row
 
 _D: Final = DraftRow.__table__.c
+_E: Final = DraftEventRow.__table__.c
 _F: Final = DraftFileRow.__table__.c
+EDITED: Final = "edited"
+"""The kind of line that makes somebody an author; it is none of the draft's history."""
 
 Changes = Mapping[str, bytes | None]
 """Files by name; None takes one out."""
@@ -68,7 +71,10 @@ class DraftRows:
         return row
 
     def change(self, row: Row[Any], **values: Any) -> None:
-        """Write values into a draft that was claimed; its revision rises."""
+        """Write values into a draft that was claimed; its revision rises, and whoever changes it is an author."""
+        if "changed_by" in values:
+            before = [row.changed_by] if row.changed_at > row.created_at else []  # of drafts that keep no lines yet
+            self.edited(row.id, row.revision + 1, [*before, values["changed_by"]])
         statement = update(DraftRow).where(_D.id == row.id).values(revision=row.revision + 1, **values)
         self._tx.connection.execute(statement)
 
@@ -110,8 +116,24 @@ class DraftRows:
                 proposed_by=draft.proposed_by,
                 changed_by=draft.changed_by,
                 effective_at=draft.effective_at,
+                authors=tuple(sorted(self.authors(draft))),
             )
         )
+
+    def authors(self, row: Row[Any]) -> frozenset[str]:
+        """Return all who have edited a draft, and who has handed it over for approval."""
+        proposer = [row.proposed_by] if row.proposed_by and row.state != str(DraftState.EDITING) else []
+        return self._editors(row.id).union([row.changed_by], proposer)
+
+    def edited(self, draft_id: int, revision: int, people: Collection[str]) -> None:
+        """Keep that people have edited a draft, each of them once."""
+        line = {"draft_id": draft_id, "at": self._tx.now, "kind": EDITED, "revision": revision, "note": ""}
+        if new := sorted(set(people) - self._editors(draft_id)):
+            self._tx.connection.execute(insert(DraftEventRow), [{**line, "actor": one, "capacity": ""} for one in new])
+
+    def _editors(self, draft_id: int) -> frozenset[str]:
+        statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED)
+        return frozenset(self._tx.connection.execute(statement).scalars())
 
     def files(self, draft_id: int) -> dict[str, bytes]:
         """Return the files of a draft by name."""

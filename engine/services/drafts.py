@@ -23,7 +23,7 @@ from engine.services.bundles import Bundle, bundle_of
 from engine.services.deployments import Deployments
 from engine.services.draft_migrations import DraftMigration
 from engine.services.draft_past import DraftPast
-from engine.services.draft_rows import Changes, DraftRows, view
+from engine.services.draft_rows import EDITED, Changes, DraftRows, view
 from engine.services.pages import bounded
 from engine.states import DraftState
 from engine.store import DraftEventRow, DraftRow
@@ -83,15 +83,19 @@ class Drafts:
 
     def events(self, draft_id: int) -> list[DraftEvent]:
         """Return what happened to a draft, the oldest first."""
-        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id).order_by(_E.id)
+        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, _E.kind != EDITED).order_by(_E.id)
         return [
             DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
             for row in self._tx.connection.execute(statement)
         ]
 
+    def authors(self, draft_id: int) -> frozenset[str]:
+        """Return who cannot be the second person for a draft: all who have edited it, and who has proposed it."""
+        return self._rows.authors(self._rows.read(draft_id))
+
     def problems(self, draft_id: int) -> list[Problem]:
-        """Ask the gate about a draft: every problem at once, warnings included."""
-        return self._deployments.check(self.files(draft_id))
+        """Ask the gate about a draft as its approval does: every problem at once, warnings included."""
+        return self._deployments.check_proposed(self.files(draft_id))
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
         """Return the processes that a draft would put in force; a diagram that cannot be read is left out.
@@ -150,8 +154,17 @@ class Drafts:
             for row in self._tx.connection.execute(statement)
         }
 
-    def create(self, files: Mapping[str, bytes], *, title: str | None = None, base_id: int | None = None) -> Draft:
+    def create(
+        self,
+        files: Mapping[str, bytes],
+        *,
+        title: str | None = None,
+        base_id: int | None = None,
+        authors: Collection[str] | None = None,
+    ) -> Draft:
         """Begin a draft of these files; without a title it is called as its process.
+
+        Whoever brings the files is their author, unless `authors` says whose work they are.
 
         Raises:
             InvalidArgument: There is neither diagram nor decision among them, or the title is empty or too long.
@@ -177,6 +190,7 @@ class Drafts:
             note="",
         )
         self._rows.put_files(draft_id, files, 1)
+        self._rows.edited(draft_id, 1, [tx.actor.id] if authors is None else authors)
         self._rows.tell(draft_id, "created", 1)
         return self.get(draft_id)
 
@@ -188,7 +202,7 @@ class Drafts:
         """
         definition = self._deployments.get(definition_id)
         files = {**self._deployments.files(definition_id), definition.file: self._deployments.drawing(definition_id)}
-        return self.create(files, title=title, base_id=definition_id)
+        return self.create(files, title=title, base_id=definition_id, authors=())
 
     def save(
         self,

@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
+from itertools import takewhile
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
@@ -29,6 +30,8 @@ if TYPE_CHECKING:
 
 _D: Final = DraftRow.__table__.c
 _APPROVED: Final = _D.state == str(DraftState.APPROVED)
+GROUNDS_NAMED: Final = "grounds_named"
+GROUNDS_CONFIRMED: Final = "grounds_confirmed"
 
 
 class Proposals:
@@ -49,6 +52,7 @@ class Proposals:
         note: str,
         effective_at: dt.datetime | None = None,
         version_tag: str | None = None,
+        grounds: str = "",
     ) -> Draft:
         """Hand a draft to another person, who deploys it or gives it back; nobody edits it meanwhile.
 
@@ -58,13 +62,16 @@ class Proposals:
             note: What changes, and why.
             effective_at: From when it is to hold; None is at once.
             version_tag: By which other diagrams may call the version that comes of it.
+            grounds: What allows that which the host lets pass only on grounds (`Ports.need_grounds`).
 
         Raises:
             DeploymentRejected: The gate would refuse it; all that it found is in it.
             InvalidArgument: The note says nothing.
         """
-        self._expect_deployable(self._rows.files(draft_id))
-        return self._hand_over(draft_id, revision, note, effective_at=effective_at, version_tag=version_tag)
+        grounds = self._expect_proposable(self._rows.files(draft_id), grounds)
+        return self._hand_over(
+            draft_id, revision, note, effective_at=effective_at, version_tag=version_tag, grounds=grounds
+        )
 
     def submit(
         self,
@@ -73,6 +80,7 @@ class Proposals:
         note: str,
         effective_at: dt.datetime | None = None,
         version_tag: str | None = None,
+        grounds: str = "",
         idempotency_key: str | None = None,
     ) -> Draft:
         """Propose files that were drawn elsewhere, as a draft that nobody edits here first.
@@ -83,12 +91,15 @@ class Proposals:
         """
 
         def act() -> Draft:
-            self._expect_deployable(files)  # before they are a draft: what it refuses is told in its own words
+            named = self._expect_proposable(files, grounds)  # before they are a draft: it refuses in its own words
             draft = self._drafts.create(files)
-            return self._hand_over(draft.id, draft.revision, note, effective_at=effective_at, version_tag=version_tag)
+            return self._hand_over(
+                draft.id, draft.revision, note, effective_at=effective_at, version_tag=version_tag, grounds=named
+            )
 
         hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
         arguments = {"files": hashes, "note": note, "effective_at": effective_at, "version_tag": version_tag}
+        arguments |= {"grounds": grounds} if grounds else {}
         return self._commands.once(Draft, "submit", arguments, act, idempotency_key)
 
     def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
@@ -108,7 +119,7 @@ class Proposals:
                     "Expected an earlier version, but this one is in force.", definition_id=definition_id
                 )
             files = self._deployments.files(definition_id)
-            self._expect_deployable(files)
+            self._expect_proposable(files)
             draft = self._drafts.create(files, title=title, base_id=definition_id)
             return self._hand_over(draft.id, draft.revision, note)
 
@@ -125,6 +136,10 @@ class Proposals:
             return None
         return base if self._rows.files(draft_id) == self._deployments.files(base.id) else None
 
+    def grounds(self, draft_id: int) -> str:
+        """Return what the latest proposal of a draft names as its grounds; empty where it needed none."""
+        return next(iter(self._noted(draft_id, GROUNDS_NAMED, since="proposed")), "")
+
     def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
         """Take a proposal back, or an approval before its day, to edit on."""
         return self._rows.move(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
@@ -140,7 +155,9 @@ class Proposals:
         proposed = DraftState.PROPOSED
         return self._rows.move(draft_id, revision, DraftState.EDITING, "returned", note=note, only_from=proposed)
 
-    def approve(self, draft_id: int, *, revision: int, note: str = "", single: bool = False) -> Draft:
+    def approve(
+        self, draft_id: int, *, revision: int, note: str = "", single: bool = False, confirmed: Collection[str] = ()
+    ) -> Draft:
         """Approve a proposal: it is deployed at once, or on the day that it names.
 
         Args:
@@ -148,24 +165,26 @@ class Proposals:
             revision: As the actor has seen it.
             note: What the actor says to it.
             single: The installation has one administrator, who may approve alone; that is told in its history.
+            confirmed: The names of all for which the actor confirms the grounds of the proposal.
 
         Raises:
             NotAuthorized: The actor proposed or edited it, and is not the only administrator.
-            DeploymentRejected: The gate refuses it by now.
+            DeploymentRejected: The gate refuses it by now, or something that needs grounds is not confirmed.
         """
         tx = self._tx
         check(tx, "deploy")
-        row = self._rows.read(draft_id)
-        alone = approves_alone(tx, row.proposed_by, row.changed_by, single=single)
+        row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
+        alone = approves_alone(tx, *self._rows.authors(row), single=single)
         kind = "approved_alone" if alone else "approved"
+        for name in self._expect_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
+            self._rows.tell(draft_id, GROUNDS_CONFIRMED, revision, name)
         if row.effective_at is not None and row.effective_at > tx.now:
             tx.will_be_due(row.effective_at)
             return self._rows.move(
                 draft_id, revision, DraftState.APPROVED, kind, note=note, only_from=DraftState.PROPOSED
             )
-        claimed = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
         self._rows.tell(draft_id, kind, revision, note)
-        self._deploy(claimed)
+        self._deploy(row)
         return view(self._rows.read(draft_id))
 
     def deploy_due(self) -> int:
@@ -186,6 +205,7 @@ class Proposals:
             return 0
         try:
             with tx.savepoint():
+                self._expect_confirmed(row.id, self._noted(row.id, GROUNDS_CONFIRMED, since="proposed"))
                 self._deploy(row)
         except DeploymentRejected as rejected:
             self._rows.change(row, state=str(DraftState.EDITING))
@@ -200,6 +220,7 @@ class Proposals:
         *,
         effective_at: dt.datetime | None = None,
         version_tag: str | None = None,
+        grounds: str = "",
     ) -> Draft:
         """Let a draft that the gate would pass wait for another person."""
         if not note.strip():
@@ -215,6 +236,8 @@ class Proposals:
             proposed_by=self._tx.actor.id,
         )
         self._rows.tell(draft_id, "proposed", row.revision + 1, note.strip())
+        if grounds:
+            self._rows.tell(draft_id, GROUNDS_NAMED, row.revision + 1, grounds)
         return view(self._rows.read(draft_id))
 
     def _deploy(self, row: Row[Any]) -> None:
@@ -224,10 +247,27 @@ class Proposals:
         self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=done.id)
         self._rows.tell(row.id, "deployed" if done.created else "unchanged", row.revision)
 
-    def _expect_deployable(self, files: Mapping[str, bytes]) -> None:
-        found = self._deployments.check(files)
-        if any(problem.severity is Severity.ERROR for problem in found):
+    def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
+        """Return the grounds where the files need any."""
+        named = grounds.strip()
+        return named if self._expect_passing(files, lambda _name: bool(named)) else ""
+
+    def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
+        """Return the names of what needs grounds in a draft, all of them confirmed."""
+        return self._expect_passing(self._rows.files(draft_id), lambda name: name in confirmed)
+
+    def _expect_passing(self, files: Mapping[str, bytes], has_grounds: Callable[[str], bool]) -> list[str]:
+        found = self._deployments.check_proposed(files)
+        refusing = [problem for problem in found if problem.severity is Severity.ERROR]
+        names = [problem.facts["name"] for problem in refusing if problem.rule in self._tx.ports.need_grounds]
+        if len(names) < len(refusing) or not all(map(has_grounds, names)):
             raise DeploymentRejected(found)
+        return list(dict.fromkeys(names))
+
+    def _noted(self, draft_id: int, kind: str, *, since: str) -> list[str]:
+        """Return the notes of the lines of a kind in a draft's history, from the latest line of another kind on."""
+        latest = takewhile(lambda event: event.kind != since, reversed(self._drafts.events(draft_id)))
+        return [event.note for event in latest if event.kind == kind]
 
 
 class ApprovedDrafts:

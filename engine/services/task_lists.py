@@ -19,7 +19,7 @@ from engine.services.pages import bounded
 from engine.states import TaskState
 from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from engine.store.prepared import Prepared
-from engine.store.task import OPEN
+from engine.store.task import NOBODY, OPEN
 from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
@@ -153,6 +153,17 @@ class TaskLists:
         """Count tasks."""
         statement = select(func.count()).select_from(TaskRow.__table__).where(*self._where(wanted))
         return self._tx.connection.execute(statement).scalar_one()
+
+    def waiting_groups(self, *, limit: int, after: str = "") -> list[str]:
+        """List the candidate groups for which open tasks wait that nobody has, in their order, a page at a time."""
+        statement = (
+            select(_C.candidate)
+            .distinct()
+            .where(_C.candidate > f"g:{after}", _C.candidate.startswith("g:"), _C.assignee == NOBODY)
+            .order_by(_C.candidate)
+            .limit(bounded(self._tx, limit))
+        )
+        return [name.removeprefix("g:") for name in self._tx.connection.execute(statement).scalars()]
 
     def groups_of(self, actor: Actor) -> frozenset[str]:
         """Return the candidate groups of an actor: its own and, where the host tells, the identity provider's."""

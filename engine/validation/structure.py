@@ -25,6 +25,8 @@ def check_structure(process: Process, report: Report) -> None:
         _check_starts(process, scope, [process.elements[element_id] for element_id in ids], report)
     for element in process.elements.values():
         _check_ends(element, report)
+        if not element.outgoing and _has_to_lead_on(element, process):
+            report(c.WAY_STOPS, element)
         if element.triggered_by_event:
             _check_event_sub_process(element, report)
         if element.kind is ElementKind.BOUNDARY_EVENT:
@@ -94,6 +96,14 @@ def _check_ends(element: Element, report: Report) -> None:
     goes_on = element.kind in _LEADING_ON and link_of(element) is None and not _undoes(element)
     if goes_on and not element.outgoing:
         report(c.EVENT_WITHOUT_OUTGOING, element, kind=element.kind)
+
+
+def _has_to_lead_on(element: Element, process: Process) -> bool:
+    """Tell whether a step stands in a flow; events, and gateways that wait for them, have rules of their own."""
+    if element.kind in EVENTS or element.kind is ElementKind.EVENT_BASED_GATEWAY or process.global_task:
+        return False
+    around = process.elements.get(element.scope)
+    return not (element.triggered_by_event or element.for_compensation or (around and around.ad_hoc))
 
 
 def _undoes(element: Element) -> bool:

@@ -223,6 +223,8 @@ CASES: list[tuple[str, str | None, bytes]] = [
     ("boundary_with_incoming", "x", mid('<bpmn:task id="t"/>' + boundary(timer("timeDuration", "PT1H")))),
     ("event_without_outgoing", "b", mid('<bpmn:task id="x"/>' + boundary(timer("timeDuration", "PT1H"), "b", host="x"))),
     ("event_without_outgoing", "x", bpmn_file(S + '<bpmn:intermediateThrowEvent id="x"/>' + E + line("s", "x"))),
+    ("way_stops", "x", bpmn_file(S + '<bpmn:task id="x"/>' + E + line("s", "x") + line("s", "e"))),
+    ("way_stops", "x", bpmn_file(S + '<bpmn:parallelGateway id="x"/>' + E + line("s", "x") + line("s", "e"))),
     ("boundary_host", "b", mid('<bpmn:parallelGateway id="x"/>' + boundary(timer("timeDuration", "PT1H"), "b", host="x") + line("b", "e"))),
     ("flow_crosses", "y_x", mid('<bpmn:task id="x"/><bpmn:subProcess id="sub"><bpmn:task id="y"/></bpmn:subProcess>' + line("y", "x"))),
     ("unreachable", "a", mid('<bpmn:task id="x"/>' + '<bpmn:task id="a"/>' + line("a", "a"))),

@@ -177,6 +177,7 @@ def _why(read: Reading, message: Message) -> str:
             "You are told because a second administrator has to approve changes of processes."
         ),
         MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
+        MessageKind.NOBODYS_TASK: _("You are told because you can appoint people to this position."),
         **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
     }
     if message.kind in by_kind:

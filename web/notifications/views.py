@@ -114,6 +114,10 @@ def _place_of(message: Message, *, whole: bool) -> str:
     facts, may_see = message.facts, _may_see_task(message)
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
+    if message.kind is MessageKind.NOBODYS_TASK:
+        if not any(facts["group"] in held.groups for held in current_user.capacities):
+            return ""
+        return url_for("staffing.show", position=facts["position"]) if facts["exists"] else url_for("operations.index")
     if message.kind is MessageKind.ACTED_FOR:
         holds = any(facts["group"] in held.groups for held in current_user.capacities)
         return url_for("staffing.show", position=facts["group"]) if holds else ""

@@ -241,6 +241,13 @@ def _left_out(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("The plan goes on without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said))
 
 
+def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
+    said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
+    if facts.get("exists") is False:
+        return str(_("“%(task)s” reaches nobody: there is no position “%(position)s”. Put the plan right.", **said))
+    return str(_("“%(task)s” reaches nobody: nobody is in the position %(position)s. Appoint somebody.", **said))
+
+
 def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
@@ -258,6 +265,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
     MessageKind.LEFT_OUT: _left_out,
+    MessageKind.NOBODYS_TASK: _nobodys_task,
     MessageKind.PLAN_RESULT: say_result,
     MessageKind.ACTED_FOR: say_acted_for,
     MessageKind.WAY_IN: say_way_in,

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from web.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
 from workflows.organization.directory import filled
+from workflows.organization.nobodys_tasks import existing
 from workflows.organization.roles import split_group
 from workflows.plans.movers import By, Mover, movers
 
@@ -61,9 +62,10 @@ def read_stranded(read: Reading) -> Stranded:
     tasks = unattended(read, demo=composition().settings.demo, besides={one.task_id for one in found})
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
+    there = existing(read.session, groups)
     return Stranded(
         len(found),
-        [_line(one, [titles[group] for group in one.groups]) for one in found[:SHOWN]],
+        [_line(one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]],
         len(tasks),
         [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
     )
@@ -72,6 +74,8 @@ def read_stranded(read: Reading) -> Stranded:
 def _why(task: Unattended) -> tuple[str, str, str]:
     """Return the reason, what mends it, and where."""
     unit = split_group(task.groups[0])[1]
+    if not task.exists:
+        return *_no_such_position(), url_for("processes.repair", instance_id=task.instance_id)
     if task.is_vacant:
         return _("Nobody holds this position."), _("Appoint somebody"), url_for("staffing.office", unit=unit)
     if task.account is None:
@@ -80,8 +84,16 @@ def _why(task: Unattended) -> tuple[str, str, str]:
     return reason, _("Look at the account"), url_for("users.show", account_id=task.account)
 
 
-def _line(mover: Mover, titles: Sequence[str]) -> StrandedLine:
+def _no_such_position() -> tuple[str, str]:
+    return _("There is no such position: the process, or a value of this run, names it wrongly."), _("Put it right")
+
+
+def _line(mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
     page = url_for("plans.plan", cycle=mover.cycle, unit=mover.unit)
+    if mover.by is By.VACANT and not any(group in there for group in mover.groups):
+        reason, remedy = _no_such_position()
+        said = f"“{mover.step}” · {', '.join(titles)}: {reason}"
+        return StrandedLine(mover.title, page, mover.since, said, remedy, page, posts=False)
     if mover.by is By.VACANT:
         unit = split_group(mover.groups[0])[1]
         reason = _(

@@ -1,25 +1,24 @@
-"""Open tasks that reach nobody: their position is vacant, or nobody in it can sign in."""
+"""Open tasks that reach nobody: their position is vacant or none at all, or nobody in it can sign in."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
+from engine import TaskFilter
 from web.accounts.models import Account, who_signs_in
 from workflows.organization.directory import holders_of_any
-from workflows.plans.models import Cycle, Step
-from workflows.plans.movers import REVIEW
-from workflows.plans.states import StepState
+from workflows.organization.nobodys_tasks import existing, is_before_any_plan
 
 if TYPE_CHECKING:
     import datetime as dt
 
-    from engine import UnitOfWork
+    from engine import Task, UnitOfWork
 
-PAGE: Final = 2_000  # open tasks that are looked at at once
+PAGE: Final = 500  # positions, and tasks, that are looked at at once
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,6 +29,8 @@ class Unattended:
     name: str
     groups: tuple[str, ...]
     since: dt.datetime
+    instance_id: str
+    exists: bool  # whether the organisation has such a position
     is_vacant: bool
     account: int | None  # of somebody in the position: it is closed, or its invitation was not used yet
 
@@ -39,30 +40,44 @@ def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -
 
     A vacant national body is none of a province's concern until its plan waits there: then the plan is stuck.
     """
-    is_open = (Step.cycle_id.in_(select(Cycle.id)), Step.state == StepState.OPEN, Step.groups != "")
-    asked = select(Step).where(*is_open).order_by(Step.id).limit(PAGE)
-    found: list[Unattended] = []
-    after = 0
-    while steps := read.session.scalars(asked.where(Step.id > after)).all():
-        found += _among(read, steps, demo=demo, besides=besides)
-        after = steps[-1].id
-    return found
+    found: dict[str, Unattended] = {}
+    after = ""
+    while groups := read.tasks.waiting_groups(limit=PAGE, after=after):
+        unreached = set(groups) - _People(read, groups, demo=demo).reached
+        for tasks in _waiting(read, unreached):
+            found |= {one.task_id: one for one in _among(read, tasks, demo=demo) if one.task_id not in besides}
+        after = groups[-1]
+    return sorted(found.values(), key=lambda one: (one.since, int(one.task_id)))
 
 
-def _among(read: UnitOfWork, steps: Sequence[Step], *, demo: bool, besides: Collection[str]) -> list[Unattended]:
-    holders = holders_of_any(read.session, {group for step in steps for group in step.groups.split(",")}, read.now)
-    theirs = Account.person_id.in_({holder.person for holder in holders})
-    can_come = set(read.session.scalars(who_signs_in(demo=demo).where(theirs)))
-    accounts = dict(read.session.execute(select(Account.person_id, Account.id).where(theirs)).all())
-    held = {holder.position for holder in holders}
-    reached = {holder.position for holder in holders if holder.person in can_come}
-    unused = {holder.position: accounts[holder.person] for holder in holders if holder.person in accounts}
-    found = []
-    for step in steps:
-        groups = tuple(step.groups.split(","))
-        is_vacant = held.isdisjoint(groups)
-        if reached.isdisjoint(groups) and step.task_id not in besides and not (is_vacant and step.process_id == REVIEW):
-            account = next((unused[group] for group in groups if group in unused), None)
-            found.append(Unattended(step.task_id, step.name, groups, step.opened_at, is_vacant, account))
-    tasks = read.tasks.named([one.task_id for one in found]) if found else {}
-    return [one for one in found if not (tasks[one.task_id].assignee or tasks[one.task_id].candidate_users)]
+class _People:
+    """Who is in some positions."""
+
+    def __init__(self, read: UnitOfWork, groups: Collection[str], *, demo: bool) -> None:
+        holders = holders_of_any(read.session, groups, read.now)
+        theirs = Account.person_id.in_({holder.person for holder in holders})
+        can_come = set(read.session.scalars(who_signs_in(demo=demo).where(theirs)))
+        accounts = dict(read.session.execute(select(Account.person_id, Account.id).where(theirs)).all())
+        self.held = {holder.position for holder in holders}
+        self.reached = {holder.position for holder in holders if holder.person in can_come}
+        self.accounts = {holder.position: accounts[holder.person] for holder in holders if holder.person in accounts}
+
+
+def _waiting(read: UnitOfWork, groups: Collection[str]) -> Iterator[Sequence[Task]]:
+    wanted, last = TaskFilter(candidate_groups=groups, unassigned=True), None
+    while groups and (tasks := read.tasks.find(wanted, limit=PAGE, after=last)):
+        yield tasks
+        last = tasks[-1]
+
+
+def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[Unattended]:
+    named = {group for task in tasks for group in task.candidate_groups}
+    people, there = _People(read, named, demo=demo), existing(read.session, named)
+    for task in tasks:
+        groups = tuple(task.candidate_groups)
+        is_vacant = people.held.isdisjoint(groups)
+        if task.candidate_users or not people.reached.isdisjoint(groups) or (is_vacant and is_before_any_plan(task)):
+            continue
+        account = next((people.accounts[group] for group in groups if group in people.accounts), None)
+        exists = not there.isdisjoint(groups)
+        yield Unattended(task.id, task.name, groups, task.created_at, task.instance_id, exists, is_vacant, account)

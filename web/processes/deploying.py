@@ -17,6 +17,7 @@ from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.handing_in import hand_in
 from web.processes.proposal_form import proposal_form, said_in
+from web.processes.second_people import second_people
 from web.processes.uploads import Upload, read_upload
 from web.processes.versions import author_of
 from web.repeats import key_of
@@ -31,7 +32,7 @@ _OTHERS_TOLD = 20
 def deploy() -> str:
     """Ask for the files of a new version."""
     with reading() as read:
-        return _page(Upload(seen=_newest(read)), proposal_form(read))
+        return _page(read, Upload(seen=_newest(read)), proposal_form(read))
 
 
 @blueprint.post("/processes/deploy")
@@ -42,10 +43,11 @@ def deploy_submit() -> tuple[str, int] | Response:
     seen = request.form.get("seen", type=int)
     upload = read_upload(request.files.getlist("files"), seen=seen or 0, config=composition().engine.config)
     with reading() as read:
-        form = proposal_form(read, request.form.to_dict(flat=False))
+        found = told_all(read.deployments.check_proposed(upload.files), upload.files) if not upload.errors else []
+        grounds = any(problem.needs_grounds for problem in found) or bool(upload.errors and request.form.get("grounds"))
+        form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
         if upload.errors or form.errors:
-            found = told_all(read.deployments.check(upload.files), upload.files) if not upload.errors else []
-            return _page(upload, form, found if any(problem.refuses for problem in found) else ()), 422
+            return _page(read, upload, form, found if any(problem.refuses for problem in found) else ()), 422
     said = said_in(form)
     key = key_of("upload", current_user.person_id, seen, said, upload.hashes) if seen is not None else None
 
@@ -58,7 +60,8 @@ def deploy_submit() -> tuple[str, int] | Response:
     try:
         draft = hand_in(submit)
     except DeploymentRejected as rejected:
-        return _page(upload, form, told_all(rejected.problems, upload.files)), 422
+        with reading() as read:
+            return _page(read, upload, form, told_all(rejected.problems, upload.files)), 422
     with reading() as read:
         for other, by in _meanwhile(read, draft, upload):
             facts = {"name": other.name or other.key, "version": other.version, "by": by}
@@ -69,7 +72,7 @@ def deploy_submit() -> tuple[str, int] | Response:
     return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
 
 
-def _page(upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ()) -> str:
+def _page(read: Reading, upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ()) -> str:
     parts = composition()
     return render_template(
         "processes/deploy.html",
@@ -78,6 +81,7 @@ def _page(upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ())
         problems=problems,
         config=parts.engine.config,
         limit=parts.settings.upload_limit,
+        second=second_people(read),
         alone=parts.settings.single_administrator,
     )
 

@@ -10,6 +10,7 @@ from flask import flash, redirect, render_template, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -23,6 +24,7 @@ from engine import (
     LimitExceeded,
     NotAuthorized,
     ProcessDefinition,
+    Severity,
     UnitOfWork,
     WrittenDecision,
     in_utf_8,
@@ -42,9 +44,11 @@ from web.processes.presence import editors_of
 from web.processes.proposal_form import proposal_form, said_in
 from web.processes.scenario_words import ScenarioLine, scenario_lines
 from web.processes.scenarios import ScenariosChanged, require_scenarios
+from web.processes.second_people import SecondPeople, second_people
 from web.processes.told_decisions import told_decisions
 from web.processes.uploads import read_upload
 from web.task_forms import BoundForm
+from workflows.required_steps import NEED_GROUNDS
 from workflows.trials.scenarios import SET_ASIDE, take_over_scenarios
 
 DRAFTS_OF_PAGE: Final = 50
@@ -68,6 +72,8 @@ EVENTS: Final[dict[str, LazyString]] = {
     "deployed": _l("Put in force"),
     "unchanged": _l("Put in force; it is what was in force already, so that there is no new version"),
     "refused": _l("Refused by the check on its day, and returned to its author"),
+    "grounds_named": _l("A change of the law is named"),
+    "grounds_confirmed": _l("Confirmed that the law no longer asks for this step as before"),
     "discarded": _l("Laid aside"),
     "restored": _l("Taken up again"),
     SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
@@ -85,6 +91,9 @@ class DraftPage:
     events: Sequence[DraftEvent]
     problems: Sequence[ToldProblem]
     may_approve: bool
+    approver: str  # the name of whoever looks at it
+    second: SecondPeople | None
+    grounds: str  # the change of the law that its proposal names
     files: Sequence[str]
     form: BoundForm
     touched: Sequence[Touched]  # its processes, as long as it is not in force
@@ -107,8 +116,13 @@ class DraftPage:
 
     @property
     def refuses(self) -> bool:
-        """Tell whether the gate would refuse it as it is."""
-        return any(problem.refuses for problem in self.problems)
+        """Tell whether the gate would refuse it as it is, whatever change of the law is named."""
+        return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
+
+    @property
+    def against_the_law(self) -> dict[str, str]:
+        """The steps that the law asks for and it goes without, by name, each with that law."""
+        return {one.facts["name"]: one.facts["law"] for one in self.problems if one.needs_grounds}
 
 
 @blueprint.get("/processes/drafts")
@@ -209,7 +223,9 @@ ACTS: Final[dict[str, Act]] = {
         _l("Returned to its author with your reason."),
     ),
     "approve": Act(
-        lambda uow, key, revision, note: approve_draft(uow, key, revision=revision, note=note),
+        lambda uow, key, revision, note: approve_draft(
+            uow, key, revision=revision, note=note, confirmed=request.form.getlist("confirmed")
+        ),
         APPROVED,
     ),
     "discard": Act(
@@ -248,7 +264,8 @@ def propose_draft(draft_id: int) -> Response | tuple[str, int]:
     """Hand a draft to a second person."""
     revision = request.form.get("revision", 0, type=int)
     with reading() as read:
-        form = proposal_form(read, request.form.to_dict(flat=False))
+        grounds = any(problem.rule in NEED_GROUNDS for problem in read.drafts.problems(draft_id))
+        form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
         if form.errors:
             return _show(read, draft_id, form=form), 422
     said = said_in(form)
@@ -274,16 +291,21 @@ def _show(read: Reading, draft_id: int, *, refused: str = "", note: str = "", fo
     events = read.drafts.events(draft_id)
     people = {found.created_by, found.changed_by, *(event.actor for event in events)}
     files = read.drafts.files(draft_id)
+    problems = told_all(read.drafts.problems(draft_id), files)
+    names = directory().names_of(read.session, {*people, current_user.person_id})
     page = DraftPage(
         draft=found,
         base=read.deployments.get(found.base_id) if found.base_id else None,
         came_of_it=read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else (),
-        names=directory().names_of(read.session, people),
+        names=names,
         events=events,
-        problems=told_all(read.drafts.problems(draft_id), files),
-        may_approve=may_approve(found.proposed_by, found.changed_by),
+        problems=problems,
+        may_approve=may_approve(*read.drafts.authors(draft_id)),
+        approver=names.get(current_user.person_id, ""),
+        second=second_people(read, found),
+        grounds=read.proposals.grounds(draft_id),
         files=sorted(files),
-        form=form or proposal_form(read),
+        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems)),
         touched=touched_by(read, found) if found.state is not DraftState.DEPLOYED else (),
         decisions=told_decisions([bundle.process for bundle in read.drafts.bundles(draft_id)], files),
         scenarios=scenario_lines(read, draft_id),
@@ -296,6 +318,8 @@ def _show(read: Reading, draft_id: int, *, refused: str = "", note: str = "", fo
 
 def _reason(refused: Exception) -> str:
     if isinstance(refused, DeploymentRejected):
+        if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
+            return str(_("Nothing is approved yet: confirm the change of the law for each step that it concerns."))
         return str(_("The check found something that must be mended first; it is listed below."))
     if isinstance(refused, ScenariosChanged):
         return str(_("A scenario comes to something else than before: mend the draft, or accept what has changed."))

@@ -67,7 +67,7 @@ def edit_draft(draft_id: int) -> str:
             "step": request.args.get("step", ""),  # from whose form or table somebody comes back
             "finding": request.args.get("finding", ""),  # which somebody wants to mend
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
-            "problems": with_remedies(told_all(read.deployments.check(files), files)),
+            "problems": with_remedies(told_all(read.deployments.check_proposed(files), files)),
             "xml": files[file].decode("utf-8", "replace"),
         }
         return render_template(
@@ -126,7 +126,9 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
         draft = uow.drafts.get(draft_id)
         files = {**uow.drafts.files(draft_id), **changed}
         title = _("%(title)s (copy)", title=draft.title)[:200]
-        kept = uow.drafts.create(files, title=title, base_id=draft.base_id)
+        kept = uow.drafts.create(
+            files, title=title, base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
+        )
         copy_scenarios(uow.session, draft_id, kept.id)
         return kept
 

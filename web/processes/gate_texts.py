@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 from engine import GATE_RULES, Problem, Rule, Severity
 from web.processes.diagrams import names_in
 from web.repeats import key_of
+from workflows.required_steps import NEED_GROUNDS
 from workflows.rules import DOMAIN_RULES
 
 log = structlog.get_logger("web.processes")
@@ -104,7 +105,7 @@ _WORDS: Final[dict[str, LazyString]] = {
     "a business knowledge model or a decision service": _l("a business knowledge model or a decision service"),
 }
 _FREE_FACTS: Final = frozenset(
-    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process"}
+    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process", "law", "unit"}
 )
 
 
@@ -132,6 +133,11 @@ class ToldProblem:
     message: str
     remedy: str
     facts: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def needs_grounds(self) -> bool:
+        """Tell whether a change of the law lets it pass."""
+        return self.rule in NEED_GROUNDS
 
     @property
     def mark(self) -> str:

@@ -38,11 +38,17 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
         except ScenariosChanged:
             flash(_("It is proposed, but a scenario comes to something else than before: it stands below."), "due")
             return draft
-        if composition().settings.single_administrator:
+        if composition().settings.single_administrator and not _has_grounds(draft):
             draft = _approve_alone(draft)
     if draft.state in _ANSWERS:
         flash(str(_ANSWERS[draft.state]), "done")
     return draft
+
+
+def _has_grounds(draft: Draft) -> bool:
+    """Tell whether it names a change of the law, which is confirmed on its page also by who approves alone."""
+    with reading() as read:
+        return bool(read.proposals.grounds(draft.id))
 
 
 def _approve_alone(draft: Draft) -> Draft:

@@ -26,11 +26,12 @@ class Said(TypedDict):
     note: str
     effective_at: dt.datetime | None
     version_tag: str | None
+    grounds: str
 
 
-def proposal_form(read: Reading, typed: Mapping[str, list[str]] | None = None) -> BoundForm:
-    """Return the form, empty or with what was typed and what is wrong with it."""
-    form = TaskForm(_schema(select_locale()), evaluate=evaluate, today=bangkok_date(read.now))
+def proposal_form(read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False) -> BoundForm:
+    """Return the form, empty or with what was typed and what is wrong with it; `grounds` asks for a change of law."""
+    form = TaskForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
     return form.open({}) if typed is None else form.submit({}, typed)
 
 
@@ -40,6 +41,7 @@ def said_in(form: BoundForm) -> Said:
         "note": str(form.values["note"]),
         "effective_at": _beginning_of(form.values.get("effective")),
         "version_tag": str(form.values.get("version_tag") or "") or None,
+        "grounds": str(form.values.get("grounds") or ""),
     }
 
 
@@ -52,8 +54,16 @@ def _beginning_of(day: object) -> dt.datetime | None:
 
 
 @cache
-def _schema(_locale: str) -> FormSchema:
+def _schema(_locale: str, *, grounds: bool) -> FormSchema:
+    law = {
+        "type": "textarea",
+        "key": "grounds",
+        "label": _("The change of the law that allows this"),
+        "description": _("Name the law or order, its section, and from when it holds. The second person confirms it."),
+        "validate": {"required": True, "maxLength": 1000},
+    }
     components = [
+        *([law] if grounds else []),
         {
             "type": "textarea",
             "key": "note",

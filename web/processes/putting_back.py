@@ -14,6 +14,7 @@ from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.bundle_changes import changes_between
 from web.processes.handing_in import hand_in
 from web.processes.scenario_words import undone_lines
+from web.processes.second_people import second_people
 from web.processes.versions import show_version
 from web.repeats import key_of
 from workflows.trials.scenarios import take_over_scenarios
@@ -34,7 +35,12 @@ def undone(definition_id: int) -> str:
         except DeploymentRejected:  # which the button says, too
             scenarios = []
         return render_template(
-            "processes/put_back.html", definition=definition, newest=newest, changes=changes, scenarios=scenarios
+            "processes/put_back.html",
+            definition=definition,
+            newest=newest,
+            changes=changes,
+            scenarios=scenarios,
+            second=second_people(read),
         )
 
 

@@ -139,7 +139,7 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
     except DeploymentRejected:
         steps, readable = (), False
     choices = choices_of(read, files)
-    problems = told_all(read.deployments.check(files), files) if checked else []
+    problems = told_all(read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
     lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)
     told = {id(problem) for line in lines for problem in line.problems}

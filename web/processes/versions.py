@@ -28,6 +28,7 @@ from web.processes.blueprint import blueprint
 from web.processes.form_changes import form_fields
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.run_lines import RUNS_OF_PAGE, RunLine, run_lines
+from web.processes.second_people import second_people
 from web.processes.standings import StandingPlans, standing_plans
 from web.processes.told_decisions import told_decisions
 from workflows.trials.scenarios import scenarios_of
@@ -147,7 +148,10 @@ def show_version(read: Reading, definition_id: int, *, problem: str = "", reason
         runs_after=request.args.get("after"),
         versions_after=request.args.get("versions_after", type=int),
     )
-    return render_template("processes/version.html", page=page, now=read.now, problem=problem, reason=reason)
+    second = second_people(read) if page.back else None
+    return render_template(
+        "processes/version.html", page=page, now=read.now, problem=problem, reason=reason, second=second
+    )
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")

@@ -18,6 +18,7 @@ from workflows.clocks.positions import Remembered
 from workflows.notifications import Arrival, Notice, tell
 from workflows.notifications.keeping_back import take_back
 from workflows.notifications.models import ARRIVED, Notification
+from workflows.organization.nobodys_tasks import tell_of_nobodys
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -74,6 +75,8 @@ class Batch:
                 notices += self._notices(tasks[str(number)], whose[number], events)
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
         tell(self._uow.session, notices, now=self._uow.now)
+        unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
+        tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
 
     def _notices(self, task: Task, people: Mapping[str, str], events: Sequence[Row[Any]]) -> Iterator[Notice]:
         """Yield what people are told of a task: the last that has happened counts."""

@@ -41,6 +41,23 @@ def legal_bases() -> tuple[str, ...]:
 
 
 @cache
+def required_by(process_id: str) -> dict[str, str]:
+    """Return the steps of a shipped process that the law asks for, each with that law; none of any other process."""
+    nodes = _tree(process_id).iter("*") if process_id in ORDER else ()
+    return {str(node.get("id")): law for node in nodes if (law := node.get(f"{_SAANPHAEN}requiredBy"))}
+
+
+@cache
+def flows_of(process_id: str) -> frozenset[tuple[str, str, str]]:
+    """Return the flows of a shipped process, each with source, target and condition; none of any other process."""
+    flows = _tree(process_id).iter(f"{_BPMN}sequenceFlow") if process_id in ORDER else ()
+    asked = ((flow, flow.findtext(f"{_BPMN}conditionExpression", "").strip().removeprefix("=")) for flow in flows)
+    return frozenset(
+        (str(one.get("sourceRef")), str(one.get("targetRef")), " ".join(text.split())) for one, text in asked
+    )
+
+
+@cache
 def stages() -> dict[tuple[str, str], str]:
     """Return the stage of each element that has one, by process and element."""
     return {

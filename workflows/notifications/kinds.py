@@ -28,6 +28,9 @@ class MessageKind(StrEnum):
 
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
 
+    `nobodys_task` has `name`, `business_key`, `group`, the `position` for which it waits, its `title`, and whether it
+    `exists`.
+
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
     decision also `body`, its own `word`, `remarks` (how many came with it) and whether it is `corrected`.
 
@@ -50,6 +53,7 @@ class MessageKind(StrEnum):
     PROPOSAL_WAITS = "proposal_waits"  # a change of a process, or a repair, waits for this person's approval
     PROPOSAL_DECIDED = "proposal_decided"  # what this person has proposed is approved, returned, in force
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
+    NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds
     WAY_IN = "way_in"  # somebody else has opened a way into the account of this person

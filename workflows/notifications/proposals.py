@@ -36,7 +36,7 @@ class ProposalNotices:
         if event.kind in _ENDS_WAITING:
             settle_proposal(session, approvers(session, now), about=_of_draft(event), now=now)
         if event.kind == "proposed":
-            others = approvers(session, now) - {event.proposed_by, event.changed_by}
+            others = approvers(session, now) - set(event.authors)
             _tell(session, event, others, MessageKind.PROPOSAL_WAITS, now=now)
         elif event.proposed_by and _is_told(event):
             _tell(session, event, {event.proposed_by} - {event.actor}, MessageKind.PROPOSAL_DECIDED, now=now)

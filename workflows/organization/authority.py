@@ -156,8 +156,7 @@ class Authority:
         held = heads & {one.position for one in capacities if one.order is None}
 
         def may(position: str) -> bool:
-            above = [*superiors_of(position), *_heads_around(position)][1:]
-            return ADMIN in groups or position in held or not heads.isdisjoint(above)
+            return ADMIN in groups or position in held or not heads.isdisjoint(appointing(position))
 
         return may
 
@@ -212,6 +211,12 @@ class Authority:
         if not groups.isdisjoint(task.candidate_groups):
             return True
         return task.is_offered_to(person, groups) and is_active(session, person, at)  # the diagram names persons
+
+
+def appointing(position: str) -> tuple[str, ...]:
+    """Return the positions whose holders say who holds a position, beside administrators."""
+    above = [*superiors_of(position), *_heads_around(position)][1:]
+    return tuple(group for group in above if split_group(group)[0] in HEADS)
 
 
 def _heads_around(position: str) -> tuple[str, ...]:

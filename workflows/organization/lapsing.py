@@ -15,7 +15,9 @@ from engine import InstanceNotActive, Prepared, TaskNotActive
 from workflows.organization.absences import hand_over, tasks_of
 from workflows.organization.authority import Authority
 from workflows.organization.departures import let_go, successor_of
+from workflows.organization.directory import filled
 from workflows.organization.models import ENDING, Absence, ActingOrder, Holding
+from workflows.organization.nobodys_tasks import tell_of_nobodys
 from workflows.organization.units import RENAMED, hear_of_names
 
 if TYPE_CHECKING:
@@ -62,7 +64,16 @@ class LapsedTasks:
             self._pass_on(uow, row, heir)
             row.settled_at = uow.now
         uow.session.flush()
+        self._tell_of_vacant(uow, {row.position for row in ended})
         return len(ended)
+
+    def _tell_of_vacant(self, uow: UnitOfWork, positions: set[str]) -> None:
+        """Where the last one has left a position for which tasks wait, tell whoever can appoint."""
+        from engine import TaskFilter
+
+        for position in sorted(positions - filled(uow.session, positions, uow.now)):
+            waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=BATCH)
+            tell_of_nobodys(uow.session, waiting, uow.now)
 
     def _return(self, uow: UnitOfWork, row: Holding | ActingOrder) -> None:
         """Whoever was away finds again what the substitute has not finished; while still away, another substitute."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from functools import cache
 from typing import TYPE_CHECKING, Final
 from weakref import WeakKeyDictionary
@@ -70,6 +70,14 @@ def administrators(session: Session, at: dt.datetime | None) -> list[str]:
         else and_(Holding.valid_from <= at, or_(Holding.valid_to.is_(None), Holding.valid_to > at))
     )
     return list(session.scalars(_who_can_sign_in(session, is_there).limit(2)))
+
+
+def can_sign_in(session: Session, people: Collection[str]) -> set[str]:
+    """Return those of some people who can sign in."""
+    who_signs_in = _WHO_SIGNS_IN.get(session.connection().engine)
+    if who_signs_in is None:
+        return set(people)
+    return set(session.scalars(who_signs_in.where(who_signs_in.selected_columns[0].in_(people))))
 
 
 def _who_can_sign_in(session: Session, *are_there: ColumnElement[bool]) -> Select[str]:

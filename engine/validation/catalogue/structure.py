@@ -124,6 +124,13 @@ EVENT_WITHOUT_OUTGOING = Rule(
     _WARNING,
     clause="10.5.4",
 )
+WAY_STOPS = Rule(
+    "way_stops",
+    "Expected a flow out of this step, but there is none: the way stops here without an end.",
+    "Draw the flow to what comes next, or an end event if the work is done here.",
+    _WARNING,
+    clause="10.5.3",
+)
 BOUNDARY_HOST = Rule(
     "boundary_host",
     "A boundary event is attached to an activity of its scope, but this one is attached to {host}.",

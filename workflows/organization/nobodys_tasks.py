@@ -1,0 +1,72 @@
+"""Tasks that are offered to positions in which nobody is: whoever can appoint somebody is told at once."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.calendar import day_of
+from workflows.notifications import MessageKind, Notice, notify
+from workflows.organization.authority import appointing
+from workflows.organization.directory import filled, holders_of_any
+from workflows.organization.geography import province_of
+from workflows.organization.models import Position
+from workflows.organization.roles import ADMIN, split_group
+from workflows.organization.titles import position_title
+
+if TYPE_CHECKING:
+    from engine import Task
+
+
+def is_before_any_plan(task: Task) -> bool:
+    """Tell whether a task of a national body is open from the first day of a cycle, also where none is staffed."""
+    return (task.process_id, task.element_id) == ("national-review", "close_intake")
+
+
+def tell_of_nobodys(session: Session, tasks: Iterable[Task], now: dt.datetime) -> None:
+    """Tell of those among some open tasks that nobody may take; of each position once a day."""
+    offered = [
+        task
+        for task in tasks
+        if task.candidate_groups and not (task.assignee or task.candidate_users)
+        if not is_before_any_plan(task)
+    ]
+    held = filled(session, {group for task in offered for group in task.candidate_groups}, now)
+    waiting = {task.candidate_groups[0]: task for task in offered if held.isdisjoint(task.candidate_groups)}
+    if waiting:
+        notify(session, list(_notices(session, waiting, now)), now=now)
+
+
+def existing(session: Session, groups: Iterable[str]) -> set[str]:
+    """Return those of some candidate groups that are positions of the organisation."""
+    return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
+
+
+def _notices(session: Session, waiting: dict[str, Task], now: dt.datetime) -> Iterator[Notice]:
+    """Yield the messages: to the heads above, and to administrators unless an office in a province has its heads."""
+    there = existing(session, waiting)
+    heads = {position: appointing(position) if position in there else () for position in waiting}
+    holders = holders_of_any(session, {ADMIN}.union(*heads.values()), now)
+    for position, task in waiting.items():
+        people = {one.person: one.position for one in holders if one.position in heads[position]}
+        unit = split_group(position)[1]
+        if not people or province_of(unit) in {None, unit}:
+            people = {one.person: ADMIN for one in holders if one.position == ADMIN} | people
+        facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "position": position}
+        for person, group in sorted(people.items()):
+            yield Notice(
+                person_id=person,
+                kind=MessageKind.NOBODYS_TASK,
+                key=f"nobody:{position}:{day_of(now).isoformat()}",
+                facts={
+                    **facts,
+                    "group": group,
+                    "exists": position in there,
+                    "title": position_title(session, position),
+                },
+                urgent=True,
+            )
