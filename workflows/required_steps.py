@@ -1,7 +1,7 @@
 """Steps that the law asks for: a new version keeps them, and has no way around them that the one in force lacks.
 
-They are those of the version in force that are marked (`saanphaen:requiredBy`), there or in the shipped diagram. The ways
-of the shipped diagram itself are lawful.
+They are those of the version in force that are marked (`saanphaen:requiredBy`), there or in the shipped diagram.
+The ways of the shipped diagram itself are lawful.
 """
 
 from __future__ import annotations

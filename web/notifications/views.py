@@ -114,13 +114,8 @@ def _place_of(message: Message, *, whole: bool) -> str:
     facts, may_see = message.facts, _may_see_task(message)
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
-    if message.kind is MessageKind.NOBODYS_TASK:
-        if not any(facts["group"] in held.groups for held in current_user.capacities):
-            return ""
-        return url_for("staffing.show", position=facts["position"]) if facts["exists"] else url_for("operations.index")
-    if message.kind is MessageKind.ACTED_FOR:
-        holds = any(facts["group"] in held.groups for held in current_user.capacities)
-        return url_for("staffing.show", position=facts["group"]) if holds else ""
+    if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK}:
+        return _place_of_position(facts)
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not _administers())):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
     if not is_owner(message):
@@ -130,6 +125,15 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if whole and may_see:
         return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _place_of_position(facts: Mapping[str, object]) -> str:
+    """Return the page of the position that a message is about; where there is no such position, what is stuck."""
+    if not any(facts["group"] in held.groups for held in current_user.capacities):
+        return ""
+    if facts.get("exists") is False:
+        return url_for("operations.index")
+    return url_for("staffing.show", position=facts.get("position", facts["group"]))
 
 
 def _place_of_request(facts: Mapping[str, object]) -> str:
