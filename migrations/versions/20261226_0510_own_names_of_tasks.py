@@ -9,7 +9,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261226_0510"
-down_revision = "20261225_2310"
+down_revision = "20261226_0110"
 branch_labels = None
 depends_on = None
 
