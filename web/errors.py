@@ -31,6 +31,7 @@ from engine import (
 from web.composition import has_saved
 from web.formatting import file_size
 from web.sent_forms import find_sent_form
+from web.typed_text import TooMuchText
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")
@@ -88,7 +89,7 @@ TEXTS: dict[int, ErrorText] = {
     422: ErrorText(
         _l("Some of what you entered cannot be used as it is."),
         _l("Nothing was changed; your draft is kept."),
-        _l("Go back, mend the marked entries and send again."),
+        _l("Go back, look over what you entered and send again."),
     ),
     429: ErrorText(
         _l("There were too many attempts in a short time."),
@@ -126,6 +127,11 @@ DATABASE_TEXTS: dict[str, ErrorText] = {
 }
 _MAY_BE_SAVED = _l("Your last step may have been saved, or not; everything before it is kept.")
 _LOOK_FIRST = _l("Wait a moment, then look in another window whether it was saved. Repeat it only if it was not.")
+TOO_MUCH_TEXT = ErrorText(
+    _l("The text is too long."),
+    _l("Nothing was changed, and nothing was cut."),
+    _l("Shorten the text, and send it again."),
+)
 CSRF_TEXT = ErrorText(
     _l("This page was open too long, or you signed in again in another window."),
     _l("Nothing was changed; drafts that were saved are kept."),
@@ -145,6 +151,7 @@ _STATUS: tuple[tuple[type[Exception], int], ...] = (
 )
 _TOO_LARGE_A_NUMBER = frozenset({"22003"})  # as PostgreSQL says it; SQLite's driver raises an OverflowError
 _DENIED = frozenset({HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND})
+_REFUSED = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
 DOMAIN_STATUS = {
     "not_authorized": 403,
     "conflict": 409,
@@ -170,6 +177,7 @@ def install_errors(app: Flask) -> None:
     """Answer every error by its page."""
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
+    app.register_error_handler(TooMuchText, _on_too_much_text)
     app.register_error_handler(DBAPIError, _on_database)
     app.register_error_handler(CSRFError, _on_csrf)
     app.register_error_handler(HTTPException, _on_http)
@@ -190,6 +198,12 @@ def _on_rejection(error: Exception) -> Response:
         log.info("command_rejected", **told)
     text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
+
+
+def _on_too_much_text(error: TooMuchText) -> Response:
+    """Show a text again that is too long, in a field in which it can be shortened and sent."""
+    log.info("command_rejected", code="too_much_text", status=HTTPStatus.UNPROCESSABLE_ENTITY.value, kind="TooMuchText")
+    return error_page(422, TOO_MUCH_TEXT, too_long=error)
 
 
 def _on_database(error: DBAPIError) -> Response:
@@ -241,12 +255,16 @@ def _too_large() -> ErrorText:
     A browser that is still sending would show a broken line instead of the page.
     """
     words, limit = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], request.max_content_length
+    if request.mimetype == "application/x-www-form-urlencoded":
+        words = ErrorText(TOO_MUCH_TEXT.happened, words.safe, _l("Go back, shorten the text, and send it again."))
     if limit is None or (request.content_length or 0) <= limit:
         return words  # something else was too large, and all of it was read
     left = min(request.content_length or 0, MOST_DISCARDED)
     stream = request.environ["wsgi.input"]
     while left > 0 and (chunk := stream.read(min(left, 1024 * 1024))):
         left -= len(chunk)
+    if words.happened is TOO_MUCH_TEXT.happened:
+        return words
     told = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
     return ErrorText(told, words.safe, words.todo)
 
@@ -258,7 +276,9 @@ def _on_accident(error: Exception) -> Response:
     return error_page(500)
 
 
-def error_page(status: int, text: ErrorText | None = None, *, may_be_saved: bool = False) -> Response:
+def error_page(
+    status: int, text: ErrorText | None = None, *, may_be_saved: bool = False, too_long: TooMuchText | None = None
+) -> Response:
     """Return the page of an error; it reads no database, since that may be what is gone.
 
     A form that failed by no fault of its own is offered to be sent again. `may_be_saved`: its commit got no answer.
@@ -274,12 +294,17 @@ def error_page(status: int, text: ErrorText | None = None, *, may_be_saved: bool
         answer = make_response({**problem, "reference": reference}, status)
         answer.mimetype = "application/problem+json"
     else:
+        goes_again = is_ours or status == HTTPStatus.UNAUTHORIZED or too_long is not None
+        sent = find_sent_form() if goes_again or status in _REFUSED else None
         page = _rendered(
             "error.html",
             words=words,
             status=status,
             reference=reference,
-            kept=find_sent_form() if is_ours or status == HTTPStatus.UNAUTHORIZED else None,
+            kept=sent if goes_again else None,
+            texts=sent.texts if sent else (),
+            too_long=too_long,
+            to_shorten=sent.place_of(too_long.text) if sent and too_long else None,
             may_be_saved=may_be_saved,
         )
         answer = make_response(page, status)

@@ -17,6 +17,7 @@ from flask_babel import ngettext
 
 from web import labels
 from web.texts import install_texts, language
+from web.typed_text import as_typed, told_too_long
 from workflows import calendar
 from workflows.calendar import BANGKOK, buddhist_year, end_of
 
@@ -258,6 +259,7 @@ def install_formatting(app: Flask) -> None:
         date_time=date_time,
         clock_time=clock_time,
         number=number,
+        as_typed=as_typed,
         file_size=file_size,
         thai_digits=thai_digits,
         fiscal_year=fiscal_year,
@@ -268,5 +270,10 @@ def install_formatting(app: Flask) -> None:
         weekday_name=weekday_name,
     )
     app.jinja_env.globals.update(
-        month_names=month_names, due_chip=due_chip, period=period, label=labels.label, labels=labels
+        told_too_long=told_too_long,
+        month_names=month_names,
+        due_chip=due_chip,
+        period=period,
+        label=labels.label,
+        labels=labels,
     )

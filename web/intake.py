@@ -11,6 +11,10 @@ from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 
 ORDINARY: Final = 4 * 1024 * 1024
 """Bytes of a request that brings no files; what people type into a form is far less."""
+LONG_FORM: Final = 32 * 1024 * 1024
+"""Bytes of a task's form, which may have thousands of rows: a browser sends nine for a Thai letter."""
+_MOST_ENTRIES: Final = 200_000
+_TAKES_LONG_FORM: Final = "saanphaen_takes_long_form"
 _TAKES_FILES: Final = "saanphaen_takes_files"
 View = TypeVar("View", bound=Callable[..., Any])
 
@@ -18,6 +22,12 @@ View = TypeVar("View", bound=Callable[..., Any])
 def takes_files(view: View) -> View:
     """Mark a view to which people send files: the installation's limit of one request holds for it."""
     setattr(view, _TAKES_FILES, True)
+    return view
+
+
+def takes_long_form(view: View) -> View:
+    """Mark a view to which people send the form of a task."""
+    setattr(view, _TAKES_LONG_FORM, True)
     return view
 
 
@@ -31,7 +41,10 @@ def _limit() -> None:
     if "\0" in request.path:
         abort(404)  # nothing is called so, and databases do not like to be asked
     view = current_app.view_functions.get(request.endpoint or "")
-    if not getattr(view, _TAKES_FILES, False) or not current_user.is_authenticated:
+    if getattr(view, _TAKES_LONG_FORM, False) and current_user.is_authenticated:
+        request.max_content_length = request.max_form_memory_size = LONG_FORM
+        request.max_form_parts = _MOST_ENTRIES
+    elif not getattr(view, _TAKES_FILES, False) or not current_user.is_authenticated:
         request.max_content_length = min(ORDINARY, current_app.config["MAX_CONTENT_LENGTH"])
 
 

@@ -12,7 +12,7 @@ from web.composition import Reading, evaluate
 from web.formatting import bangkok_date
 from web.known_days import days_off
 from web.picking import People, Positions, anybody
-from web.task_forms import BoundForm, FormError, Records, TaskForm, parse_form
+from web.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
 from web.task_forms.limits import TODAY, YEAR, Days
 from web.task_forms.schema import FormSchema
 
@@ -70,7 +70,11 @@ def choices(pairs: Sequence[tuple[str, str]]) -> list[Mapping[str, str]]:
 def add_error(bound: BoundForm, key: str, message: str) -> None:
     """Say beside a field, and in the summary, what only the domain could tell."""
     controls = [control for control in bound.walk() if control.field.has_value]
-    control = next((control for control in controls if control.field.key == key), controls[0])
+    mark(bound, next((control for control in controls if control.field.key == key), controls[0]), message)
+
+
+def mark(bound: BoundForm, control: Control, message: str) -> None:
+    """Say something beside this very control, and in the summary."""
     control.error = message
     others = (error for error in bound.errors if error.html_id != control.first_input_id)
     bound.errors = (*others, FormError(control.first_input_id, message))

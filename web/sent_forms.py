@@ -10,6 +10,8 @@ from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
+from workflows.thai import tidy
+
 PROOF = "proof"
 """The field of a password or code with which a form is sent again, see `web.accounts.confirming`."""
 SENT_FROM = "proof_from"
@@ -42,6 +44,11 @@ class SentForm:
     def texts(self) -> list[str]:
         """What reads as written by a person, who may want to copy it: no codes of choices, no tokens."""
         return [value for _name, value in self.entries if " " in value.strip() or not value.isascii()]
+
+    def place_of(self, text: str) -> int | None:
+        """Return which of the entries holds a text: that which is nearest to it in length."""
+        places = range(len(self.entries))
+        return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - len(tidy(text))), default=None)
 
 
 def find_sent_form() -> SentForm | None:

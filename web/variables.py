@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
 from typing import Any, Final
+from zoneinfo import ZoneInfo
 
 from flask_babel import LazyString
 from flask_babel import gettext as _
@@ -103,6 +104,12 @@ def feel_text(value: object) -> str:
     return next((write(value) for known, write in _WRITERS if isinstance(value, known)), f'duration("{value}")')
 
 
+def _moment(value: dt.datetime | dt.time) -> str:
+    if isinstance(value.tzinfo, ZoneInfo):
+        return f"{value.replace(tzinfo=None).isoformat()}@{value.tzinfo.key}"
+    return value.isoformat()
+
+
 def _duration(value: dt.timedelta) -> str:
     sign, rest = ("-", -value) if value < dt.timedelta(0) else ("", value)
     seconds = Decimal(rest.seconds) + Decimal(rest.microseconds) / 1_000_000
@@ -115,9 +122,9 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
     (str, lambda value: json.dumps(value, ensure_ascii=False)),
     (Decimal, lambda value: f"{value:f}"),
     ((int, float), str),
-    (dt.datetime, lambda value: f'date and time("{value.isoformat()}")'),
+    (dt.datetime, lambda value: f'date and time("{_moment(value)}")'),
     (dt.date, lambda value: f'date("{value.isoformat()}")'),
-    (dt.time, lambda value: f'time("{value.isoformat()}")'),
+    (dt.time, lambda value: f'time("{_moment(value)}")'),
     (dt.timedelta, _duration),
     (Mapping, lambda value: f"{{{', '.join(f'{feel_text(str(k))}: {feel_text(part)}' for k, part in value.items())}}}"),
     (Sequence, lambda value: f"[{', '.join(map(feel_text, value))}]"),

@@ -68,6 +68,7 @@ def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -
         message_time_to_live=MESSAGES_LIVE,
         outbox=frozenset(outbox),
         path_events=False,
+        max_variables_bytes=64_000_000,  # the answers to all opinions of a round come in one command
         patience=patience,
     )
 

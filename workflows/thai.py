@@ -32,6 +32,13 @@ def whole_year(year: int) -> int:
     return year + _CENTURIES if 0 <= year < 100 else year  # noqa: PLR2004 (two digits)
 
 
+def trimmed(text: str) -> str:
+    """Return a text without blanks around it; a pasted table keeps the empty cells with which it begins."""
+    plain = text.strip()
+    before = text[: len(text) - len(text.lstrip())].rpartition("\n")[2]
+    return "\t" * before.count("\t") + plain if "\t" in plain.partition("\n")[2] else plain
+
+
 def tidy(text: str) -> str:
     """Return a mended text in one line, without spaces around and with one between."""
     return " ".join(mended(text).split())

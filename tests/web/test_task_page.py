@@ -279,7 +279,7 @@ def test_a_finished_task_says_when_and_by_whom(office: Office) -> None:
 def test_a_huge_draft_is_refused(office: Office) -> None:
     task = office.taken()
 
-    answer = office.browser("somchai").post(f"/tasks/{task.id}/draft", {"v:title": "ก" * 1_100_000})
+    answer = office.browser("somchai").post(f"/tasks/{task.id}/draft", {"v:title": "x" * 6_100_000})
 
     assert answer.status_code == 413
 

@@ -82,11 +82,13 @@ def _xlsx(sheet: Sheet) -> bytes:
 
 def _cell(page: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:
     from openpyxl.cell import WriteOnlyCell
-    from openpyxl.styles import Font
+    from openpyxl.styles import Alignment, Font
 
     if isinstance(value, str):
         cell = WriteOnlyCell(page, _UNPRINTABLE.sub("", value))
         cell.data_type = "s"  # also where it begins like a formula
+        if "\n" in value:
+            cell.alignment = Alignment(wrap_text=True, vertical="top")
     else:
         cell = WriteOnlyCell(page, value)
         if isinstance(value, dt.date):

@@ -19,6 +19,7 @@ from web.composition import Reading, reading
 from web.holidays.moving import Moves, carry_out, look
 from web.holidays.views import ADMINISTRATOR, blueprint
 from web.list_words import refusal_words
+from web.typed_text import whole
 from workflows.calendar import Change, SeedHoliday
 from workflows.calendar.errors import HolidayRefused
 from workflows.calendar.listing import holidays_of
@@ -110,7 +111,10 @@ def _read_sheet(read: Reading) -> Sheet:
     """Read what was sent: a new file, or the text of the last one, mended or not."""
     file = request.files.get("file")
     text = request.form.get("text", "")
-    area, note = find_area(request.form.get("area", "")) or NATION, request.form.get("note", "")[:LONGEST_NOTE].strip()
+    area, note = (
+        find_area(request.form.get("area", "")) or NATION,
+        whole(request.form.get("note", "").strip(), LONGEST_NOTE),
+    )
     ticks = dict.fromkeys(request.form.get("shown", "").splitlines(), False)
     ticks |= dict.fromkeys(request.form.getlist("take"), True)
     try:

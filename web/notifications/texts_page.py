@@ -27,6 +27,7 @@ from web.notifications.in_ones_name import IN_ONES_NAME
 from web.notifications.letters import Letter, fill_in
 from web.notifications.log import ADMINISTRATOR
 from web.notifications.wording import DIGEST, LANGUAGES, MESSAGE, NEW_TASKS, Text, TextProblem
+from web.typed_text import whole
 from workflows.calendar import day_of, read_calendar
 from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind
 from workflows.notifications.dispatch import Parcel
@@ -117,7 +118,7 @@ def save() -> Response | str | tuple[str, int]:
         subject=form.get("subject", "").strip(),
         body=form.get("body", "").replace("\r\n", "\n").strip(),
         seen=int(seen) if seen.isascii() and seen.isdecimal() and len(seen) < 10 else 0,  # noqa: PLR2004 (an INTEGER)
-        reason=form.get("reason", "").strip()[:LONGEST_REASON],
+        reason=whole(form.get("reason", "").strip(), LONGEST_REASON),
     )
     is_back = form.get("act") == "shipped"
     if not is_back:

@@ -13,6 +13,7 @@ from web.composition import Reading, reading, transact
 from web.plans.page import Closing, build_view, may_draft, render_page, visible_document
 from web.plans.uploads import UploadProblem
 from web.task_forms.values import clean_text
+from web.typed_text import whole
 from workflows.plans import commands
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, PlanNotFound
@@ -20,6 +21,7 @@ from workflows.plans.models import Document, Observation
 
 remarks = Blueprint("observations", __name__)
 LONGEST_PROOF = 5_000
+_IN_A_MESSAGE = 300  # characters: messages travel in a cookie
 
 
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
@@ -28,7 +30,9 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
     closing = Closing(
-        observation_id, request.form.get("edition", "")[:10], clean_text(request.form.get("proof", ""))[:LONGEST_PROOF]
+        observation_id,
+        request.form.get("edition", "")[:10],
+        whole(clean_text(request.form.get("proof", "")), LONGEST_PROOF),
     )
     with reading() as read:
         document = _owned(read, key, observation_id)
@@ -56,7 +60,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
 def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Carry a remark on to the next edition."""
     key = plan_key(cycle, unit)
-    reason = clean_text(request.form.get("reason", ""))[:LONGEST_PROOF]
+    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_PROOF)
     with reading() as read:
         document = _owned(read, key, observation_id)
         if not reason:
@@ -69,10 +73,9 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     try:
         transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
     except (ObservationClosed, ObservationNotDue):
-        flash(
-            _("This remark is no longer due here, so your reason was not recorded: %(reason)s", reason=reason[:300]),
-            "due",
-        )
+        if len(reason) > _IN_A_MESSAGE:
+            raise  # that page shows all of it
+        flash(_("This remark is no longer due here, so your reason was not recorded: %(reason)s", reason=reason), "due")
     else:
         flash(_("The remark is carried on to the next edition; those who decide read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)

@@ -20,6 +20,7 @@ from web.privacy.exporting import counts, export
 from web.privacy.person import find_subject
 from web.privacy.words import KEPT_WORDS, TABLE_WORDS
 from web.task_forms import Hits, Option
+from web.typed_text import whole
 from workflows.organization.models import HAS_LEFT, Person
 
 ADMINISTRATOR: Final = "system_admin"
@@ -138,7 +139,7 @@ def take_out(person_id: str) -> AnyResponse | tuple[str, int]:
     """Take a person out of what is kept."""
     wish = Wish(
         reason=request.form.get("reason", "").strip(),
-        also=request.form.get("also", "")[:LONGEST_NAMES],
+        also=whole(request.form.get("also", ""), LONGEST_NAMES),
         sure=bool(request.form.get("sure")),
     )
     _check_reason(wish)

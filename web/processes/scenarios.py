@@ -12,6 +12,7 @@ from web.access import requires_role
 from web.composition import reading, transact
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.trying import in_hand, look_again
+from web.typed_text import whole
 from workflows.trials.keeping import begin_trial
 from workflows.trials.lending import lend
 from workflows.trials.playing import played
@@ -58,7 +59,7 @@ def require_scenarios(draft_id: int) -> None:
 @requires_role(ADMINISTRATOR)
 def keep_scenario(draft_id: int) -> Response:
     """Keep the trial in hand under a name, with what it came to."""
-    name, person = " ".join(request.form.get("name", "").split())[:LONGEST_NAME], current_user.person_id
+    name, person = whole(" ".join(request.form.get("name", "").split()), LONGEST_NAME), current_user.person_id
     back = redirect(url_for("processes.try_draft", draft_id=draft_id), code=303)
     with reading() as read:
         kept = in_hand(read, draft_id)

@@ -33,6 +33,7 @@ from web.processes.pieces import EVENTS, PIECES
 from web.processes.step_form import settings_from
 from web.processes.step_page import open_page, seal_of
 from web.task_forms import BoundForm
+from web.typed_text import whole
 
 Sent = Mapping[str, str]
 LONGEST_NAME: Final = 255
@@ -66,7 +67,7 @@ def _add(steps: DiagramSteps, sent: Sent) -> str:
     piece = PIECES.get(sent.get("piece", ""))
     if piece is None:
         raise ChangeRefused(why="unknown")
-    return steps.insert(piece.content, sent.get("place", ""), name=sent.get("name", "").strip()[:LONGEST_NAME])
+    return steps.insert(piece.content, sent.get("place", ""), name=whole(sent.get("name", "").strip(), LONGEST_NAME))
 
 
 def _move(steps: DiagramSteps, sent: Sent) -> str:

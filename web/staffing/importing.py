@@ -38,6 +38,7 @@ from web.staffing.models import KeptList
 from web.staffing.reviewing import choice_in_form, remark_words, review
 from web.staffing.views import POLICY, blueprint, staffs_province
 from web.texts import language
+from web.typed_text import whole
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Code
 from workflows.lists.staff import StaffList, read_staff
@@ -167,7 +168,7 @@ def _take(uow: UnitOfWork, kept: KeptList, choice: Choice, seen: Seen) -> Sequen
     """Take a list, once: a second click finds it taken; returns what else follows from it."""
     if kept.taken_at is not None:
         return ()
-    reason = " ".join(request.form.get("reason", "").split())[:LONGEST_REASON] or kept.name
+    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON) or kept.name
     taken = take(
         uow.session, content_of(kept), kept.province, choice, may=_staffing(uow), reason=reason,
         actor=current_user.actor, now=uow.now, seen=seen,

@@ -22,13 +22,12 @@ from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
 from web.task_forms.several import answer_several
-from web.task_forms.tree import Evaluate, Node, Tree
+from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, clean_text, read_value
 
 References = Callable[[str], Sequence[Option]]
 """Answers the choices of a kind of record, e.g. the editions of the plan that the task is about."""
 
-MAX_OPTIONS = 500
 BLANK = "__row__"  # stands for the row id in a row that the browser copies
 _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 
@@ -102,9 +101,9 @@ class TaskForm:
         reading = self._read(variables, typed)
         return BoundForm(self._schema, self._controls(reading, {}))
 
-    def answered(self, variables: Mapping[str, object]) -> BoundForm:
-        """Show the form as it was finished; the variables hold its answers."""
-        return BoundForm(self._schema, self._controls(self._read(variables, None, answered=True), {}))
+    def answered(self, variables: Mapping[str, object], typed: Raw | None = None) -> BoundForm:
+        """Show the form of a task that is over: the variables hold its answers, `typed` what came too late."""
+        return BoundForm(self._schema, self._controls(self._read(variables, typed, answered=True), {}))
 
     def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
         """Check what was typed; the result has errors, or the values of all visible fields."""
@@ -183,6 +182,8 @@ class TaskForm:
                 self._read_node(child, reading, into)
             rows = [reading.by_node[child.id] for child in node.children if not self._is_empty_row(child, reading)]
             into[entry.key] = reading.by_node[node.id] = rows
+            if not entry.fixed_rows and len(node.children) > MAX_ROWS:
+                reading.wrong[node.id] = _too_many_rows(entry, len(reading.shown.get(f"{entry.name}:row", ())))
             return
         if entry.has_value:
             try:
@@ -292,7 +293,7 @@ class TaskForm:
         elif entry.options_expression:
             found = self._evaluate(entry.options_expression.removeprefix("="), variables)
         if isinstance(found, (list, tuple)):
-            return tuple(read_option(value) for value in found[:MAX_OPTIONS])
+            return tuple(read_option(value) for value in found)
         return entry.options
 
     def _controls(self, reading: _Reading, wrong: Mapping[str, str]) -> tuple[Control, ...]:
@@ -354,6 +355,11 @@ def _spoken(value: object) -> str:
     if isinstance(value, dt.date):
         return long_date(value)
     return "" if value is None else str(value)
+
+
+def _too_many_rows(entry: Field, count: int) -> str:
+    facts = {"label": entry.label, "count": f"{count:,}", "limit": f"{MAX_ROWS:,}"}
+    return str(_("“%(label)s” has %(count)s rows, and %(limit)s are possible. Take some out, or join them.", **facts))
 
 
 def _missing_message(entry: Field) -> str:

@@ -12,7 +12,7 @@ from flask_babel import ngettext
 from web.task_forms.schema import Field, FieldType, Option
 from web.task_forms.table_pasting import put_cells, takes_cells
 from web.task_forms.tree import MAX_ROWS, Node, Tree
-from web.task_forms.values import MAX_TEXTAREA, Raw, plain_digits, show_value
+from web.task_forms.values import Raw, plain_digits, show_value
 from workflows.lists.dates import read_cell, writes_month_first
 from workflows.lists.pasted import Line, place, read_lines, without_name
 from workflows.thai import canonical, tidy
@@ -48,7 +48,7 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
         if not node.field.pasted or node.row:
             continue
         is_asked = bool(now.pop(f"{name}:{FILL}", ()))
-        text = "".join(now.pop(f"{name}:{PASTED}", ()))[:MAX_TEXTAREA]
+        text = "".join(now.pop(f"{name}:{PASTED}", ()))
         if text.strip():
             filled[node.id] = _fill(node, read_lines(text), now, options)
         elif is_asked:

@@ -11,10 +11,12 @@ from web.task_forms.decisions import is_decision
 from web.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema
 from web.task_forms.values import Raw, show_value
 
-MAX_ROWS = 500
+MAX_ROWS = 5_000
+"""Of a list to which people add rows; more are shown again, and not taken."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 """Evaluates a FEEL expression (without its `=`) over variables; answers None where it fails."""
-_ROW = re.compile(r"[sn]\d{1,4}")
+_MOST_READ = 2 * MAX_ROWS  # of more, the refusal says how many there were
+_ROW = re.compile(r"[sn]\d{1,7}")
 
 
 @dataclass(slots=True)
@@ -89,8 +91,8 @@ class Tree:
         # A row that says its place keeps it when others are taken out: what was typed there stays with it.
         base = {f"s{row.get('row_place', place)}": row for place, row in enumerate(self._base_rows(parent))}
         ids = list(base)
-        if self._typed is not None and not parent.fixed_rows:
-            ids = [row for row in self._typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:MAX_ROWS]
+        if self._typed is not None and (not parent.fixed_rows or self._answered):
+            ids = [row for row in self._typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MOST_READ]
         if not ids and not parent.fixed_rows:
             ids = ["n0"]
         return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
@@ -106,7 +108,7 @@ class Tree:
         if (found is None and not parent.fixed_rows) or (self._answered and parent.key in self._variables):
             found = self._variables.get(parent.key)
         rows = found if isinstance(found, (list, tuple)) else []
-        return [row if isinstance(row, Mapping) else {} for row in rows[:MAX_ROWS]]
+        return [row if isinstance(row, Mapping) else {} for row in rows]
 
     def _shown(self, node: Node, scope: Mapping[str, object]) -> dict[str, list[str]]:
         entry = node.field

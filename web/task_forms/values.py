@@ -8,12 +8,14 @@ import unicodedata
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
+from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
 from web.task_forms.schema import Field, FieldType, Option
+from web.typed_text import with_closed_marks, with_plain_lines
 from workflows.calendar import BANGKOK, BUDDHIST_ERA
-from workflows.thai import whole_year
+from workflows.thai import trimmed, whole_year
 
 Raw = Mapping[str, Sequence[str]]
 
@@ -45,8 +47,8 @@ class Wrong(Exception):
 
 def clean_text(text: str) -> str:
     """Return text as it is stored: one kind of line end, no control characters, ำ as one character, no outer blanks."""
-    text = _CONTROL.sub("", text.replace("\r\n", "\n").replace("\r", "\n"))
-    return unicodedata.normalize("NFC", text).replace("\u0e4d\u0e32", "\u0e33").strip()
+    text = unicodedata.normalize("NFC", _CONTROL.sub("", with_plain_lines(text)))
+    return with_closed_marks(trimmed(text.replace("\u0e4d\u0e32", "\u0e33")))
 
 
 def read_value(field: Field, raw: Raw, options: Sequence[Option]) -> object:
@@ -249,8 +251,8 @@ def _time(field: Field, raw: Raw) -> dt.time | None:
 def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
     if isinstance(value, str):
         try:
-            value = dt.date.fromisoformat(value) if field.subtype == "date" else _moment_of(value, field.subtype)
-        except ValueError:
+            value = _moment_of(value, field.subtype)
+        except (ValueError, KeyError, OSError):  # no moment, or no such zone
             return {}
     shown: dict[str, list[str]] = {}
     if isinstance(value, dt.datetime):
@@ -268,7 +270,12 @@ def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
 
 
 def _moment_of(text: str, subtype: str) -> dt.datetime | dt.time:
-    return dt.time.fromisoformat(text) if subtype == "time" else dt.datetime.fromisoformat(text)
+    """Read a moment as FEEL or a timer writes it, also with the name of its zone: `…@Asia/Tokyo`, `…[Asia/Tokyo]`."""
+    written, _at, zone = text.replace("[", "@").removesuffix("]").partition("@")
+    if subtype == "time":
+        return dt.time.fromisoformat(written)
+    moment = dt.datetime.fromisoformat(written)
+    return moment.replace(tzinfo=ZoneInfo(zone)) if zone and moment.tzinfo is None else moment
 
 
 _READERS: dict[FieldType, Callable[[Ask], object]] = {

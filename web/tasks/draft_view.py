@@ -10,27 +10,28 @@ from flask import Response, abort, make_response, render_template, request
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import NotAuthorized, TaskNotActive
+from engine import NotAuthorized, Task, TaskNotActive, UnitOfWork
 from web.access import signed_in
 from web.composition import Reading, directory, unit_of_work
+from web.intake import takes_long_form
 from web.sight import visible_task
 from web.task_forms import DifferentLine, differing
 from web.tasks import drafts
+from web.tasks.kept import UNSENT, told_end, went_with_it
 from web.tasks.page import describe_typed, read_form
 from web.tasks.views import blueprint
 
 
 @blueprint.post("/tasks/<task_id>/draft")
+@takes_long_form
 @signed_in
 def draft(task_id: str) -> Response:
     """Keep what is typed; answers the words beside the form and which fields are hidden now."""
     force = request.args.get("force") == "1"
     with unit_of_work() as uow:
         task = visible_task(uow, current_user, task_id)
-        if task.completed_by == current_user.person_id:
-            return make_response("")  # what was on its way when the task was sent: it went with it
-        if task.completed_by is not None:
-            raise TaskNotActive
+        if task.ended_at is not None:
+            return _keep_after_the_end(uow, task)
         if task.assignee != current_user.person_id:
             raise NotAuthorized
         uow.tasks.check("save_draft", task)
@@ -61,6 +62,22 @@ def draft(task_id: str) -> Response:
     told = {"form": f"task-form-{task_id}", "version": saved.version, "hidden": hidden}
     answer.headers["HX-Trigger"] = json.dumps({"draft-saved": told})
     return answer
+
+
+def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
+    """Keep what is typed into a task that has ended elsewhere, and say so while there is still time to stop."""
+    me = current_user.person_id
+    if me != task.completed_by and not task.is_offered_to(me, current_user.actor.groups):
+        raise TaskNotActive
+    form = read_form(uow, task)
+    typed = form.keep_declared(request.form.to_dict(flat=False)) if form else {}
+    if form is None or went_with_it(uow, task, form, typed):
+        return make_response("")
+    try:
+        drafts.save_draft(uow.session, task.id, {**typed, **UNSENT}, person_id=me, version=0, force=True, now=uow.now)
+    except drafts.DraftTooLarge:
+        abort(413)
+    return make_response(render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), task=task))
 
 
 @dataclass(frozen=True, slots=True)

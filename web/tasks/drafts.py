@@ -22,7 +22,7 @@ _ADD = {
     "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
-LONGEST = 1_000_000  # characters of one draft
+LONGEST = 6_000_000  # characters of one draft
 
 
 @dataclass(frozen=True, slots=True)

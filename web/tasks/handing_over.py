@@ -19,6 +19,7 @@ from web.sight import visible_task
 from web.task_forms.records import Lookup, look_up
 from web.tasks.page import colleagues
 from web.tasks.views import LONGEST_REASON, blueprint
+from web.typed_text import whole
 
 log = structlog.get_logger("web.tasks")
 
@@ -38,7 +39,7 @@ def hand_over(task_id: str) -> str | tuple[str, int] | Response:
     """Give a task to a colleague who may do it."""
     with reading() as read:
         run = visible_task(read, current_user, task_id).instance_id
-    colleague, reason = request.form.get("colleague", ""), request.form.get("reason", "").strip()[:LONGEST_REASON]
+    colleague, reason = request.form.get("colleague", ""), whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     try:
         with _as_oneself() as read:
             task = _task(read, task_id)

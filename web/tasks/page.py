@@ -28,6 +28,7 @@ from web.task_forms.records import Lookup
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
+from web.tasks.kept import given_in, is_unsent, told_unsent
 from web.tasks.recorded import RecordedInTask, recorded_of
 from workflows.clocks import is_paused
 from workflows.organization.authority import OwnWork
@@ -36,7 +37,6 @@ from workflows.organization.roles import unit_of
 from workflows.plans.showing import Shown, offered_of, shown_by, write_shown
 
 log = structlog.get_logger("web.tasks")
-FINISHED_STEPS = 1_000  # of a run, among which what somebody has entered is sought
 Typed = Mapping[str, Sequence[str]]
 
 
@@ -173,6 +173,7 @@ def build_page(
         can_take_back=_can_take_back(read, user, task),
         answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else (),
         recorded=recorded,
+        kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
     )
 
 
@@ -184,17 +185,23 @@ def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
 
 
 def _answers(read: Reading, task: Task) -> list[tuple[str, str]]:
-    """Return with what a task was finished, as label and text; later steps may have changed the same values since."""
-    if task.state is not TaskState.COMPLETED:
-        return []
-    finished = read.history.latest(task.instance_id, limit=FINISHED_STEPS, kinds=("task_completed",))
-    given = next((entry.details.get("variables") for entry in finished if entry.details.get("task") == task.id), None)
+    """Return with what a task was finished, as label and text."""
+    given = given_in(read, task)
+    form = _readable(read, task) if given is not None else None
+    return told(form.answered({**task.variables, **given})) if form and given is not None else []
+
+
+def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
+    form = _readable(read, task) if is_unsent(task, draft) else None
+    return told_unsent(read, task, form, draft.typed) if form else []
+
+
+def _readable(read: Reading, task: Task) -> TaskForm | None:
     try:
-        form = read_form(read, task) if isinstance(given, Mapping) else None
+        return read_form(read, task)
     except FormSchemaError:
         log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
-        return []
-    return told(form.answered({**task.variables, **given})) if form and isinstance(given, Mapping) else []
+        return None
 
 
 def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:

@@ -2,20 +2,64 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from http import HTTPStatus
+from typing import Final
+
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
 from web.errors import TEXTS, status_of
 from web.formatting import date_time
-from web.task_forms import BoundForm
+from web.known_days import told_notice
+from web.page_forms import mark
+from web.task_forms import BoundForm, Control
 from web.tasks.enclosures import edition_choice, told_missing, told_reason, told_twice
 from workflows.errors import DomainError
+from workflows.files.errors import FileRefused
 from workflows.plans.doubles import NamedTwice
-from workflows.plans.enclosures import EnclosuresMissing
+from workflows.plans.enclosures import Demand, EnclosuresMissing
+from workflows.plans.errors import PlanNotFound
 from workflows.plans.showing import Difference, ShownChanged
+from workflows.plans.values import as_day
+
+UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
+"""What the engine says of answers that it cannot take."""
+_ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
+    "notice_too_short": ("meeting_date",),
+    "calendar_refused": ("calendar",),
+    "observation_required": ("observations", "outcomes"),
+    "reason_required": ("comment", "answers", "outcomes"),
+}
+"""By its code, the keys of the fields at which a refusal is mended; the first that a form has."""
 
 
-def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
+def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> list[str]:
+    """Say a refusal at the field where it is mended; returns the lines of one that is about no field."""
+    if not isinstance(refused, DomainError):
+        if isinstance(refused, LimitExceeded):
+            return [_("All answers together are too much text for one step. Shorten the longest, and send again.")]
+        return [_("The process cannot go on with these answers. Look them over, or tell the administrator.")]
+    lines = _told(refused, form)
+    control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
+    if form is None or control is None:
+        return lines
+    mark(form, control, " ".join(lines))
+    return []
+
+
+def _field_of(refused: DomainError, form: BoundForm) -> Control | None:
+    asked = [one for one in form.walk() if one.field.has_value and not (one.hidden or one.row or one.field.scope)]
+    keys = _ABOUT.get(refused.code, ())
+    if isinstance(refused, EnclosuresMissing) and Demand.REQUIRED not in refused.missing.values():
+        keys = _ABOUT["reason_required"]
+    named = next((one for key in keys for one in asked if one.field.key == key), None)
+    is_about_files = isinstance(refused, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound)
+    return named or (edition_choice(form) if is_about_files else None) or form.outcome_control
+
+
+def _told(refused: DomainError, form: BoundForm | None) -> list[str]:
     """Return what is in the way, a line each, and what to do."""
     if isinstance(refused, EnclosuresMissing):
         return [told_missing(refused.missing, form)]
@@ -27,7 +71,7 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
     if refused.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
     if refused.code == "notice_too_short":
-        return [_("Between today and the meeting there must be at least %(num)s days.", num=facts["days"])]
+        return [told_notice(int(str(facts["days"])), as_day(facts["first"]))]
     if refused.code == "reason_required" and "why" in facts and "edition" in facts:
         return [told_reason(refused, form)]
     return _told_plainly(refused)
@@ -36,12 +80,20 @@ def told_refusal(refused: DomainError, form: BoundForm | None) -> list[str]:
 def _told_plainly(refused: DomainError) -> list[str]:
     if isinstance(refused, NamedTwice):
         return [told_twice(refused.names)]
-    if refused.code == "observation_required":
-        return [
-            _("An outcome “with observations” needs at least one observation. Write it, or choose another outcome.")
-        ]
-    if refused.code == "input_too_late":
-        return [_("The cluster has signed: this input cannot go into this edition. Keep it for the next one.")]
+    known = {
+        "observation_required": _(
+            "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
+        ),
+        "input_too_late": _(
+            "The cluster has signed: this input cannot go into this edition. Keep it for the next one."
+        ),
+        "reason_required": _("This outcome needs its reason."),
+        "calendar_refused": _("Every step needs its date. Fill in those that are missing."),
+    }
+    if refused.code in known:
+        return [known[refused.code]]
+    if status_of(refused) != HTTPStatus.CONFLICT:
+        return [_("The process cannot go on with these answers. Look them over, or tell the administrator.")]
     text = TEXTS[status_of(refused)]
     return [str(text.happened), str(text.todo)]
 

@@ -18,6 +18,7 @@ from web.effects import NotShown, Shown, told_effects, transact_shown
 from web.formatting import date_time
 from web.sight import visible_task
 from web.tasks.views import blueprint
+from web.typed_text import whole
 
 LONGEST_REASON = 1_000
 
@@ -45,7 +46,7 @@ def ask_take_back(task_id: str) -> str:
 @signed_in
 def take_back(task_id: str) -> str | tuple[str, int] | Response:
     """Show what taking a task back does to others, or do it."""
-    reason = request.form.get("reason", "").strip()[:LONGEST_REASON]
+    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
 

@@ -33,12 +33,14 @@ from web.effects import MARK, NotShown, told_effects, transact_shown
 from web.errors import status_of
 from web.formatting import Urgency
 from web.holders import NAMED, holders_of, with_the_rest
+from web.intake import takes_long_form
 from web.repeats import was_done
 from web.sight import task_filter, visible_task
 from web.task_forms import BoundForm
 from web.tasks import drafts
 from web.tasks.enclosures import chosen_edition
 from web.tasks.inbox import Wish, read_inbox
+from web.tasks.kept import UNSENT, told_end
 from web.tasks.other_positions import work_elsewhere
 from web.tasks.page import (
     TaskPageView,
@@ -46,7 +48,7 @@ from web.tasks.page import (
     describe_typed,
     read_form,
 )
-from web.tasks.refusals import told_refusal
+from web.tasks.refusals import UNFIT, mark_refusal
 from web.tasks.rows import row_writer
 from workflows.effects import Effects
 from workflows.errors import DomainError
@@ -158,6 +160,7 @@ def release(task_id: str) -> AnyResponse:
 
 
 @blueprint.post("/tasks/<task_id>/complete")
+@takes_long_form
 @signed_in
 def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Finish a task and go on to the next one of the list."""
@@ -199,9 +202,9 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         if isinstance(conflict, NotAuthorized):
             log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
         return told
-    except DomainError as refused:
+    except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        return _not_finished(task_id, bound, in_the_way=told_refusal(refused, bound)), status_of(refused)
+        return _not_finished(task_id, bound, in_the_way=mark_refusal(refused, bound)), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
@@ -283,7 +286,7 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
             drafts.save_draft(
                 uow.session,
                 task_id,
-                kept,
+                {**kept, **UNSENT} if task.ended_at else kept,
                 person_id=current_user.person_id,
                 version=drafts.sent_version(request.form),
                 force=True,
@@ -291,15 +294,14 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
             )
     with reading() as read:
         page = build_page(read, current_user, task, back={})
-        if task.completed_by and task.completed_by != current_user.person_id:
-            page.conflict = _("%(name)s has already finished this task.", name=page.completed_by)
-        elif task.completed_by:
-            page.conflict = _("You have already finished this task in another window.")
+        if task.ended_at is not None:
+            page.conflict = told_end(read, task, current_user.person_id)
         elif task.assignee and task.assignee != current_user.person_id:
             page.conflict = _("%(name)s has this task now.", name=page.holder)
         else:
             page.conflict = page.refused or _("This task has changed meanwhile.")
-        page.kept = describe_typed(form, task.variables, kept) if form else []
+        if form and task.ended_at is None:
+            page.kept = describe_typed(form, task.variables, kept)
         return _render_whole(read, page), 409
 
 

@@ -67,7 +67,7 @@ def record_cause(
         CauseRefused: The step is not late, the cause is unknown, or the note is missing or too long.
     """
     session, now, actor = uow.session, uow.now, uow.actor
-    note = " ".join(note.split())
+    note = "\n".join(note.strip().splitlines())
     item = _work(uow, extent, clock_id, "explain", days_off_of)
     if cause not in set(Cause) or len(note) > LONGEST_NOTE or (cause == Cause.OTHER and not note):
         raise CauseRefused(cause=cause)
@@ -90,7 +90,7 @@ def add_remark(uow: UnitOfWork, extent: Extent, clock_id: int, note: str, *, day
         CauseRefused: The step is not late, or the remark is missing or too long.
     """
     item = _work(uow, extent, clock_id, "remark", days_off_of)
-    note = " ".join(note.split())
+    note = "\n".join(note.strip().splitlines())
     if not note or len(note) > LONGEST_NOTE:
         raise CauseRefused(f"Expected a remark of 1 to {LONGEST_NOTE} signs, but got {len(note)}.", clock_id=clock_id)
     _check_late(item)

@@ -10,6 +10,7 @@ from typing import TypeVar
 
 from workflows.calendar import day_of
 from workflows.plans.errors import ValueRefused
+from workflows.thai import trimmed
 
 E = TypeVar("E", bound=StrEnum)
 
@@ -17,7 +18,7 @@ E = TypeVar("E", bound=StrEnum)
 def text(values: Mapping[str, object], name: str) -> str:
     """Return a text, empty where there is none."""
     value = values.get(name)
-    return "" if value is None else str(value).strip()
+    return "" if value is None else trimmed(str(value))
 
 
 def day(values: Mapping[str, object], name: str) -> dt.date | None:

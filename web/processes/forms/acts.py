@@ -19,6 +19,7 @@ from web.processes.forms.names import is_usable, spelled
 from web.processes.forms.settings import Settings, change_part
 from web.processes.parts import ChangedMeanwhile, Changes, Files, by_itself, with_steps
 from web.task_forms import DifferentLine, FormSchemaError
+from web.typed_text import whole
 
 LONGEST_LABEL: Final = 300
 
@@ -64,7 +65,7 @@ def _take(document: FormDocument, sent: Sent) -> str:
 
 def _add(document: FormDocument, sent: Sent) -> str:
     kind = sent.added["kind"] if sent.added["kind"] in KINDS else "textfield"
-    return add_component(document, kind, sent.added["label"][:LONGEST_LABEL], sent.added["inside"], sent.taken)
+    return add_component(document, kind, whole(sent.added["label"], LONGEST_LABEL), sent.added["inside"], sent.taken)
 
 
 ACTS: Final[dict[str, Act]] = {

@@ -16,6 +16,7 @@ from engine import Grid, GridColumn, GridRule
 from web.processes.cells import NO_WORDS, TEXT, words_of, written_cell
 from web.processes.known_values import Known
 from web.processes.tables.sent import LONGEST, TYPES, Typed, column_for
+from web.typed_text import whole
 
 MOST_RULES: Final = 1_000
 _TOO_MANY: Final = _l("because a table has room for 1,000 rules.")
@@ -88,7 +89,7 @@ def _new_input(grid: Grid, wish: Wish) -> Grid:
 
 
 def _new_output(grid: Grid, wish: Wish) -> Grid:
-    name, kind = wish.typed.get("new_outputs", "").strip()[:LONGEST], wish.typed.get("new_type", TEXT)
+    name, kind = whole(wish.typed.get("new_outputs", "").strip(), LONGEST), wish.typed.get("new_type", TEXT)
     column = GridColumn(label=name, text=name, type=kind if kind in TYPES else TEXT)
     return _with_columns(grid, "outputs", [*grid.outputs, column]) if name else grid
 

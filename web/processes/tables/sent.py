@@ -15,6 +15,7 @@ from engine import Grid, GridColumn, GridRule
 from web.labels import HIT_POLICIES
 from web.processes.cells import DATE, NUMBER, TEXT, YES_NO, shown_cell, words_of, written_cell
 from web.processes.known_values import Known, KnownValue
+from web.typed_text import whole
 
 Typed = MultiDict[str, str]
 TYPES: Final[dict[str, LazyString]] = {
@@ -73,7 +74,7 @@ def typed_grid(typed: Typed, grid: Grid, known: Known) -> Grid:
 
     return replace(
         grid,
-        name=typed.get("name", "").strip()[:LONGEST] or grid.name,
+        name=whole(typed.get("name", "").strip(), LONGEST) or grid.name,
         hit_policy=_COLLECT.strip() if collects else policy,
         aggregation=policy.removeprefix(_COLLECT) if collects else "",
         inputs=inputs,
@@ -107,9 +108,11 @@ def _cell(entered: str | None, text: str, before: GridColumn, now: GridColumn, k
     shown = shown_cell(text, old[0].type, is_test=is_test, words=old[1])
     if entered is None or (entered.strip() == shown and (old[0].type, old[1]) == (new[0].type, new[1])):
         return text
-    return written_cell(entered[:LONGEST], new[0].type, is_test=is_test, words=new[1])
+    return written_cell(whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1])
 
 
 def _said(typed: Typed, name: str, present: str) -> str:
     entered = typed.get(name)
-    return present if entered is None or entered.strip() == " ".join(present.split()) else entered.strip()[:LONGEST]
+    return (
+        present if entered is None or entered.strip() == " ".join(present.split()) else whole(entered.strip(), LONGEST)
+    )

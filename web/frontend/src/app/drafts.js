@@ -81,13 +81,20 @@ export function startDrafts() {
       if (changed.get(form) === kept.get(form) || form.dataset.sent) continue;
       kept.set(form, changed.get(form));
       const values = new FormData(form);
-      navigator.sendBeacon(form.dataset.draft, values);
+      if (navigator.sendBeacon(form.dataset.draft, values)) continue;
+      kept.delete(form); // too much for a beacon: it goes the usual way, as long as the page is there
+      form.dispatchEvent(new Event("change", { bubbles: true }));
     }
   };
   document.addEventListener("visibilitychange", () => {
     if (document.visibilityState === "hidden") saveNow();
   });
   window.addEventListener("pagehide", saveNow);
+  window.addEventListener("beforeunload", (event) => {
+    saveNow();
+    const isUnsaved = (form) => changed.get(form) !== kept.get(form) && !form.dataset.sent;
+    if ([...document.querySelectorAll("form[data-draft]")].some(isUnsaved)) event.preventDefault();
+  });
 }
 
 // "Saved" must never stand beside what is not; a choice between two drafts stays until it is made.

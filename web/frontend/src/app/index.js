@@ -12,6 +12,7 @@ import { startEntryTables } from "./entry-table.js";
 import { startGrid } from "./grid.js";
 import { startInbox } from "./inbox.js";
 import { startKeyboard } from "./keyboard.js";
+import { startLengths } from "./lengths.js";
 import { startLists } from "./lists.js";
 import { startSessions } from "./sessions.js";
 import { startRecordSearch } from "./record-search.js";
@@ -62,6 +63,7 @@ document.addEventListener("htmx:afterOnLoad", () => {
   if (notice) notice.hidden = true;
 });
 
+startLengths();
 startPasswords();
 startProgress();
 startBegin();

@@ -1,0 +1,82 @@
+"""Every command, sent wrong by somebody who may send it: it ends on a page that says what is wrong, and cuts nothing."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+import pytest
+from lxml import html
+from werkzeug.test import TestResponse
+
+from tests.security.test_access_table import rule_of
+from tests.support.identities import ANONYMOUS, Identity, identities
+from tests.support.wall_requests import address_of, form_of
+from tests.support.walls import Walls
+from web.access_table import ROUTES, Answer, Route
+
+COMMANDS = [route for route in ROUTES if route.method == "POST"]
+WRITTEN = ("reason", "note", "proof", "basis", "title", "name", "new_label", "order_ref", "number")
+BEGINNING, END = "ต้นข้อความ", "ท้ายข้อความ"
+TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"
+SAYS_WHAT = "//*[@data-error-summary or contains(@class, 'field-error') or (@role='alert' and not(@hidden))]"
+
+
+def sender(walls: Walls, route: Route) -> tuple[Identity, str, str] | None:
+    """Return somebody whom the table lets in, with the address and what it is about."""
+    for wanted in (Answer.YES, Answer.CHECKED):
+        for line in route.lines:
+            for who in identities():
+                if who.standing != ANONYMOUS and line.answer(who.standing) is wanted:
+                    address = address_of(walls, who, rule_of(walls.product.app, route), line.thing)
+                    if address is not None:
+                        return who, address, line.thing
+    return None
+
+
+def is_written(name: str) -> bool:
+    return name.removeprefix("v:") in WRITTEN
+
+
+def wrong_forms(honest: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
+    """Return a form as people get it wrong: texts left out, too long, and dates that cannot be."""
+    wrong = {
+        "empty": {name: "" if is_written(name) or name.startswith("v:") else said for name, said in honest.items()},
+        "too long": {name: TOO_LONG if is_written(name) else said for name, said in honest.items()},
+        "far off": {name: "2699" if name.endswith("year") else said for name, said in honest.items()},
+    }
+    return {how: form for how, form in wrong.items() if how == "empty" or form != honest}
+
+
+def fault_of(walls: Walls, answer: TestResponse, how: str) -> str:
+    if answer.status_code >= 500:
+        return "an accident"
+    if how == "too long" and walls.has_changed():
+        kept = repr(walls.dump())
+        if kept.count(BEGINNING) != kept.count(END):
+            return "cut in silence"
+    if answer.status_code not in {400, 413, 422} or answer.mimetype != "text/html":
+        return ""
+    page = html.fromstring(answer.text)
+    if not page.xpath(SAYS_WHAT):
+        return "nothing is marked"
+    return "the text is not shown again" if how == "too long" and TOO_LONG not in answer.text else ""
+
+
+@pytest.mark.parametrize("route", COMMANDS, ids=lambda route: route.endpoint)
+def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, route: Route) -> None:
+    found = sender(walls, route)
+    if found is None:
+        assert not any(line.answers.get(Answer.YES, set()) - {ANONYMOUS} for line in route.lines), "nobody was found"
+        return
+    who, address, thing = found
+    faults = {}
+    for how in wrong_forms(form_of(walls, who, route.endpoint, thing)):
+        form = wrong_forms(form_of(walls, who, route.endpoint, thing))[how]  # files are read once
+        answer = walls.ask(who.name, "POST", address, form)
+        if fault := fault_of(walls, answer, how):
+            faults[how] = f"{answer.status_code}: {fault}"
+        if walls.has_changed():
+            walls.restore()
+
+    assert faults == {}

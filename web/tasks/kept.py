@@ -1,0 +1,55 @@
+"""What a task that is over holds: its answers, and what somebody had typed and not sent, for them alone."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import Task, TaskState
+from web.composition import Reading, directory
+from web.task_forms import TaskForm, told
+from web.tasks.drafts import Draft, Typed
+from workflows.thai import canonical
+
+FINISHED_STEPS: Final = 1_000  # of a run, among which what somebody has entered is sought
+UNSENT: Final[Typed] = {"unsent": ["1"]}
+"""Marks a draft that came after the end of its task; another one of a finished task is what was sent."""
+Lines = list[tuple[str, str]]
+
+
+def given_in(read: Reading, task: Task) -> Mapping[str, object] | None:
+    """Return with what a task was finished; later steps may have changed the same values since."""
+    if task.state is not TaskState.COMPLETED:
+        return None
+    finished = read.history.latest(task.instance_id, limit=FINISHED_STEPS, kinds=("task_completed",))
+    given = next((entry.details.get("variables") for entry in finished if entry.details.get("task") == task.id), None)
+    return given if isinstance(given, Mapping) else None
+
+
+def is_unsent(task: Task, draft: Draft) -> bool:
+    """Tell whether a task has ended without this draft."""
+    return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
+
+
+def told_unsent(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Lines:
+    """Return as label and text what was typed into a task that is over."""
+    return told(form.answered({**task.variables, **(given_in(read, task) or {})}, typed))
+
+
+def went_with_it(read: Reading, task: Task, form: TaskForm, typed: Typed) -> bool:
+    """Tell whether a task was finished with all that is typed: a save may arrive after its own form."""
+    given = given_in(read, task)
+    answers = {canonical(text) for _label, text in told(form.answered({**task.variables, **given}))} if given else set()
+    return all(canonical(text) in answers for _label, text in told_unsent(read, task, form, typed))
+
+
+def told_end(read: Reading, task: Task, person_id: str) -> str:
+    """Say how a task has ended while somebody was typing."""
+    if task.completed_by is None:
+        return str(_("This task has ended without anybody finishing it."))
+    if task.completed_by == person_id:
+        return str(_("You have already finished this task in another window."))
+    name = directory().names_of(read.session, [task.completed_by]).get(task.completed_by, "")
+    return str(_("%(name)s has already finished this task.", name=name))

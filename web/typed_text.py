@@ -1,0 +1,86 @@
+"""Text that people type: it is kept whole and in its shape, and shown so."""
+
+from __future__ import annotations
+
+import re
+from itertools import groupby
+from typing import Final
+
+from flask_babel import gettext as _
+from markupsafe import Markup, escape
+
+_DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
+_END_OF_RUN, _END_OF_ISOLATE = "\u202c", "\u2069"
+_ISOLATES: Final = "\u2066\u2067\u2068"
+_LINE_END: Final = re.compile("\r\n|[\r\x0b\x0c\u2028\u2029]")  # Word ends lines with some of these
+
+
+class TooMuchText(Exception):
+    """Expected a text that fits its field, but it is longer; it is shown again, to be shortened."""
+
+    def __init__(self, text: str, longest: int) -> None:
+        self.text, self.longest = text, longest
+        super().__init__(f"Expected at most {longest} characters, but got {len(text)}.")
+
+
+def whole(text: str, longest: int) -> str:
+    """Return what was typed into a field of a page, never a part of it.
+
+    Raises:
+        TooMuchText: It is longer than the field takes.
+    """
+    text = with_plain_lines(text)
+    if len(text) > longest:
+        raise TooMuchText(text, longest)
+    return with_closed_marks(text)
+
+
+def told_too_long(length: object, longest: object) -> str:
+    """Say that a text is too long; a page's script fills in the numbers by itself."""
+    return str(
+        _(
+            "This text is too long: it has %(length)s characters, and %(limit)s are possible. Please shorten it.",
+            length=length,
+            limit=longest,
+        )
+    )
+
+
+def with_plain_lines(text: str) -> str:
+    """Return a text with one kind of line end."""
+    return _LINE_END.sub("\n", text)
+
+
+def with_closed_marks(text: str) -> str:
+    """Return a text whose marks of writing direction end with it, and do not turn round what stands after it."""
+    ends: list[str] = []
+    for mark in _DIRECTION.findall(text.rpartition("\n")[2]):  # those of the lines before end with their line
+        if mark == _END_OF_ISOLATE:
+            while _END_OF_ISOLATE in ends and ends.pop() != _END_OF_ISOLATE:
+                pass
+        elif mark != _END_OF_RUN:
+            ends.append(_END_OF_ISOLATE if mark in _ISOLATES else _END_OF_RUN)
+        elif ends[-1:] == [_END_OF_RUN]:
+            ends.pop()
+    return text + "".join(reversed(ends))
+
+
+def as_typed(text: object) -> Markup:
+    """Return a text for a page, with its lines and blanks; lines of cells with tabs between them stand as a table."""
+    lines = with_plain_lines("" if text is None else str(text)).split("\n")
+    parts = []
+    for has_cells, same in groupby(lines, key=lambda line: "\t" in line.strip()):
+        together = list(same)
+        parts.append(_table(together) if has_cells and len(together) > 1 else escape("\n".join(together)))
+        if not (has_cells and len(together) > 1):
+            parts.append(Markup("\n"))
+    return Markup('<span class="typed">{}</span>').format(Markup("").join(parts).removesuffix("\n"))
+
+
+def _table(lines: list[str]) -> Markup:
+    rows = (
+        Markup("").join(Markup('<span role="cell">{} </span>').format(cell) for cell in line.split("\t"))
+        for line in lines
+    )
+    inner = Markup("").join(Markup('<span role="row">{}</span>').format(row) for row in rows)
+    return Markup('<span class="typed-table" role="table">{}</span>').format(inner)
