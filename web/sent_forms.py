@@ -30,6 +30,7 @@ _NOT_KEPT = frozenset(
         "own_factor",
     }
 )
+_PROVES_IN_WORDS = "plans.observations"  # its field of this name holds how a remark is answered
 _PASSWORDS = frozenset({"password", "new_password"})
 
 
@@ -67,7 +68,8 @@ def find_sent_form() -> SentForm | None:
     if not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
+    dropped = CARRIED - {PROOF} if request.blueprint == _PROVES_IN_WORDS else CARRIED
     return SentForm(
-        [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
+        [(name, value) for name, value in request.form.items(multi=True) if name not in dropped],
         {name: names for name, names in files.items() if names},
     )

@@ -12,6 +12,7 @@ from markupsafe import Markup, escape
 _DIRECTION: Final = re.compile("[\u202a-\u202e\u2066-\u2069]")
 _END_OF_RUN, _END_OF_ISOLATE = "\u202c", "\u2069"
 _ISOLATES: Final = "\u2066\u2067\u2068"
+_HAS_SHAPE: Final = re.compile("[\n\t\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069]|  |[^ ]{25}")
 _LINE_END: Final = re.compile("\r\n|[\r\x0b\x0c\u2028\u2029]")  # Word ends lines with some of these
 
 
@@ -67,13 +68,14 @@ def with_closed_marks(text: str) -> str:
 
 def as_typed(text: object) -> Markup:
     """Return a text for a page, with its lines and blanks; lines of cells with tabs between them stand as a table."""
-    lines = with_plain_lines("" if text is None else str(text)).split("\n")
+    plain = with_plain_lines("" if text is None else str(text))
+    if not _HAS_SHAPE.search(plain):
+        return escape(plain)
     parts = []
-    for has_cells, same in groupby(lines, key=lambda line: "\t" in line.strip()):
-        together = list(same)
-        parts.append(_table(together) if has_cells and len(together) > 1 else escape("\n".join(together)))
-        if not (has_cells and len(together) > 1):
-            parts.append(Markup("\n"))
+    for has_cells, same in groupby(plain.split("\n"), key=lambda line: "\t" in line):
+        lines = list(same)
+        is_table = has_cells and len(lines) > 1
+        parts.append(_table(lines) if is_table else escape("\n".join([*lines, ""])))
     return Markup('<span class="typed">{}</span>').format(Markup("").join(parts).removesuffix("\n"))
 
 

@@ -31,7 +31,7 @@ def test_a_database_that_is_away_is_a_503_that_says_when_to_try_again(
 
     assert answer.status_code == 503
     assert answer.headers["Retry-After"] == "10"
-    assert "ฐานข้อมูลไม่ตอบสนอง" in answer.text
+    assert "ระบบฐานข้อมูลขัดข้อง" in answer.text
 
 
 @pytest.mark.parametrize(

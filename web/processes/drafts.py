@@ -48,6 +48,7 @@ from web.processes.second_people import SecondPeople, second_people
 from web.processes.told_decisions import told_decisions
 from web.processes.uploads import read_upload
 from web.task_forms import BoundForm
+from web.typed_text import whole
 from workflows.required_steps import NEED_GROUNDS
 from workflows.trials.scenarios import SET_ASIDE, take_over_scenarios
 
@@ -125,6 +126,9 @@ class DraftPage:
         return {one.facts["name"]: one.facts["law"] for one in self.problems if one.needs_grounds}
 
 
+LONGEST_TITLE = 200  # as the engine keeps it
+
+
 @blueprint.get("/processes/drafts")
 @requires_role(ADMINISTRATOR)
 def drafts() -> str:
@@ -166,7 +170,7 @@ def _list(refused: str = "") -> str:
 def begin_draft() -> Response | tuple[str, int]:
     """Begin a draft of a version, of files drawn elsewhere, or of an empty diagram, and open it in the editor."""
     base_id = request.form.get("definition", type=int)
-    title = request.form.get("title", "").strip()
+    title = whole(request.form.get("title", "").strip(), LONGEST_TITLE)
 
     sent = [file for file in request.files.getlist("files") if file.filename]
     upload = read_upload(sent, seen=0, config=composition().engine.config)
