@@ -123,6 +123,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_cancelled": _l("Cancelled"),
     "instance_suspended": _l("Paused"),
     "instance_resumed": _l("Resumed"),
+    "cycle_joined": _l("Units have joined the cycle"),
     "instance_migrated": _l("Goes on by another version of the process"),
     "migration_undone": _l("Is back in the version before"),
     "instance_repaired": _l("Put right by an administrator"),

@@ -43,12 +43,16 @@ class Story:
     def open_cycle(self, *units: str, kind: CycleKind = CycleKind.REVISION, year: int = 2570) -> str:
         """Open a cycle for these units of NU1 and bring it to the circular."""
         self.cycle = self.begin_cycle(year, *units, kind=kind)
+        self.to_circular()
+        return self.cycle
+
+    def to_circular(self) -> None:
+        """Let the criteria be drafted, agreed and issued."""
         calendar = usual_calendar(self.clock.now().date())
         self.do("draft_criteria", {"basis": "มติ ก.น.บ.", "calendar": calendar})
         self.do("criteria_resolution", MEETING, "approve")
         self.do("cabinet_criteria", MEETING, "approve")
         self.do("circular", LETTER)
-        return self.cycle
 
     def begin_cycle(self, year: int, *units: str, kind: CycleKind = CycleKind.REVISION) -> str:
         """Open a cycle whose criteria are still to be drafted."""

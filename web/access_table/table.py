@@ -267,6 +267,8 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "cycles.withdraw_submit", _l("Take a re-issue of a date back"), (
             line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
         )),
+        Route("GET", "cycles.ask_joining", _l("The form for adding units to a cycle"), _CYCLE_DATES),
+        Route("POST", "cycles.join", _l("Add units to the cycle"), _CYCLE_DATES),
         Route("POST", "cycles.open_intake", _l("Take plans in again for the national review"), _CYCLE_DATES),
     ),
     *_in(

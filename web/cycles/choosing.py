@@ -4,13 +4,18 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Final
 
+from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from web.preferences import select_locale
+from web.task_forms import FormError
 from workflows.organization.grouping import GroupedUnit, grouping_at
 from workflows.plans.visibility import NATION
+
+UNITS_ID: Final = "units"
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,11 +33,17 @@ class ClusterChoice:
     code: str
     name: str
     provinces: tuple[Choice, ...]
+    has_plan: bool = True  # its own plan can be chosen
 
     @property
     def codes(self) -> frozenset[str]:
         """Return all units of it."""
-        return frozenset({self.code, *(province.code for province in self.provinces)})
+        return frozenset([self.code] if self.has_plan else []) | {province.code for province in self.provinces}
+
+    def without(self, taken: Collection[str]) -> ClusterChoice:
+        """Return what is left of it."""
+        left = tuple(province for province in self.provinces if province.code not in taken)
+        return replace(self, provinces=left, has_plan=self.code not in taken)
 
 
 @dataclass(frozen=True, slots=True)
@@ -71,11 +82,24 @@ class Country:
                 wanted |= cluster.codes if cluster.code in areas else set()
         return [code for code in self._in_order() if code in wanted]
 
+    def without(self, taken: Collection[str]) -> Country:
+        """Return what is left to choose; clusters and regions of which nothing is left are not in it."""
+        regions = []
+        for region in self.regions:
+            clusters = (cluster.without(taken) for cluster in region.clusters)
+            regions.append(replace(region, clusters=tuple(cluster for cluster in clusters if cluster.codes)))
+        return Country(tuple(region for region in regions if region.clusters))
+
     def _in_order(self) -> Iterable[str]:
         for region in self.regions:
             for cluster in region.clusters:
-                yield cluster.code
+                yield from [cluster.code] if cluster.has_plan else []
                 yield from (province.code for province in cluster.provinces)
+
+
+def none_chosen() -> FormError:
+    """Say at the choice of units that there must be one."""
+    return FormError(UNITS_ID, _("Choose at least one province or cluster."))
 
 
 def read_country(session: Session, at: dt.datetime) -> Country:

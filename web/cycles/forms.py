@@ -9,9 +9,10 @@ from flask_babel import gettext as _
 
 from web import labels
 from web.composition import Reading
-from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
+from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, text_field, with_own, years_away
 from web.preferences import select_locale
 from web.task_forms import TaskForm
+from web.task_forms.limits import TODAY
 from web.task_forms.schema import FormSchema
 from workflows.plans.cycles import CABINET_VERBS, ENDING_BODIES
 from workflows.plans.states import CycleKind
@@ -32,6 +33,11 @@ def opening_form(read: Reading) -> TaskForm:
 def withdrawal_form(read: Reading) -> TaskForm:
     """Return the form by which a re-issue is taken back."""
     return page_form(read, _withdrawal(select_locale()))
+
+
+def joining_form(read: Reading) -> TaskForm:
+    """Return the form of the dates of units that join; they are proposed in its variable `calendar`."""
+    return page_form(read, _joining(select_locale()))
 
 
 def reissue_form(read: Reading) -> TaskForm:
@@ -92,6 +98,27 @@ def _opening(_locale: str) -> FormSchema:
             "validate": {"required": True, "min": 0, "max": LONGEST_NOTICE},
             "decimalDigits": 0,
             "appearance": {"suffixAdorner": _("days")},
+        },
+    )
+
+
+@cache
+def _joining(_locale: str) -> FormSchema:
+    too_early = {
+        "when": "=some other in calendar satisfies other.label = after and other.due > due",
+        "say": _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),
+        "refuse": True,
+    }
+    due = date_field("due", _("Due date"), within={"earliest": TODAY, "latest": years_away(2)})
+    return schema(
+        "cycle-joining",
+        {
+            "type": "dynamiclist",
+            "path": "calendar",
+            "label": _("Dates for these units"),
+            "components": [with_own(text_field("label", _("Step")), shown=True), with_own(due, checks=[too_early])],
+            "allowAddRemove": False,
+            "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
         },
     )
 

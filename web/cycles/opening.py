@@ -16,29 +16,27 @@ from engine import TaskFilter, UnitOfWork
 from web import labels
 from web.access import signed_in
 from web.composition import Reading, reading, transact
-from web.cycles.choosing import Country, read_country
+from web.cycles.choosing import UNITS_ID, Country, none_chosen, read_country
 from web.cycles.forms import ANNOUNCED, DRAFTED, opening_form
-from web.cycles.vacant import vacant_by_cluster
+from web.cycles.vacant import vacant_by_cluster, without_offices
 from web.cycles.views import blueprint, may_run
 from web.formatting import fiscal_year
 from web.holders import NAMED, whom, with_the_rest
 from web.page_forms import add_error
 from web.picking import heads_country
-from web.task_forms import BoundForm, FormError
+from web.task_forms import BoundForm
 from workflows.install import units_for_cycle
 from workflows.organization.directory import filled
 from workflows.organization.roles import CYCLE_DESK
-from workflows.organization.units import owing_data
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle, find_cycle
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.queries import CycleSummary, cycles
-from workflows.plans.states import Body, CycleKind, Level, Outcome
+from workflows.plans.states import Body, CycleKind, CycleState, Level, Outcome
 
 PLAN_YEARS = 5
 NOTICE_DAYS = 3
-UNITS_ID = "units"
 DECIDING = (CYCLE_DESK, "policy_committee@TH", "cabinet@TH")
 """Who drafts the criteria of a cycle and decides on them."""
 NOTHING = "nothing"
@@ -81,7 +79,7 @@ def create() -> str | tuple[str, int] | Response:
         bound = form.submit({}, typed)
         described = _described(read.session, bound, chosen)
         if described is None:
-            return _page(country, bound, chosen=frozenset(chosen)), 422
+            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 422
         wanted = _new_cycle(read, described, chosen)
         if request.form.get("act") != "open":
             return _review(read, country, wanted, form.keep_declared(typed))
@@ -100,7 +98,7 @@ def _open(
         with reading() as read:  # somebody else has opened it meanwhile
             bound = opening_form(read).submit({}, typed)
             _described(read.session, bound, chosen)
-            return _page(country, bound, chosen=frozenset(chosen)), 409
+            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 409
     flash(_opened(code, wanted), "done")
     return redirect(url_for("cycles.cycle", code=code), code=303)
 
@@ -122,19 +120,6 @@ def _opened(code: str, wanted: NewCycle) -> str:
             steps=steps,
         )
     )
-
-
-def _without_offices(read: Reading, country: Country, chosen: Collection[str]) -> list[tuple[str, str]]:
-    """Return the provinces whose plan would ask nobody for data, with their names."""
-    names = {
-        province.code: province.name
-        for region in country.regions
-        for cluster in region.clusters
-        for province in cluster.provinces
-        if province.code in chosen
-    }
-    known = owing_data(read.session, names)
-    return [(code, name) for code, name in names.items() if code not in known]
 
 
 def _only_those_who_may() -> None:
@@ -190,11 +175,7 @@ def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dic
         first, last = int(str(values["plan_from"])), int(str(values["plan_to"]))
         if last < first:
             add_error(bound, "plan_to", _("The last year of the plan must not be before the first one."))
-        draft = NewCycle(
-            fiscal_year=int(str(values["fiscal_year"])), kind=CycleKind(str(values["kind"])), plan_from=first,
-            plan_to=last, units=(),
-        )  # fmt: skip
-        exists = find_cycle(session, draft.code)
+        exists = _same_cycle(session, values)
         if exists is not None:
             add_error(
                 bound,
@@ -206,8 +187,19 @@ def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dic
                 ),
             )
     if not chosen:
-        bound.errors = (*bound.errors, FormError(UNITS_ID, _("Choose at least one province or cluster.")))
+        bound.errors = (*bound.errors, none_chosen())
     return values if values and not bound.errors else None
+
+
+def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
+    year, kind = int(str(values["fiscal_year"])), CycleKind(str(values["kind"]))
+    return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
+
+
+def _running(session: Session, bound: BoundForm) -> str:
+    """Return the code of the cycle that is there in the place of the described one, while units can join it."""
+    same = _same_cycle(session, bound.values) if bound.values else None
+    return same.code if same is not None and same.state != CycleState.CLOSED else ""
 
 
 def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str]) -> NewCycle:
@@ -224,9 +216,9 @@ def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str
     )
 
 
-def _page(country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None) -> str:
+def _page(country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None, running: str = "") -> str:
     return render_template(
-        "cycles/new.html", country=country, form=bound, chosen=chosen, start=start, units_id=UNITS_ID, nothing=NOTHING
+        "cycles/new.html", country=country, form=bound, chosen=chosen, start=start, units_id=UNITS_ID, nothing=NOTHING, running=running
     )
 
 
@@ -249,7 +241,7 @@ def _review(read: Reading, country: Country, wanted: NewCycle, kept: Mapping[str
         ],
         chosen=chosen,
         vacant=vacant_by_cluster(read, country, chosen),
-        unasked=_without_offices(read, country, chosen),
+        unasked=without_offices(read, country, chosen),
         staffs=heads_country(read),
         provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
         clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(wanted.units) - provinces),

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from web.composition import Reading, directory
 from web.cycles.choosing import Country
 from workflows.organization.geography import NATION
+from workflows.organization.units import owing_data
 from workflows.organization.vacancies import count_vacancies, vacancies
 
 NAMED: Final = 6
@@ -47,3 +48,16 @@ def vacant_by_cluster(read: Reading, country: Country, chosen: Collection[str]) 
             titles = directory().group_titles(read.session, found)
             gaps.append(Gap(area, name, count, [titles[position] for position in found]))
     return gaps
+
+
+def without_offices(read: Reading, country: Country, chosen: Collection[str]) -> list[tuple[str, str]]:
+    """Return the provinces whose plan would ask nobody for data, with their names."""
+    names = {
+        province.code: province.name
+        for region in country.regions
+        for cluster in region.clusters
+        for province in cluster.provinces
+        if province.code in chosen
+    }
+    known = owing_data(read.session, names)
+    return [(code, name) for code, name in names.items() if code not in known]

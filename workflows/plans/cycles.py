@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select, update
@@ -113,16 +113,23 @@ def create_cycle(session: Session, new: NewCycle, *, actor: Actor, now: dt.datet
     )
     session.add(cycle)
     session.flush()
-    session.add_all(
-        CycleUnit(
-            cycle_id=cycle.id, unit=unit.unit, level=unit.level, name=unit.name, region=unit.region,
-            cluster=unit.cluster,
-        )
-        for unit in new.units
-    )  # fmt: skip
-    session.flush()
+    add_units(session, cycle, new.units, joining=0)
     describe_subjects(session, {cycle.code: cycle.name})
     return cycle
+
+
+def add_units(session: Session, cycle: Cycle, units: Iterable[UnitOfCycle], *, joining: int) -> list[CycleUnit]:
+    """Write down that units are in a cycle."""
+    added = [
+        CycleUnit(
+            cycle_id=cycle.id, unit=unit.unit, level=unit.level, name=unit.name, region=unit.region,
+            cluster=unit.cluster, joining=joining,
+        )
+        for unit in units
+    ]  # fmt: skip
+    session.add_all(added)
+    session.flush()
+    return added
 
 
 def set_calendar(session: Session, cycle: Cycle, calendar: object) -> None:
@@ -167,8 +174,13 @@ def issue(session: Session, cycle: Cycle, circular: object) -> list[Document]:
     cycle.state = CycleState.ISSUED
     cycle.circular_number = text(values, "number") or None
     cycle.circular_date = day(values, "date")
+    return open_plans(session, cycle, units_of(session, cycle))
+
+
+def open_plans(session: Session, cycle: Cycle, units: Iterable[CycleUnit]) -> list[Document]:
+    """Open a file for the plan of each of these units."""
     documents = []
-    for unit in units_of(session, cycle):
+    for unit in units:
         document = Document(
             cycle_id=cycle.id,
             unit=unit.unit,
@@ -270,8 +282,7 @@ def plan_key(cycle: str, unit: str) -> str:
 
 def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]) -> dict[str, list[dict[str, object]]]:
     """Return what the cycle's process needs to start the plans: provinces and clusters."""
-    clusters = {unit.unit for unit in units_of(session, cycle) if unit.level == Level.CLUSTER}
-    homes: Mapping[str, str | None] = {unit.unit: unit.cluster for unit in units_of(session, cycle)}
+    units = {unit.unit: unit for unit in units_of(session, cycle)}
     provinces: list[dict[str, object]] = []
     groups: list[dict[str, object]] = []
     for document in documents:
@@ -279,8 +290,8 @@ def plans_to_start(session: Session, cycle: Cycle, documents: Iterable[Document]
         if document.level == Level.CLUSTER:
             groups.append(row)
             continue
-        home = homes.get(document.unit)
-        provinces.append(row | {"cluster_key": plan_key(cycle.code, home) if home in clusters and home else None})
+        home = units[document.unit].cluster or ""
+        provinces.append(row | {"cluster_key": plan_key(cycle.code, home) if home in units else None})
     return {"provinces": provinces, "clusters": groups}
 
 

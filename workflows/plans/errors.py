@@ -17,6 +17,12 @@ class CycleRefused(DomainError):
     code = "cycle_refused"
 
 
+class CycleOutdated(DomainError):
+    """Expected a cycle that takes further units in, but it runs on earlier versions; move it to the present ones."""
+
+    code = "cycle_outdated"
+
+
 class CalendarRefused(DomainError):
     """Expected a due date for every step of the calendar, but some are missing or wrong."""
 

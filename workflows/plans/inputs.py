@@ -188,4 +188,5 @@ def _settle(
 
 
 def _member_units(session: Session, cycle: Cycle, cluster: Document) -> list[CycleUnit]:
-    return [unit for unit in units_of(session, cycle) if unit.cluster == cluster.unit]
+    home = session.get(CycleUnit, (cycle.id, cluster.unit))
+    return [unit for unit in units_of(session, cycle) if unit.feeds(home)]

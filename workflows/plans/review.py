@@ -43,19 +43,20 @@ def open_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     """Open the next bundle: which plans are still on their way, and which need no screening any more."""
     cycle.bundle += 1
     cycle.gathering = cycle.bundle
-    awaited = [
-        {
-            "plan_key": document.plan_key,
-            "unit": document.unit,
-            "name": document.title,
-            "screened": document.review_stage not in (ReviewStage.AWAITED, ReviewStage.ARRIVED),
-            "status": _status(document),
-        }
-        for document in documents_of(session, cycle)
-        if document.review_stage != ReviewStage.FINAL
-    ]
+    awaited = [awaited_plan(one) for one in documents_of(session, cycle) if one.review_stage != ReviewStage.FINAL]
     session.flush()
     return {"bundle": cycle.bundle, "awaited": awaited}
+
+
+def awaited_plan(document: Document) -> dict[str, object]:
+    """Return a plan as the review waits for it."""
+    return {
+        "plan_key": document.plan_key,
+        "unit": document.unit,
+        "name": document.title,
+        "screened": document.review_stage not in (ReviewStage.AWAITED, ReviewStage.ARRIVED),
+        "status": _status(document),
+    }
 
 
 def drop_bundle(session: Session, cycle: Cycle) -> None:

@@ -44,7 +44,12 @@ class CycleUnit(Base):
     level: Mapped[Txt]
     name: Mapped[Txt]
     region: Mapped[Txt]
-    cluster: Mapped[Txt | None]  # of a province, as it was when the cycle was opened
+    cluster: Mapped[Txt | None]  # of a province, as it was when it came into the cycle
+    joining: Mapped[int] = mapped_column(server_default="0")  # 0: it began with the circular; later ones are counted
+
+    def feeds(self, cluster: CycleUnit | None) -> bool:
+        """Tell whether this province is asked for input by a cluster; not by one that joined after its plan began."""
+        return cluster is not None and cluster.unit == self.cluster and cluster.joining <= self.joining
 
 
 class CycleDue(Base):

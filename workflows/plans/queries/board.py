@@ -151,7 +151,7 @@ class _Facts:
     tasks: Mapping[int, Mapping[str, Sequence[_Task]]]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
     reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
-    clusters: frozenset[str]
+    clusters: Mapping[str | None, CycleUnit]
     counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
 
     def due(self, step: str, unit: str) -> dt.datetime | None:
@@ -176,7 +176,7 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         .where(Decision.cycle_id == cycle.id, Decision.body == Body.CABINET)
         .order_by(Decision.id)  # the latest counts
     )
-    clusters = select(CycleUnit.unit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
+    clusters = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
     return _Facts(
         session=session,
         cycle=cycle,
@@ -186,7 +186,7 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         tasks=tasks,
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
         reviewed={document: (at, outcome) for document, at, outcome in session.execute(decided) if document},
-        clusters=frozenset(session.scalars(clusters)),
+        clusters={cluster.unit: cluster for cluster in session.scalars(clusters)},
     )
 
 
@@ -237,7 +237,7 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
         for stage in stages_of(
             Level(unit.level),
             reviews=facts.cycle.kind == CycleKind.REVISION,
-            feeds_cluster=unit.cluster in facts.clusters,
+            feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)),
         )
     }
     tasks = facts.tasks.get(document.id, {}) if document is not None else {}

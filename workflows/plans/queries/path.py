@@ -98,7 +98,7 @@ def path_of(
     stages = stages_of(
         Level(document.level),
         reviews=cycle.kind == CycleKind.REVISION,
-        feeds_cluster=home is not None and session.get(CycleUnit, (cycle.id, home)) is not None,
+        feeds_cluster=unit is not None and home is not None and unit.feeds(session.get(CycleUnit, (cycle.id, home))),
     )
     rows = session.scalars(
         select(CycleDue)
