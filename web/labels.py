@@ -123,6 +123,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_cancelled": _l("Cancelled"),
     "instance_suspended": _l("Paused"),
     "instance_resumed": _l("Resumed"),
+    "agendas_united": _l("Plans were put into one task"),
     "cycle_joined": _l("Units have joined the cycle"),
     "instance_migrated": _l("Goes on by another version of the process"),
     "migration_undone": _l("Is back in the version before"),
@@ -332,9 +333,9 @@ def word_of(body: str, outcome: str, word: str) -> str:
 
 
 def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS) -> str:
-    """Return what a line of history tells; the system repairs a run by itself only when a body recalls a decision."""
+    """Return what a line of history tells; the system repairs a run by itself only for an act of a body."""
     if kind == "instance_repaired" and actor == SYSTEM.id:
-        return str(_("A decision was taken back, to be decided again"))
+        return str(_("A decision was taken back to be decided again, or plans were put into one task"))
     return label(kinds, kind)
 
 

@@ -39,6 +39,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import ROLES, UnitKind
 from workflows.organization.units import cluster_at, get_unit, seed_units
 from workflows.organization.words import keep_words
+from workflows.plans.answering import keep_answers
 from workflows.plans.authorship import wrote
 from workflows.plans.cycles import UnitOfCycle
 from workflows.plans.deciding import BodiesDecide
@@ -184,6 +185,7 @@ def open_with(
         messages=messages(),
         listeners=(
             check_submission,
+            keep_answers,
             wind_up_stopped,
             Progress(working_days=working_days, stage_of=stage_of),
             *listeners,

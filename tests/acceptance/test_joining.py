@@ -16,7 +16,9 @@ MEETINGS = ("regional_review", "policy_resolution", "cabinet_resolution")
 def join(story: Story, *units: str, calendar: object = None) -> None:
     with story.engine.unit_of_work(NESDC) as uow:
         dates = proposed_dates(uow.session, get_cycle(uow.session, story.cycle), uow.now)
-        join_cycle(uow, story.cycle, [one for one in UNITS if one.unit in units], dates if calendar is None else calendar)
+        join_cycle(
+            uow, story.cycle, [one for one in UNITS if one.unit in units], dates if calendar is None else calendar
+        )
 
 
 def screen(story: Story, unit: str) -> None:

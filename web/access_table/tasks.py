@@ -88,6 +88,7 @@ TASKS: Final[tuple[Route, ...]] = (
     )),
     Route("GET", "tasks.ask_take_back", _l("Ask whether a finished task can be taken back"), _READ_TASK),
     Route("POST", "tasks.take_back", _l("Take back what one has finished"), _NOT_KEPT),
+    Route("POST", "tasks.unite", _l("Put the plans that wait for one's body into one task"), _NOT_KEPT),
     Route("GET", "tasks.ask_correction", _l("Ask whether what a body has recorded can be corrected"), _READ_TASK),
     Route("POST", "tasks.make_correction", _l("Correct what one's body has recorded, or take it back"), _NOT_KEPT),
 )

@@ -9,7 +9,17 @@ from flask_babel import gettext as _
 
 from web import labels
 from web.composition import Reading
-from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, text_field, with_own, years_away
+from web.page_forms import (
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    reason_field,
+    schema,
+    text_field,
+    with_own,
+    years_away,
+)
 from web.preferences import select_locale
 from web.task_forms import TaskForm
 from web.task_forms.limits import TODAY

@@ -216,9 +216,18 @@ def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str
     )
 
 
-def _page(country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None, running: str = "") -> str:
+def _page(
+    country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None, running: str = ""
+) -> str:
     return render_template(
-        "cycles/new.html", country=country, form=bound, chosen=chosen, start=start, units_id=UNITS_ID, nothing=NOTHING, running=running
+        "cycles/new.html",
+        country=country,
+        form=bound,
+        chosen=chosen,
+        start=start,
+        units_id=UNITS_ID,
+        nothing=NOTHING,
+        running=running,
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from web.panels import Panels
-from web.plans import due_sum  # noqa: F401  # it adds its page to the blueprint
+from web.plans import agendas, due_sum  # noqa: F401  # the second adds its page to the blueprint
 from web.plans.beside import register
 from web.plans.circulars import circular_panel
 from web.plans.dossiers import dossier_panel, dossier_rows
@@ -21,6 +21,7 @@ blueprint.register_blueprint(readers)
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
     register(panels)
+    agendas.register(panels)
     panels.add_panel(dossier_panel, order=6)
     panels.add_panel(circular_panel, order=6)
     panels.add_panel(notice_panel, order=2)

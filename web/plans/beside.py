@@ -14,16 +14,18 @@ from web.composition import Reading, composition
 from web.panels import Panel, Panels, Subject
 from web.plans.asked_offices import asked_panel
 from web.plans.decided import Decided, decided_in
+from web.plans.dossiers import deciding_body
 from web.plans.page import PlanView, build_view, visible_document
 from web.plans.remarks_beside import remarks_panel
 from web.plans.uploads import Wanted
 from web.preferences import here
 from web.sight import sight
 from web.task_forms import Option
+from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
-from workflows.plans.enclosures import MEETING, SendingStep
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.inputs import is_signed
 from workflows.plans.movers import REVIEW
@@ -43,6 +45,8 @@ def register(panels: Panels) -> None:
     panels.add_proposal("edition", propose_edition)
     panels.add_news(REVIEW, "close_intake", _intake_now)
     panels.add_news("cluster-plan", "settle_addendum", _signed_now)
+    for step in SENDING_STEPS:
+        panels.add_news(step.process_id, step.element_id, _remarks_now)
     panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
@@ -57,6 +61,11 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return who has sent a plan by now: much comes while the intake is open."""
     cycle = find_cycle(read.session, task.business_key or "")
     return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+
+
+def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the remarks that an edition still has to answer."""
+    return {"open_remarks": remarks_to_answer(read.session, task.business_key or "")}
 
 
 def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
@@ -95,8 +104,9 @@ def decided_panel(read: Reading, task: Task) -> Panel | None:
     decided = _decided(read, task, view) if view is not None else None
     if decided is None:
         return None
+    context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
     title = _("The edition of this task: edition %(number)s", number=decided.number)
-    return Panel("decided", str(title), "plans/_panel_decided.html", {"view": view, "decided": decided}, first=True)
+    return Panel("decided", str(title), "plans/_panel_decided.html", context, first=True)
 
 
 def returned_panel(read: Reading, task: Task) -> Panel | None:

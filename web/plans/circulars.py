@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from itertools import dropwhile, islice, takewhile
 from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import HistoryEntry, Task, TaskState
+from engine import Task, TaskState
 from web.composition import Reading
+from web.history_lines import read_lines
 from web.panels import Panel
 from web.sight import sight
 from workflows.plans.movers import REVIEW
@@ -42,13 +42,6 @@ def _to_be_told(task: Task) -> list[str]:
 
 def _told_by(read: Reading, task: Task) -> list[str]:
     """Return the plans of a finished task, which keeps no variables: those to which its messages went."""
-    since = dropwhile(lambda line: line.details.get("task") != task.id, _lines(read, task.instance_id))
+    since = dropwhile(lambda line: line.details.get("task") != task.id, read_lines(read, task.instance_id, _KINDS))
     sent = takewhile(lambda line: line.kind == "message_thrown", islice(since, 1, None))
     return [text(line.details, "key") for line in sent if line.element_id == _TELLS]
-
-
-def _lines(read: Reading, instance_id: str) -> Iterator[HistoryEntry]:
-    after = 0
-    while page := read.history.of_instance(instance_id, after=after, kinds=_KINDS):
-        yield from page
-        after = page[-1].seq

@@ -26,7 +26,7 @@ _TEMPLATE: Final = "plans/_panel_dossier.html"
 
 def dossier_panel(read: Reading, task: Task) -> Panel | None:
     """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
-    if not _body_of(task) or _has_rows(task):
+    if not deciding_body(task) or _has_rows(task):
         return None
     title = str(_("What is before you"))
     for dossier in _dossiers(read, task):
@@ -42,13 +42,13 @@ def dossier_panel(read: Reading, task: Task) -> Panel | None:
 
 def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     """Each plan of an agenda, for its row of the form."""
-    if not _body_of(task) or not _has_rows(task):
+    if not deciding_body(task) or not _has_rows(task):
         return {}
     write = get_template_attribute("plans/_dossier.html", "in_row")
     return {dossier.plan_key: write(dossier, _objection(read, dossier)) for dossier in _dossiers(read, task)}
 
 
-def _body_of(task: Task) -> str:
+def deciding_body(task: Task) -> str:
     """Return the body that has still to decide in a task; empty where none has."""
     roles = (split_group(group)[0] for group in task.candidate_groups)
     is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
@@ -62,7 +62,7 @@ def _has_rows(task: Task) -> bool:
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     editions = {shown.plan_key: shown.edition for shown in shown_by(read.session, task)}
     seen = seen_plans(read.session, sight(), editions)
-    return dossiers_of(read.session, {key: editions[key] for key in seen}, _body_of(task)) if seen else []
+    return dossiers_of(read.session, {key: editions[key] for key in seen}, deciding_body(task)) if seen else []
 
 
 def _objection(read: Reading, dossier: Dossier) -> str:

@@ -34,8 +34,9 @@ from workflows.plans.queries import DueView, HandedIn, LeftOutView, ObservationV
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
+from workflows.plans.queries.registers import EditionView
 from workflows.plans.reach import Reader, reader_of
-from workflows.plans.states import FINAL_STATES, EditionState, Level, ObservationState
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, Level, ObservationState
 from workflows.plans.visibility import sees_plan
 
 ALL = "all"
@@ -94,6 +95,16 @@ class PlanView:
     def closed_observations(self) -> list[ObservationView]:
         """The remarks that were answered."""
         return [remark for remark in self.page.observations if remark.state == ObservationState.CLOSED]
+
+    @property
+    def is_out_of_hand(self) -> bool:
+        """Whether the plan has left its writers, so that a draft is none that anybody waits for."""
+        return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
+
+    @property
+    def listed_editions(self) -> list[EditionView]:
+        """The editions, newest first; a draft that was not sent stands last once the plan has left its writers."""
+        return sorted(self.page.editions, key=lambda one: self.is_out_of_hand and one.state == EditionState.DRAFT)
 
     @property
     def next_edition(self) -> int:

@@ -9,6 +9,7 @@ from web.tasks import (  # they add their pages to the blueprint
     enclosure_view,  # noqa: F401
     handing_over,  # noqa: F401
     taking_back,  # noqa: F401
+    uniting,  # noqa: F401
 )
 from web.tasks.views import blueprint
 

@@ -52,7 +52,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> l
                 ),
                 who=" · ".join(filter(None, who)),
                 outcome=labels.outcome_word(entry.details),
-                comment=str(entry.details.get("comment") or ""),
+                comment=str(entry.details.get("reason" if entry.kind == "task_cancelled" else "comment") or ""),
             )
         )
     return lines

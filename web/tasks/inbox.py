@@ -14,6 +14,7 @@ from web.identity import SignedIn
 from web.panels import Panels, Subject
 from web.people import DayCounter
 from web.sight import task_filter
+from web.tasks.recorded import told_decided
 from workflows.calendar import BANGKOK
 from workflows.organization.named import named_by
 from workflows.organization.roles import unit_of
@@ -77,6 +78,7 @@ class Row:
     subject: Subject | None
     working_days: int | None
     holder: str = ""  # with whom it waits
+    decided: str = ""  # what a body has recorded in it
 
 
 @dataclass(frozen=True, slots=True)
@@ -124,12 +126,14 @@ def read_inbox(
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
     held = holders(page.items) if wish.tab is TaskList.WAITING else {}
+    decided = told_decided(read, page.items) if wish.tab is TaskList.DONE else {}
     rows = [
         Row(
             task,
             subjects.get(task.business_key or ""),
             count_days(task.due_at, unit_of(task.candidate_groups)),
             held.get(task.id, ""),
+            decided.get(task.id, ""),
         )
         for task in page.items
     ]

@@ -30,6 +30,7 @@ from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
 from web.tasks.kept import given_in, is_unsent, told_unsent
 from web.tasks.recorded import RecordedInTask, recorded_of
+from web.tasks.withdrawn import why_withdrawn
 from workflows.clocks import is_paused
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import holders_of_any
@@ -77,6 +78,7 @@ class TaskPageView:
     kept: list[tuple[str, str]] = field(default_factory=list)
     answers: Sequence[tuple[str, str]] = ()  # with what it was finished, for whoever does such work
     recorded: RecordedInTask | None = None  # what a body has decided in it
+    withdrawn: str = ""  # why it is no longer needed
 
     @property
     def is_done(self) -> bool:
@@ -174,6 +176,7 @@ def build_page(
         answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else (),
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
+        withdrawn=why_withdrawn(read, task),
     )
 
 

@@ -2,13 +2,20 @@
 
 from __future__ import annotations
 
+from collections import Counter
+from collections.abc import Sequence
 from dataclasses import dataclass
 
+from flask_babel import gettext as _
+
 from engine import Task, TaskState
+from web import labels
 from web.composition import Reading, directory
+from web.formatting import short_date
 from web.identity import SignedIn
 from web.names_then import NamesThen
 from workflows.organization.authority import CORRECTS
+from workflows.plans.queries.meetings import decided_in_tasks
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.recorded import recorded_in
 
@@ -42,3 +49,15 @@ def recorded_of(read: Reading, user: SignedIn, task: Task) -> RecordedInTask | N
     ]
     people = sorted({version.actor for one in found for version in one.versions})
     return RecordedInTask(lines, directory().names_then(read.session, people))
+
+
+def told_decided(read: Reading, tasks: Sequence[Task]) -> dict[str, str]:
+    """Return in a line what each finished task has recorded: the meeting, and how many plans got which outcome."""
+    return {task: _told(found) for task, found in decided_in_tasks(read.session, [one.id for one in tasks]).items()}
+
+
+def _told(decisions: Sequence[DecisionView]) -> str:
+    last, words = decisions[-1], Counter(map(labels.decision_word, decisions))
+    meeting = [last.meeting_no and _("meeting %(number)s", number=last.meeting_no), short_date(last.meeting_date)]
+    outcomes = [f"{word} {count}" if len(decisions) > 1 else word for word, count in words.most_common()]
+    return " · ".join([*(filter(None, meeting) if last.meeting_date else ()), *outcomes])

@@ -33,6 +33,7 @@ class ShownRow:
     why: str = ""
     """Answers how the due date came about; empty where there is none."""
     holder: str = ""
+    decided: str = ""
 
 
 def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
@@ -45,7 +46,9 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
         about = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
         address = page.replace(_ANY, task.id, 1)
         if which is TaskList.DONE:
-            shown = ShownRow(task.id, address, task.name, about, task.id == open_id, ago(task.ended_at, now))
+            shown = ShownRow(
+                task.id, address, task.name, about, task.id == open_id, ago(task.ended_at, now), decided=row.decided
+            )
             return _written(spoken, shown)
         return _written(
             spoken,

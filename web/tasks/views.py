@@ -140,7 +140,7 @@ def claim(task_id: str) -> AnyResponse:
         visible_task(uow, current_user, task_id)
         uow.tasks.claim(task_id)
     flash(_("The task is yours now."), "done")
-    return _to_task(task_id, tab=TaskList.MINE)
+    return to_task(task_id, tab=TaskList.MINE)
 
 
 @blueprint.post("/tasks/<task_id>/release")
@@ -326,7 +326,8 @@ def _to_next(read: Reading) -> AnyResponse:
     return redirect(url_for("tasks.show", task_id=page.items[0].id), code=303)
 
 
-def _to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
+def to_task(task_id: str, tab: TaskList | None = None) -> AnyResponse:
+    """Lead to a task: beside the list from which the form was sent, or as a page."""
     back = _back_sent()
     if back.pop("pane", None):
         if tab:

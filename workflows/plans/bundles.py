@@ -86,7 +86,7 @@ def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Bo
         document.bundle = cycle.bundle
         document.review_stage = WAITS_FOR[body]
     session.flush()
-    parts = _regions(session, cycle, chosen) if body is Body.REGIONAL_SUBCOMMITTEE else []
+    parts = by_region(session, cycle, chosen) if body is Body.REGIONAL_SUBCOMMITTEE else []
     return {"number": cycle.bundle, "body": body, "regions": parts}
 
 
@@ -149,9 +149,9 @@ def _returned_by(session: Session, document: Document) -> Body:
     return Body(found) if found is not None else Body.REGIONAL_SUBCOMMITTEE
 
 
-def _regions(session: Session, cycle: Cycle, chosen: Sequence[Document]) -> list[dict[str, object]]:
+def by_region(session: Session, cycle: Cycle, chosen: Sequence[Document]) -> list[dict[str, object]]:
+    """Return plans as the agendas of their regions."""
     homes = {unit.unit: unit.region for unit in units_of(session, cycle)}
-    missing = _gathered(session, cycle, *_COMING)
     return [
         {
             "unit": region,
@@ -159,10 +159,16 @@ def _regions(session: Session, cycle: Cycle, chosen: Sequence[Document]) -> list
             "plans": agenda_items(
                 session, [one for one in chosen if homes[one.unit] == region], Outcome.APPROVE_WITH_OBSERVATIONS
             ),
-            "missing": [one.title for one in missing if homes[one.unit] == region],
+            "missing": missing_in(session, cycle, region),
         }
         for region in sorted({homes[one.unit] for one in chosen})
     ]
+
+
+def missing_in(session: Session, cycle: Cycle, region: str) -> list[str]:
+    """Return the titles of the plans of a region that are still to come for the first time."""
+    own = {unit.unit for unit in units_of(session, cycle) if unit.region == region}
+    return [one.title for one in _gathered(session, cycle, *_COMING) if one.unit in own]
 
 
 def _turn(cycle: Cycle, end: str) -> dict[str, object]:

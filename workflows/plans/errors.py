@@ -89,6 +89,12 @@ class IntakeOpen(DomainError):
     code = "intake_open"
 
 
+class AgendasChanged(DomainError):
+    """Expected open tasks of one body at one step, but one is over or is another's; look at the task again."""
+
+    code = "agendas_changed"
+
+
 class ValueRefused(DomainError):
     """Expected a value of the planning domain, but got something else."""
 

@@ -7,27 +7,18 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
-
 from engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
-from workflows.plans import bundles
+from workflows.plans import agendas, bundles
 from workflows.plans.corrections import add_version, hold_open, open_after
 from workflows.plans.errors import NotCorrectable
-from workflows.plans.models import Cycle, Decision, Document, Step
+from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.movers import REVIEW
-from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, StepState
-from workflows.plans.values import mapping, rows, text
+from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage
+from workflows.plans.values import mapping
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_REGIONAL: Final = "regional_review"  # it ends by its own condition when no plan is left
-_WHEN_EMPTY: Final = {
-    "policy_resolution": (RepairAct.REPEAT, "national_item"),
-    "cabinet_resolution": (RepairAct.REPEAT, "cabinet_item"),
-    "circulate": (RepairAct.MOVE, "bundle_ended"),
-}
-"""Where a bundle goes on whose last plan has left it."""
 _AWAITS: Final = "await_outcome"  # where the process of a plan stands while the national review has it
 
 
@@ -40,7 +31,7 @@ def can_recall(read: UnitOfWork, task: Task, decision: Decision) -> bool:
         return False
     if task.process_id != REVIEW:
         return bool(open_after(read.session, decision))
-    return "none_left" in read.deployments.process(task.definition_id).elements
+    return agendas.go_their_own_way(read, task)
 
 
 def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
@@ -65,7 +56,7 @@ def recall(uow: UnitOfWork, task: Task, decision_id: int, *, why: str) -> None:
         document = recorded.document
         _bring_again(uow, task, decision, document)
         if decision.outcome in FORWARD:
-            _take_off_the_agenda(uow, document, why)
+            agendas.take_off(uow, document, why)
         else:
             _go_back(uow, decision, str(document.process_instance_id), _AWAITS, why)
             document.state = DocumentState.SUBMITTED
@@ -92,24 +83,3 @@ def _bring_again(uow: UnitOfWork, task: Task, decision: Decision, document: Docu
     missing = mapping(task.variables.get("arrival")).get("missing")
     submission = {"edition": decision.edition_number, "missing": missing, "unchanged": False}
     uow.messages.correlate("plan-submitted", document.plan_key, {"submission": submission})
-
-
-def _take_off_the_agenda(uow: UnitOfWork, document: Document, why: str) -> None:
-    """Take a plan out of the task of whoever is next, if there is one yet; a task without plans ends."""
-    waiting = select(Step.task_id).where(
-        Step.cycle_id == document.cycle_id,
-        Step.state == StepState.OPEN,
-        Step.document_id.is_(None),
-        Step.element_id.in_([_REGIONAL, *_WHEN_EMPTY]),
-    )
-    for task in map(uow.tasks.get, uow.session.scalars(waiting).all()):
-        plans = [{"row_place": place, **row} for place, row in enumerate(rows(task.variables.get("plans")))]
-        left = [row for row in plans if text(row, "plan_key") != document.plan_key]
-        if len(left) == len(plans):
-            continue
-        (token,) = (one.id for one in uow.instances.tokens(task.instance_id) if one.task == task.id)
-        step = RepairStep(RepairAct.SET, variables={"plans": left}, scope=token)
-        if not left and task.element_id in _WHEN_EMPTY:
-            act, to = _WHEN_EMPTY[task.element_id]
-            step = RepairStep(act, (token,), to)
-        uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason=why)

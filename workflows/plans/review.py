@@ -18,6 +18,7 @@ from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
+from workflows.plans.verdicts import refused_among
 
 _STATUS_NAMES = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
@@ -26,6 +27,11 @@ _STATUS_NAMES = {
     ReviewStage.REGIONAL: "ผ่าน อ.ก.น.บ. ภาค",
     ReviewStage.POLICY: "ผ่าน ก.น.บ.",
     ReviewStage.FINAL: "พิจารณาเสร็จสิ้นแล้ว",
+}
+_STATE_NAMES = {
+    DocumentState.RETURNED: "ส่งกลับแก้ไข ยังไม่ส่งใหม่",
+    DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
+    DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
 _AFTER = {
     Body.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
@@ -67,9 +73,11 @@ def drop_bundle(session: Session, cycle: Cycle) -> None:
 
 def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return every plan of a cycle with how far it has come by now, for whoever closes the intake."""
+    documents = documents_of(session, cycle)
+    refused = refused_among(session, documents)
     return [
-        {"plan_key": document.plan_key, "name": document.title, "status": _status(document)}
-        for document in documents_of(session, cycle)
+        {"plan_key": one.plan_key, "name": one.title, "status": _status(one, is_refused=one.id in refused)}
+        for one in documents
     ]
 
 
@@ -193,10 +201,10 @@ def _record_one(
     return kept
 
 
-def _status(document: Document) -> str:
-    if document.state == DocumentState.RETURNED:
-        return "ส่งกลับแก้ไข ยังไม่ส่งใหม่"
-    return _STATUS_NAMES[ReviewStage(document.review_stage)]
+def _status(document: Document, *, is_refused: bool = False) -> str:
+    if is_refused:
+        return "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่"
+    return _STATE_NAMES.get(DocumentState(document.state)) or _STATUS_NAMES[ReviewStage(document.review_stage)]
 
 
 def _message(decision: Decision, *, final: bool) -> dict[str, object]:

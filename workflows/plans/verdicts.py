@@ -6,11 +6,11 @@ from collections.abc import Iterable
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Decision, Document, Edition
-from workflows.plans.states import Body, Outcome
+from workflows.plans.models import STANDS, Decision, Document, Edition
+from workflows.plans.states import NATIONAL, Body, DocumentState, Outcome
 
 
 class Verdict(StrEnum):
@@ -45,3 +45,14 @@ def verdicts_on(session: Session, document: Document, editions: Iterable[Edition
         if number in found and not passed_screening:
             found[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
     return found
+
+
+def refused_among(session: Session, documents: Iterable[Document]) -> set[int]:
+    """Return the plans that are back with their units because they were not approved, and not to be corrected."""
+    back = [document.id for document in documents if document.state == DocumentState.RETURNED]
+    if not back:
+        return set()
+    stands = (Decision.document_id.in_(back), Decision.body.in_(NATIONAL), Decision.outcome != Outcome.RECALLED, STANDS)
+    last = select(func.max(Decision.id)).where(*stands).group_by(Decision.document_id)
+    found = select(Decision.document_id).where(Decision.id.in_(last), Decision.outcome == Outcome.REJECT)
+    return {document for document in session.scalars(found) if document is not None}

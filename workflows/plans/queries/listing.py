@@ -14,6 +14,7 @@ from engine import find_subjects
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.queries.plan import PlanSummary, summary_of
 from workflows.plans.states import StepState
+from workflows.plans.verdicts import refused_among
 from workflows.plans.visibility import Sight
 
 Columns = TypeVarTuple("Columns")
@@ -98,9 +99,10 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         .offset(skipped)
     ).all()
     waiting = _waited_for(session, [row[0].id for row in found])
+    refused = refused_among(session, (row[0] for row in found))
     rows = tuple(
         PlanRow(
-            plan=summary_of(document, cycle, unit),
+            plan=summary_of(document, cycle, unit, refused),
             cycle_name=cycle.name,
             waiting=waiting.get(document.id),
             since=document.announced_on or document.submitted_at or document.opened_at,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -27,14 +27,14 @@ from workflows.plans.queries.registers import (
     files_of_plan,
     inputs_to,
     kept_for,
-    last_word,
     owed_to,
     returned_to,
     sendings_of,
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.states import NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
+from workflows.plans.states import DocumentState, Level, ReviewStage, StepState
+from workflows.plans.verdicts import refused_among
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,10 +52,13 @@ class PlanSummary:
     state: str
     instance_id: str | None
     awaits_circular: bool = False  # it has passed cabinet, of which its unit hears by circular
+    is_refused: bool = False  # it was not approved, and is with its unit
 
     @property
     def standing(self) -> str:
-        """Its state, or `resolved` between cabinet and the circular."""
+        """Its state; `resolved` between cabinet and the circular, `refused` while its unit answers a rejection."""
+        if self.is_refused:
+            return "refused"
         return "resolved" if self.awaits_circular else self.state
 
     @property
@@ -94,9 +97,8 @@ class PlanPage:
 
     @property
     def standing(self) -> str:
-        """That of its summary, or `refused` while a plan that was not approved is with its unit."""
-        last = last_word(self.decisions, NATIONAL) if self.summary.state == DocumentState.RETURNED else None
-        return "refused" if last is not None and last.outcome == Outcome.REJECT else self.summary.standing
+        """That of its summary."""
+        return self.summary.standing
 
 
 def plan_summaries(
@@ -113,7 +115,9 @@ def plan_summaries(
         wanted = wanted.where(Cycle.code == cycle)
     if units is not None:
         wanted = wanted.where(Document.unit.in_(units))
-    return [summary_of(document, found, unit) for document, found, unit in session.execute(wanted)]
+    found = session.execute(wanted).all()
+    refused = refused_among(session, (document for document, _cycle, _unit in found))
+    return [summary_of(document, of, unit, refused) for document, of, unit in found]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
@@ -132,7 +136,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     left_out = left_out_of(session, document)
     stages = path_of(session, cycle, document, steps, left_out=left_out, now=now, working_days=working_days)
     return PlanPage(
-        summary=summary_of(document, cycle, unit),
+        summary=summary_of(document, cycle, unit, refused_among(session, [document])),
         cycle_name=cycle.name,
         stages=stages,
         waiting=tuple(step for step in steps if step.state == StepState.OPEN),
@@ -158,7 +162,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     )
 
 
-def summary_of(document: Document, cycle: Cycle, unit: CycleUnit) -> PlanSummary:
+def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, refused: Collection[int]) -> PlanSummary:
     """Return a plan as lists show it."""
     return PlanSummary(
         plan_key=document.plan_key,
@@ -172,4 +176,5 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit) -> PlanSummary
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
         awaits_circular=document.state == DocumentState.SUBMITTED and document.review_stage == ReviewStage.FINAL,
+        is_refused=document.id in refused,
     )

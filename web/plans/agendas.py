@@ -1,0 +1,78 @@
+"""Above the form of a national body: its other plans that wait, and its last meeting, which the form proposes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.composition import Reading
+from web.holders import holders_of
+from web.panels import Panel, Panels
+from workflows.plans import agendas
+from workflows.plans.bundles import missing_in
+from workflows.plans.cycles import get_cycle
+from workflows.plans.movers import REVIEW
+from workflows.plans.queries.meetings import Meeting, last_meeting
+from workflows.plans.values import mapping, rows, text
+
+
+@dataclass(frozen=True, slots=True)
+class Other:
+    """Another agenda of the same body; `holder` is the colleague who has it, so that it cannot be taken."""
+
+    task: Task
+    plans: list[str]
+    holder: str
+
+
+def register(panels: Panels) -> None:
+    """Register all of it."""
+    panels.add_panel(agenda_panel, order=2)
+    for element in agendas.WITH_AGENDA:
+        if element != agendas.CIRCULAR:
+            panels.add_news(REVIEW, element, _as_it_stands)
+
+
+def agenda_panel(read: Reading, task: Task) -> Panel | None:
+    """What else waits for the body of an open task, and when it met last."""
+    is_agenda = task.process_id == REVIEW and task.element_id in agendas.WITH_AGENDA and task.ended_at is None
+    if not is_agenda or not _may_do(read, task):
+        return None
+    found = agendas.beside(read, task)
+    held = holders_of(read, [one for one in found if not _may_do(read, one)])
+    others = [
+        Other(one, [text(row, "name") for row in rows(one.variables.get("plans"))], held.get(one.id, ""))
+        for one in found
+    ]
+    is_circular = task.element_id == agendas.CIRCULAR
+    meeting = None if is_circular else _last_meeting(read, task)
+    if not others and meeting is None:
+        return None
+    context = {"others": others, "meeting": meeting, "is_circular": is_circular}
+    return Panel("agenda", str(_("Other plans wait at this step")), "plans/_panel_agenda.html", context, first=True)
+
+
+def _may_do(read: Reading, task: Task) -> bool:
+    act = "complete" if task.assignee == current_user.person_id else "claim"
+    return read.tasks.refusal(act, task, current_user.actor) is None
+
+
+def _last_meeting(read: Reading, task: Task) -> Meeting | None:
+    position = next(iter(task.candidate_groups), "")
+    return last_meeting(read.session, position, agendas.plans_of(task))
+
+
+def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the meeting that the form proposes, and which plans a region misses by now."""
+    meeting = _last_meeting(read, task)
+    news: dict[str, object] = {}
+    if meeting is not None and meeting.can_be_it:
+        news = {"meeting_no": meeting.number, "meeting_date": meeting.day}
+    if region := mapping(task.variables.get("region")):
+        missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
+        news["region"] = {**region, "missing": missing}
+    return news

@@ -1,0 +1,61 @@
+"""Why a task was withdrawn: the reason that somebody gave, else what happened that left it nothing to do."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import HistoryEntry, Task, TaskState
+from web.composition import Reading, directory
+from web.history_lines import read_lines
+
+_WITHDRAWN: Final = "task_cancelled"
+_RUN_ENDED: Final = "instance_cancelled"
+_KINDS: Final = (_WITHDRAWN, _RUN_ENDED, "task_completed", "message_received", "signal_received", "timer_fired")
+
+
+def why_withdrawn(read: Reading, task: Task) -> str:
+    """Return in words why a task is no longer needed; empty where it is open or was finished."""
+    if task.state is not TaskState.CANCELLED:
+        return ""
+    own, before, after = _around(read, task)
+    if own is not None and (reason := own.details.get("reason")):
+        return str(reason)
+    if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
+        told = _ended(read, task)
+    else:
+        told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
+    return told or _("The process has gone on without it.")
+
+
+def _ended(read: Reading, task: Task) -> str:
+    """Tell why the outermost run was ended: those that it has called end with it, and know no reason."""
+    for line in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
+        ended = _("The whole process was ended.")
+        return f"{ended} “{reason}”" if (reason := line.details.get("reason")) else ended
+    return ""
+
+
+def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
+    element = read.deployments.process(task.definition_id).elements.get(before.element_id or "")
+    step = " ".join((element.name or "").split()) if element is not None else ""
+    if not step:
+        return ""
+    if before.kind == "task_completed":
+        who = directory().names_then(read.session, [before.actor]).at(before.actor, before.at)
+        return _("%(name)s has finished “%(step)s”.", name=who or before.actor, step=step)
+    if before.kind == "timer_fired":
+        return _("The time of “%(step)s” has come.", step=step)
+    return _("The process was told: “%(step)s”.", step=step)
+
+
+def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
+    """Return the line that withdrew a task last, and the nearest of other kinds before and after it."""
+    own = before = after = last = None
+    for line in read_lines(read, task.instance_id, _KINDS):
+        if line.kind != _WITHDRAWN:
+            last, after = line, after or line
+        elif line.details.get("task") == task.id:
+            own, before, after = line, last, None
+    return own, before, after
