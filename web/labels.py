@@ -84,6 +84,8 @@ PROCESS_MESSAGES: dict[str, LazyString] = {
     "bundle-formed": _l("A bundle of plans was closed"),
     "cluster-input": _l("A province's input for the cluster"),
     "cluster-addendum": _l("An input that came late, for the cluster"),
+    "units-joined": _l("Units have joined the cycle"),
+    "plans-joined": _l("Plans of further units are awaited"),
     "cycle-due-reissued": _l("A date of the cycle was issued anew"),
     "plan-settled": _l("The review of a plan has ended"),
     "plan-submitted": _l("A plan was handed in"),

@@ -13,6 +13,7 @@ from web.task_forms import parse_form
 from workflows.definitions import ORDER, bundle, stages
 from workflows.install import rules
 from workflows.plans.commands import REISSUED
+from workflows.plans.joining import PLANS_JOINED, UNITS_JOINED
 
 FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "definitions"
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
@@ -29,7 +30,7 @@ def test_all_shipped_diagrams_pass_the_gate_without_a_warning() -> None:
     for process_id in ORDER:
         files |= bundle(process_id)
 
-    found = validate(files, rules=rules(), known=Known(messages=frozenset({REISSUED})))
+    found = validate(files, rules=rules(), known=Known(messages=frozenset({REISSUED, UNITS_JOINED, PLANS_JOINED})))
 
     assert [(p.file, p.element_id, p.rule, p.message) for p in found.problems] == []
 

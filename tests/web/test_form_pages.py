@@ -109,7 +109,6 @@ def test_an_answer_keeps_its_name_while_steps_ask_for_it_else_they_follow(admin:
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = uow.drafts.create(definitions.bundle("provincial-plan")).id
     page = f"/processes/drafts/{draft}"
-    components = _form(office, "plan-draft")["components"]
     asked = next(
         one
         for one in FormDocument(_files(office)["plan-draft.form"]).parts()
@@ -119,7 +118,8 @@ def test_an_answer_keeps_its_name_while_steps_ask_for_it_else_they_follow(admin:
 
     sent = _opened(admin, page, "plan-draft", asked.id) | {"v:label": "เปลี่ยน", "v:name": "changed"}
     refused = admin.post(f"{page}/form", sent)
-    sent = _opened(admin, page, "plan-draft", f"field_{len(components) + 1}") | {"v:label": "ถนน", "v:name": "road"}
+    added = _form(office, "plan-draft")["components"][-1]["id"]
+    sent = _opened(admin, page, "plan-draft", added) | {"v:label": "ถนน", "v:name": "road"}
     followed = admin.post(f"{page}/form", sent)
 
     assert refused.status_code == 422

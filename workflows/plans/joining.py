@@ -23,6 +23,8 @@ from workflows.plans.values import as_day, day, rows, text
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+UNITS_JOINED: Final = "units-joined"
+PLANS_JOINED: Final = "plans-joined"
 JOINED: Final = "cycle_joined"
 """The kind of the line in the history of a cycle."""
 _OF_THE_NATION: Final = frozenset({"central_screening", "regional_review", "policy_committee", "notification"})
@@ -85,11 +87,11 @@ def join_cycle(uow: UnitOfWork, code: str, units: Sequence[cycles.UnitOfCycle], 
 
 
 def _begin(uow: UnitOfWork, cycle: Cycle, plans: Sequence[Document]) -> None:
-    uow.messages.correlate("units-joined", cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
+    uow.messages.correlate(UNITS_JOINED, cycle.code, {"joining": cycles.plans_to_start(uow.session, cycle, plans)})
     if _review(uow, cycle) is None:  # it has ended with the last of the other plans
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
     else:
-        uow.messages.correlate("plans-joined", cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
+        uow.messages.correlate(PLANS_JOINED, cycle.code, {"awaited": [awaited_plan(plan) for plan in plans]})
 
 
 def _give_dates(
