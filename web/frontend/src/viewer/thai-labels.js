@@ -6,6 +6,7 @@ import { DEFAULT_LABEL_SIZE } from "bpmn-js/lib/util/LabelUtil";
 
 const THAI = /[\u0E00-\u0E7F]/;
 const [BESIDE_ICON, SMALLEST] = [12, 10];
+const LINE = 1.4; // a tone over a vowel stays clear of the letters of the line above
 const WIDEST = 160; // of a label beside its shape
 const NEVER_FIRST = /^[\s.,;:!?)\]}”’ๆฯ/%-]+$/;
 const NEVER_LAST = /[([{“‘./]$/; // an abbreviation has no blanks: “ก.บ.จ.”
@@ -22,7 +23,7 @@ export function unbroken(text) {
 }
 
 function ThaiTextRenderer(config) {
-  TextRenderer.call(this, config);
+  TextRenderer.call(this, { ...config, defaultStyle: { lineHeight: LINE, ...config?.defaultStyle } });
   const { createText, getDimensions, getExternalLabelBounds, getTextAnnotationBounds } = this;
   const widthOf = (line, style) => getDimensions(line, { box: { width: 100_000, height: 0 }, padding: 0, style }).width;
 
@@ -51,7 +52,7 @@ function ThaiTextRenderer(config) {
       const now = { ...full, fontSize };
       const lines = linesOf(text, width, now);
       // Other editors draw what stands beside a shape with smaller letters; inside, large ones leave the upper corner to the icon.
-      const height = isBeside ? box.height * 1.25 : fontSize > BESIDE_ICON ? box.height * 0.57 : box.height - padding;
+      const height = isBeside ? box.height * (LINE + 0.05) : fontSize > BESIDE_ICON ? box.height * 0.57 : box.height - padding;
       const hasRoom = lines.length * fontSize * full.lineHeight <= height && lines.every((line) => widthOf(line, now) <= width);
       if (hasRoom || (isBeside ? width >= WIDEST : fontSize <= SMALLEST)) {
         return { text: lines.join("\n"), options: { ...options, box: { ...box, width: width + 2 * padding }, style: { ...style, fontSize } } };
