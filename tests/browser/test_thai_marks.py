@@ -53,7 +53,7 @@ def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page) -> None
         desk.goto(f"{site}/tasks")
         desk.get_by_role("link", name="ยกร่างแผน").first.click()
         desk.get_by_role("button", name="รับงานนี้").click()
-        expect(desk.get_by_label("บันทึกถึงผู้พิจารณา")).to_be_editable()
+        expect(desk.locator("textarea.form-control").first).to_be_editable()
         measured = [lost_rows(desk)]
         for path in (f"/cycles/{CYCLE}", "/deadlines/calendar"):
             desk.goto(f"{site}{path}")

@@ -208,7 +208,7 @@ def test_what_a_remark_says_is_told_by_its_row_and_ends_nothing_unasked(drafting
     browser.post(address, {**fields(seen), "act": "take"})
 
     assert "หมายเหตุที่ควรตรวจ 2 รายการ" in seen
-    assert "แถวที่ 2, นายก้อง สมมติ: กรุณาตรวจหมายเหตุ “ย้ายปีหน้า”" in seen
+    assert "แถวที่ 2, นายก้อง สมมติ: โปรดตรวจหมายเหตุ “ย้ายปีหน้า”" in seen
     assert "เป็นวันสุดท้ายในตำแหน่งหรือไม่" in seen
     with drafting.engine.reading() as read:
         (holder,) = holders_of(read.session, "province_strategy@TH-55", read.now)

@@ -86,7 +86,7 @@ def test_the_page_shows_workers_backlog_what_was_given_up_and_the_backups(
     page = office.browser("admin").get("/operations/health").text
 
     assert "มีโปรแกรมเบื้องหลังทำงานอยู่ 1 ตัว" in page
-    assert "ตัวจับเวลาและขั้นตอนของกระบวนการ" in page
+    assert "กำหนดเวลาและขั้นตอนของกระบวนการ" in page
     assert "ข้อความที่ส่งไม่สำเร็จ" in page
     assert "ไม่พบไฟล์สำรองข้อมูลบนเครื่องนี้" in page
     monkeypatch.setattr(health_page, "last_good", lambda _folder: dt.datetime(2026, 11, 23, 19, 15, tzinfo=dt.UTC))

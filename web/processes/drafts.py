@@ -190,7 +190,9 @@ def begin_draft() -> Response | tuple[str, int]:
         if base_id is None:
             return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
         definition = uow.deployments.get(base_id)
-        begun = uow.drafts.begin_from(base_id, title=title or definition.name or definition.key)
+        name = (definition.name or definition.key)[:160]
+        called = title or _("%(name)s (draft from version %(number)s)", name=name, number=definition.version)
+        begun = uow.drafts.begin_from(base_id, title=called)
         take_over_scenarios(uow, begun)
         return begun
 

@@ -78,7 +78,6 @@ STEPS: Final[dict[str, Piece]] = {
         '<bpmn:parallelGateway id="together" />',
     ),
     "call": _step(_l("Another process"), "call", '<bpmn:callActivity id="call" />'),
-    "decision": _step(_l("A decision by a table"), "decision", '<bpmn:businessRuleTask id="decision" />'),
     "part": _step(
         _l("A part with steps of its own"),
         "part",
@@ -100,7 +99,7 @@ STEPS: Final[dict[str, Piece]] = {
     "end": Piece(_l("The end of a way"), _FILE.format("end", '<bpmn:endEvent id="end" />').encode()),
 }
 """Single steps, of which something has still to be said."""
-PIECES: Final = STEPS | READY
+PIECES: Final = STEPS | READY | {"decision": STEPS["decide"]}  # forms may send it by either name
 EVENTS: Final = {
     EventKind.TIMER: _l("When some days are over"),
     EventKind.MESSAGE: _l("When a message comes"),

@@ -102,13 +102,14 @@ def names_beside(document: FormDocument, inside: str, without: str = "") -> set[
 def add_component(document: FormDocument, kind: str, label: str, inside: str, taken: Collection[str] = ()) -> str:
     """Put a new component of a kind into a form, and return its id; a decision brings the field for its reason.
 
-    Its answer gets a name that is not `taken`, which are those that other forms ask for.
+    Without a label it is called what it is. Its answer gets a name that is not `taken` by other forms.
     """
     made: Component = copy.deepcopy(dict(KINDS[kind].made))
     beside = names_beside(document, inside)
+    label = label or (_("Outcome") if kind == OUTCOME else str(KINDS[kind].label))
     if kind == "text":
         made["text"] = label
-    elif label:
+    else:
         made[label_place(made)] = label
     if kind == LIST:
         made["components"] = [{"type": "textfield", "key": "item", "label": _("Entry")}]

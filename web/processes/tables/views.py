@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import count
 from pathlib import PurePath
 from typing import Final
 
@@ -33,6 +32,7 @@ from web.processes.cells import TEXT
 from web.processes.diagrams import used_at
 from web.processes.known_values import KnownValue, known_in
 from web.processes.parts import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
+from web.processes.forms.names import made_name
 from web.processes.tables.acts import ACTS, Wish, left_out
 from web.processes.tables.page import TablePage, find_table, open_table_page
 from web.processes.tables.sent import column_for, mark_of, typed_grid
@@ -143,7 +143,7 @@ def begin_decision(draft_id: int) -> Answer:
     def begin(files: Files) -> Changes:
         nonlocal key
         taken = {PurePath(name).stem for name in files} | {one for name in files for one in _ids_in(files, name)}
-        key = next(made for number in count(1) if (made := f"decision_{number}") not in taken)
+        key = made_name(said["name"], taken)
         grids = DecisionGrids(new_decision(key, said["name"]))
         (empty,) = grids.grids()
         rule = GridRule(inputs=("",), outputs=("",))

@@ -70,7 +70,7 @@ export function messageFields(element, translate, choices) {
       },
       options: () => {
         const own = messages().map((each) => each.get("name")).filter((name) => name && !choices.messages.some(({ value }) => value === name));
-        const fresh = `message-${messages().length + 1}`;
+        const fresh = freeName(`${translate("Message")} ${getBusinessObject(element).name?.trim() || messages().length + 1}`, messages());
         return [NOTHING, ...choices.messages, ...own.map((name) => ({ value: name, label: name })), { value: fresh, label: translate("A new message") }];
       },
     },
@@ -89,6 +89,12 @@ export function messageFields(element, translate, choices) {
     options: () => [NOTHING, ...withPresent(choices.keys, subscription()?.get("correlationKey"))],
   });
   return fields;
+}
+
+function freeName(name, others) {
+  let free = name;
+  for (let number = 2; others.some((other) => other.get("name") === free); number++) free = `${name} (${number})`;
+  return free;
 }
 
 // Nothing where the element has just been taken out, and the panel does not know yet.

@@ -1,0 +1,66 @@
+"""Catalogue, diagrams, forms and letters use the one word that the glossary has for each thing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from functools import cache
+from pathlib import Path
+
+from web.catalogues import catalogue_files, read_catalogue
+
+ROOT = Path(__file__).resolve().parents[2]
+SHIPPED = (
+    "workflows/definitions/**/*.bpmn",
+    "workflows/definitions/**/*.form",
+    "workflows/plans/**/*.py",
+    "web/notifications/texts/*.th.txt",
+)
+QUOTED = re.compile(r"“([^”%{]*[ก-๙][^”%{]*)”")
+NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม", "ภาคอื่น", "ข้ามโดย"}  # a menu of iPhones, and parts of sentences
+
+
+@cache
+def _rules() -> list[tuple[str, list[str], list[str]]]:
+    """Return each word of the glossary with those that it replaces, and the phrases in which these may stand."""
+    table = (ROOT / "docs" / "glossary.md").read_text("utf-8").split("\n## ")[1]
+    rows = [line.split("|")[2:5] for line in table.splitlines() if line.startswith("|")][2:]
+    return [(word.strip(), re.findall("[ก-๙]+", never), re.findall("[ก-๙]+", but)) for word, never, but in rows]
+
+
+@cache
+def _catalogue() -> list[str]:
+    said = [message.string for path in catalogue_files() for message in read_catalogue(path) if message.id]
+    return [str(text) for one in said for text in (one if isinstance(one, (list, tuple)) else [one])]
+
+
+def _shipped() -> Iterator[str]:
+    for pattern in SHIPPED:
+        paths = sorted(ROOT.glob(pattern))
+        assert paths, pattern
+        for path in paths:
+            yield from (line.strip() for line in path.read_text("utf-8").splitlines() if not line.isascii())
+
+
+def _wrong(text: str) -> Iterator[str]:
+    for word, never, allowed in _rules():
+        rest = text
+        for phrase in allowed:
+            rest = rest.replace(phrase, " ")
+        yield from (f"{word}, not {other}: {text}" for other in never if other in rest)
+
+
+def test_no_text_has_a_second_word_for_a_thing() -> None:
+    assert [told for text in (*_catalogue(), *_shipped()) for told in _wrong(text)] == []
+
+
+def test_a_second_word_is_found_beside_a_phrase_in_which_it_may_stand() -> None:
+    assert list(_wrong("คุณภาพของแผน")) == []
+    assert list(_wrong("คุณภาพของคุณ")) == ["ท่าน, not คุณ: คุณภาพของคุณ"]
+    assert [told.split(":")[0] for told in _wrong("เกตเวย์")] == ["ทางแยก, not เกตเวย์"]
+
+
+def test_a_page_tab_or_field_that_a_text_names_is_called_so() -> None:
+    names = {*_catalogue(), *NO_NAMES_OF_OURS, *re.findall('"([^"]*)"', "\n".join(_shipped()))}
+
+    assert [(name, text) for text in _catalogue() for name in QUOTED.findall(text) if name not in names] == []
