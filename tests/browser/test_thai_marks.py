@@ -22,7 +22,7 @@ SELECT = """() => {
   const { modeler } = window.saanphaenEditor;
   const step = modeler.get("elementRegistry").get("survey");
   modeler.get("canvas").zoom(1);
-  modeler.get("canvas").viewbox({ ...modeler.get("canvas").viewbox(), x: step.x - 300, y: step.y - 200 });
+  modeler.get("canvas").viewbox({ ...modeler.get("canvas").viewbox(), x: step.x - 450, y: step.y - 200 });
   modeler.get("selection").select(step);
 }"""
 MENU = """() => {

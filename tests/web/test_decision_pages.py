@@ -36,7 +36,7 @@ def _files(office: Office) -> dict[str, bytes]:
 
 
 def _grid(office: Office) -> Grid:
-    (grid,) = DecisionGrids(_files(office)["decision_1.dmn"]).grids()
+    (grid,) = DecisionGrids(_files(office)["ผู้ลงนาม.dmn"]).grids()
     return grid
 
 
@@ -231,11 +231,11 @@ def test_a_step_gets_its_new_table_which_then_stays(admin: Browser, office: Offi
 
     asked = {"v:name": "ผู้ลงนาม", "v:asks": "budget", "v:answers": "ระดับ", "step": step, "file": "plan.bpmn"}
     begun = admin.post(f"{draft}/decisions", asked)
-    kept = admin.post(f"{draft}/decisions/remove", {"name": "decision_1.dmn"})
+    kept = admin.post(f"{draft}/decisions/remove", {"name": "ผู้ลงนาม.dmn"})
 
     steps = {found.name: found for found in DiagramSteps(_files(office)["plan.bpmn"]).steps()}
     assert begun.status_code == 303
-    assert steps["ใครลงนาม"].settings["decision"] == "decision_1"
+    assert steps["ใครลงนาม"].settings["decision"] == "ผู้ลงนาม"
     assert kept.status_code == 422
     assert "ใครลงนาม" in kept.text
     assert "แก้ไขตารางของขั้นตอนนี้" in admin.get(added).text

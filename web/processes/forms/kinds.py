@@ -106,7 +106,7 @@ def add_component(document: FormDocument, kind: str, label: str, inside: str, ta
     """
     made: Component = copy.deepcopy(dict(KINDS[kind].made))
     beside = names_beside(document, inside)
-    label = label or (_("Outcome") if kind == OUTCOME else str(KINDS[kind].label))
+    label = label or (_("Outcome decided") if kind == OUTCOME else str(KINDS[kind].label))
     if kind == "text":
         made["text"] = label
     else:

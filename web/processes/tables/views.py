@@ -30,9 +30,9 @@ from web.page_forms import choice_field, choices, page_form, schema, text_field
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.cells import TEXT
 from web.processes.diagrams import used_at
+from web.processes.forms.names import made_name
 from web.processes.known_values import KnownValue, known_in
 from web.processes.parts import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
-from web.processes.forms.names import made_name
 from web.processes.tables.acts import ACTS, Wish, left_out
 from web.processes.tables.page import TablePage, find_table, open_table_page
 from web.processes.tables.sent import column_for, mark_of, typed_grid
