@@ -16,6 +16,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web import labels
+from web.folding import repeats
 from web.texts import install_texts, language
 from web.typed_text import as_typed, told_too_long
 from workflows import calendar
@@ -257,6 +258,7 @@ def install_formatting(app: Flask) -> None:
         long_date=long_date,
         weekday_date=weekday_date,
         date_time=date_time,
+        repeats=repeats,
         clock_time=clock_time,
         number=number,
         as_typed=as_typed,

@@ -80,7 +80,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
             keys(page, "Tab")
             page.keyboard.insert_text(SAID)
         page.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้อง")
-        assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 75, "two lines of text a row"
+        assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 60, "one line for a row"
         assert flaws(page) == []
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
@@ -90,7 +90,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(rows).to_have_count(12)
         expect(rows.first.get_by_text("ข้อ ๒")).to_have_css("font-weight", "400")
         rows.nth(2).get_by_role("radio", name="ไม่รับ").press("Space")
-        page.get_by_role("group", name="ตอบหลายข้อพร้อมกัน").get_by_role("radio").first.press("Space")
+        page.get_by_role("group", name="ตอบหลายข้อพร้อมกัน").get_by_role("combobox").press("ArrowDown")
         with page.expect_navigation():
             keys(page, "Tab", "Tab", "Enter")
         expect(rows.locator("[value=accepted]:checked")).to_have_count(11)

@@ -30,6 +30,7 @@ LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in File
 LEFT_BY: Final = {
     "notifications.follow": LEFT_BY_FOLLOWING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
+    "plans.returns.download": LEFT_BY_DOWNLOADING,
     "feeds.feed": {("note_address", "used_at")},
 }
 

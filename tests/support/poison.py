@@ -84,6 +84,7 @@ COLUMNS: Final = {
     "plan_sending": ("reason",),
     "plan_step": ("name",),
     "plan_file": ("name",),
+    "plan_return_file": ("name",),
     "plan_invitation": ("name",),
     "plan_attendance": ("name",),
     "plan_observation": ("text", "proof"),

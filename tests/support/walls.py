@@ -37,7 +37,7 @@ from workflows.organization.models import Absence, Holding
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.units import add_unit
 from workflows.plans import copies, documents, files
-from workflows.plans.models import Document, Observation
+from workflows.plans.models import DataReturn, Document, Observation, ReturnFile
 from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
 from workflows.repairs import Sent, ask_for_act, ask_for_repair
 
@@ -271,6 +271,12 @@ def _plans(world: Walls) -> None:
                 session, document, kept, name=f"{name}.pdf", role=FileRole.PLAN, edition=edition, actor=SYSTEM, now=now
             )
             world.files[name] = file.id
+            office = {"document_id": document.id, "unit": f"{document.unit}-office"}
+            said = {"role": "agency_head", "name": name, "summary": "", "needs": "", "source": "", "returned_at": now}
+            same = ("id", "name", "media_type", "size", "sha256", "uploaded_at", "uploaded_by", "capacity")
+            session.add_all(
+                [DataReturn(**office, **said), ReturnFile(**office, **{key: getattr(file, key) for key in same})]
+            )
             if frozen:
                 documents.seal(session, edition, EditionState.DECIDED, now=now)
         for name, key in (("open", LAMPANG), ("neighbour", LAMPHUN), ("far", KRABI)):

@@ -6,7 +6,6 @@ from collections.abc import Mapping
 
 import pytest
 
-import engine
 from tests.support.task_forms import TODAY, typed
 from web.task_forms import BoundForm, TaskForm, parse_form
 from workflows.definitions import bundle
@@ -26,9 +25,16 @@ KNOWN = {
 }
 
 
+def evaluate(text: str, scope: Mapping[str, object]) -> object:
+    """Enough for the sources of these forms: a path of names."""
+    name, _dot, rest = text.partition(".")
+    found = scope.get(name)
+    return evaluate(rest, found) if rest and isinstance(found, Mapping) else found
+
+
 def shipped(name: str) -> TaskForm:
     schema = parse_form(bundle("consultation")[f"consultation-{name}.form"])
-    return TaskForm(schema, evaluate=engine.evaluate, today=TODAY)
+    return TaskForm(schema, evaluate=evaluate, today=TODAY)
 
 
 def minutes(more: Mapping[str, str | list[str]]) -> BoundForm:

@@ -209,6 +209,12 @@ ROUTES: Final[tuple[Route, ...]] = (
             *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
             *seen_lines(Thing.FINISHED_PLAN), line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
         ), trace=_l("Who reads a file is written down.")),
+        Route("GET", "plans.returns.download", _l("A file that an office sent with its data"), (
+            # The office that has sent it reads its own.
+            *(line(thing, PROVINCE, Answer.UNKNOWN) for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
+            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
+            line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        ), trace=_l("Who reads a file is written down.")),
         Route("GET", "plans.readers.index", _l("Who has read the files of a plan"), (
             *written_lines(
                 {

@@ -86,6 +86,8 @@ TASKS: Final[tuple[Route, ...]] = (
         own=Answer.YES, open_=Answer.YES, colleague=Answer.CONFLICT, next_step=Answer.FORBIDDEN,
         finished=Answer.CONFLICT,
     )),
+    Route("POST", "plans.returns.attach", _l("Attach files to the data of one's own task"), _NOT_KEPT),
+    Route("POST", "plans.returns.detach", _l("Take a file out of the data of one's own task"), _NOT_KEPT),
     Route("GET", "tasks.ask_take_back", _l("Ask whether a finished task can be taken back"), _READ_TASK),
     Route("POST", "tasks.take_back", _l("Take back what one has finished"), _NOT_KEPT),
     Route("POST", "tasks.unite", _l("Put the plans that wait for one's body into one task"), _NOT_KEPT),

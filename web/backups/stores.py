@@ -117,9 +117,14 @@ def proof(connection: Connection, tell: Tell) -> tuple[AuditState, tuple[AuditFi
 
 def named_files(connection: Connection) -> frozenset[str]:
     """Return the hashes of all uploaded files that the database names."""
-    if "plan_file" not in inspect(connection).get_table_names():
-        return frozenset()
-    return frozenset(connection.execute(text("SELECT DISTINCT sha256 FROM plan_file")).scalars())
+    there = inspect(connection).get_table_names()
+    asked = {
+        "plan_file": "SELECT DISTINCT sha256 FROM plan_file",
+        "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
+    }
+    return frozenset(
+        found for name, query in asked.items() if name in there for found in connection.scalars(text(query))
+    )
 
 
 def sha256_of(path: Path) -> str:

@@ -8,14 +8,17 @@ from web.plans.beside import register
 from web.plans.circulars import circular_panel
 from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
+from web.plans.invitation_letter import letter_panel
 from web.plans.notice import notice_panel
 from web.plans.observations import remarks
 from web.plans.readers import readers
+from web.plans.return_files import attached_panel, returns
 from web.plans.views import blueprint
 
 blueprint.register_blueprint(files)
 blueprint.register_blueprint(remarks)
 blueprint.register_blueprint(readers)
+blueprint.register_blueprint(returns)
 
 
 def install_panels(panels: Panels) -> None:
@@ -25,6 +28,8 @@ def install_panels(panels: Panels) -> None:
     panels.add_panel(dossier_panel, order=6)
     panels.add_panel(circular_panel, order=6)
     panels.add_panel(notice_panel, order=2)
+    panels.add_panel(letter_panel, order=2)
+    panels.add_panel(attached_panel, order=9)
     panels.add_row_notes(dossier_rows)
 
 

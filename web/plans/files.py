@@ -40,7 +40,7 @@ from workflows.plans.commands import Uploaded
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.files import get_file
-from workflows.plans.models import Document, PlanFile
+from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.reach import reader_of, reads_files
 from workflows.plans.reading import ReadingWay, keep_reading
@@ -129,7 +129,12 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
         reader = reader_of(current_user.actor.capacity, document)
         if not reads_files(read.session, document, file.edition_id, reader):
             raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
-        name, media_type, size, sha256 = file.name, file.media_type, file.size, file.sha256
+    return answer_file(file)
+
+
+def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
+    """Answer the bytes of a file to somebody who may read it."""
+    name, media_type, size, sha256 = file.name, file.media_type, file.size, file.sha256
     shown = media_type == PDF and request.args.get("show") == "1"
     bytes_of = composition().files.open(sha256)
     try:
@@ -140,7 +145,7 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     answer = send_file(bytes_of, mimetype=media_type, conditional=False, etag=False)
     answer.set_etag(sha256)
     answer.content_length = size
-    answer.headers["Content-Disposition"] = _disposition(name, file_id, media_type, shown=shown)
+    answer.headers["Content-Disposition"] = _disposition(name, file.id, media_type, shown=shown)
     answer.headers["Content-Security-Policy"] = PDF_POLICY if shown else SAVED_POLICY
     answer.headers["Cache-Control"] = "no-store"  # what may be cached for a year are our own scripts and styles
     answer.headers.pop("Expires", None)
@@ -181,7 +186,7 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     return redirect(_back(key), code=303)
 
 
-def _write_down(file: PlanFile, way: ReadingWay) -> None:
+def _write_down(file: PlanFile | ReturnFile, way: ReadingWay) -> None:
     """Write down that somebody reads a file, in a transaction of its own; nobody reads one that cannot be told."""
     if request.method == "HEAD":
         return

@@ -37,6 +37,11 @@ class Happening:
     left_out: LeftOutView | None = None  # nobody has decided
     weighty: bool = False  # a decision, a submission, a publication
 
+    @property
+    def alike(self) -> str:
+        """What it has in common with its repeats; what was decided, said or sent on stands by itself."""
+        return "" if self.weighty or self.outcome or self.comment or self.edition else self.text
+
 
 def history_of(page: PlanPage, calendar: Sequence[DueView], submissions: Sequence[HandedIn]) -> list[Happening]:
     """Return what has happened, the latest first."""

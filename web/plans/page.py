@@ -11,6 +11,7 @@ from flask import render_template
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 
 from engine import Task, TaskFilter
 from web.composition import Reading, composition, directory
@@ -36,6 +37,7 @@ from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
 from workflows.plans.queries.registers import EditionView
 from workflows.plans.reach import Reader, reader_of
+from workflows.plans.return_files import sent_to
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, Level, ObservationState
 from workflows.plans.visibility import sees_plan
 
@@ -213,6 +215,7 @@ def render_page(
         shown=shown,
         happenings=history_of(view.page, view.dates, view.submissions) if "history" in codes else [],
         most=MOST_HAPPENINGS,
+        sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
         runs=runs,
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,

@@ -177,6 +177,8 @@ def told_refusal(refused: FileRefused, name: str) -> str:
     size = file_size(limit) if isinstance(limit, int) else ""
     if reason == "too_large":
         return str(_("“%(name)s” is larger than %(size)s. Save it smaller, or divide it.", name=name, size=size))
+    if reason == "many":
+        return str(_("At most %(num)s files can be attached. Take some out, or join them into one.", num=limit))
     if reason == "quota":
         told = _("The files of this plan may be %(size)s together, and with these they would be more.", size=size)
         return f"{told} {_('Take out what is no longer needed, or save the files smaller.')}"

@@ -245,6 +245,12 @@ INVENTORY: Final = (
         ),
     ),
     _table("plan_file", Way.BY_LAW, "plain:role,media_type,sha256,capacity text:name person:uploaded_by", _RECORD),
+    _table(
+        "plan_return_file",
+        Way.BY_LAW,
+        "plain:unit,media_type,sha256,capacity text:name person:uploaded_by",
+        ("the files that an agency sent with its data", OFFICE, "the agency; the unit that makes the plan", ARCHIVED),
+    ),
     _table("plan_edition", Way.BY_LAW, "plain:state,hash,capacity text:note person:created_by", _RECORD),
     _table(
         "plan_enclosure_rule",

@@ -40,6 +40,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "note_wording": _l("Texts of messages that were changed"),
     "plan_file_read": _l("Files that were read"),
     "plan_file": _l("Files that were added"),
+    "plan_return_file": _l("Files sent with the data"),
     "plan_edition": _l("Editions that were begun"),
     "plan_enclosure_rule": _l("Files that steps ask for"),
     "plan_sending": _l("Editions that were sent on"),

@@ -21,6 +21,7 @@ from web.processes.told_data import ToldData, ToldLine, told_data
 from web.repair_words import done_words, history_details
 from web.run_words import KINDS
 from web.variables import described
+from workflows.organization.directory import split_capacity
 
 _QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
 """What stands in the line itself, and numbers of rows, which tell people nothing."""
@@ -45,6 +46,7 @@ class RunLine:
     comment: str
     more: ToldData
     hash: str
+    alike: str  # with the lines that repeat it for other offices
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +101,8 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS)
     about = _BY_HAND[entry.kind](entry.details, known.steps) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
+    step = known.steps.get(entry.element_id or "", "")
+    is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
     return RunLine(
         seq=entry.seq,
         at=entry.at,
@@ -108,14 +112,15 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
         hash=entry.hash,
+        alike=f"{text}: {step}" if step and is_plain else "",
     )
 
 
 def _place(entry: HistoryEntry, known: _Known) -> str:
-    """Return the step; where no person wrote the line also whose task it is: side by side several have one name."""
+    """Return the step, and whose task it is unless they wrote the line: side by side several have one name."""
     step = known.steps.get(entry.element_id or "", entry.element_id or "")
-    groups = known.holders.get(str(entry.details.get("task")), ()) if entry.actor == SYSTEM.id else ()
-    offices = ", ".join(known.offices[group] for group in groups)
+    groups = known.holders.get(str(entry.details.get("task")), ())
+    offices = "" if split_capacity(entry.capacity)[0] in groups else ", ".join(known.offices[group] for group in groups)
     return " · ".join(part for part in (step, offices) if part)
 
 

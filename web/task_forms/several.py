@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
 from flask_babel import gettext as _
@@ -38,8 +39,9 @@ def answer_several(tree: Tree, typed: Raw) -> tuple[Raw, dict[str, Filled]]:
 
 
 def common_fields(parent: Field) -> list[Field]:
-    """Return the inputs in which the common answer is given."""
-    return [child.in_row(parent, TOGETHER) for child in parent.children if child.has_value]
+    """Return the inputs in which the common answer is given; a choice among them can be emptied again."""
+    asked = (child.in_row(parent, TOGETHER) for child in parent.children if child.has_value)
+    return [replace(entry, type=FieldType.SELECT) if entry.type is FieldType.RADIO else entry for entry in asked]
 
 
 def _put(node: Node, now: dict[str, Sequence[str]]) -> Filled:

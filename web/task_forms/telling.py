@@ -36,14 +36,17 @@ def told(bound: BoundForm) -> list[tuple[str, str]]:
         row = rows.get(id(control))
         if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
             continue  # it names the others
-        texts = _texts(control)
-        if texts:
-            chosen = {option.code: option.label for option in control.options}
-            words = _day(texts) if control.field.type is FieldType.DATETIME else ""
+        if said := said_in(control):
             label = control.field.label or control.field.key
-            said = words or " ".join(chosen.get(text, text) for text in texts)
             lines.append((f"{row.row_name}: {label}" if row is not None else label, said))
     return lines
+
+
+def said_in(control: Control) -> str:
+    """Return what one field holds, in words."""
+    texts, chosen = _texts(control), {option.code: option.label for option in control.options}
+    words = _day(texts) if control.field.type is FieldType.DATETIME else ""
+    return words or " ".join(chosen.get(text, text) for text in texts)
 
 
 def _texts(control: Control) -> list[str]:

@@ -25,6 +25,7 @@ from web.known_days import days_of_task
 from web.panels import Panel, Subject
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
+from web.tasks.answers import Answers, answers_of
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
@@ -76,7 +77,7 @@ class TaskPageView:
     conflict: str = ""
     in_the_way: Sequence[str] = ()  # why the task was not finished
     kept: list[tuple[str, str]] = field(default_factory=list)
-    answers: Sequence[tuple[str, str]] = ()  # with what it was finished, for whoever does such work
+    answers: Answers | None = None  # with what it was finished, for whoever does such work
     recorded: RecordedInTask | None = None  # what a body has decided in it
     withdrawn: str = ""  # why it is no longer needed
 
@@ -173,7 +174,7 @@ def build_page(
         offered=offered,
         lacking=lacking_of(read, task, form) if is_mine else None,
         can_take_back=_can_take_back(read, user, task),
-        answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else (),
+        answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else None,
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
         withdrawn=why_withdrawn(read, task),
@@ -187,11 +188,10 @@ def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
         row.note = notes.get(str(row.base["plan_key"]), "")
 
 
-def _answers(read: Reading, task: Task) -> list[tuple[str, str]]:
-    """Return with what a task was finished, as label and text."""
+def _answers(read: Reading, task: Task) -> Answers | None:
     given = given_in(read, task)
     form = _readable(read, task) if given is not None else None
-    return told(form.answered({**task.variables, **given})) if form and given is not None else []
+    return answers_of(form.answered({**task.variables, **given})) if form and given is not None else None
 
 
 def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
@@ -283,7 +283,7 @@ def _own_panels(read: Reading, task: Task) -> list[Panel]:
             "history",
             str(_("What has happened")),
             "tasks/_panel_history.html",
-            {"lines": read_history(read, task.instance_id, names)},
+            {"history": read_history(read, task.instance_id, names)},
             open=True,
         ),
         Panel(

@@ -16,7 +16,7 @@ from workflows.files.store import StoredFile
 from workflows.plans.documents import ensure_draft, files_changed
 from workflows.plans.enclosures import INVITING
 from workflows.plans.errors import EditionFrozen, PlanNotFound
-from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending, Step
+from workflows.plans.models import Decision, Document, Edition, PlanFile, ReturnFile, Sending, Step
 from workflows.plans.states import FileRole, StepState
 
 
@@ -145,9 +145,9 @@ def ensure_room(session: Session, document: Document, *, coming: int, quota: int
 
 
 def unused_of(session: Session, hashes: Sequence[str]) -> frozenset[str]:
-    """Return those of some hashes to which no file of any plan refers."""
-    used = session.scalars(select(PlanFile.sha256).where(PlanFile.sha256.in_(hashes)))
-    return frozenset(hashes) - frozenset(used)
+    """Return those of some hashes to which no file of any plan, or of its data, refers."""
+    used = (select(kind.sha256).where(kind.sha256.in_(hashes)) for kind in (PlanFile, ReturnFile))
+    return frozenset(hashes).difference(*map(session.scalars, used))
 
 
 def get_file(session: Session, file_id: int) -> PlanFile:

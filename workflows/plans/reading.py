@@ -11,7 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.plans.models import FileRead, PlanFile
+from workflows.plans.models import FileRead, PlanFile, ReturnFile
 
 ONE_READING: Final = dt.timedelta(hours=1)
 """Parts that a reader of PDF asks for within this time belong to the look that began it."""
@@ -26,7 +26,7 @@ class ReadingWay(StrEnum):
 
 
 def keep_reading(
-    session: Session, file: PlanFile, *, way: ReadingWay, goes_on: bool, actor: Actor, now: dt.datetime
+    session: Session, file: PlanFile | ReturnFile, *, way: ReadingWay, goes_on: bool, actor: Actor, now: dt.datetime
 ) -> None:
     """Record that somebody reads a file; a part that goes on with a reading of the last hour is none of its own."""
     if goes_on and _has_begun(session, file, way, actor, now):
@@ -56,10 +56,11 @@ def readings_of(
     return session.scalars(query.order_by(FileRead.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
 
 
-def _has_begun(session: Session, file: PlanFile, way: ReadingWay, actor: Actor, now: dt.datetime) -> bool:
+def _has_begun(session: Session, file: PlanFile | ReturnFile, way: ReadingWay, actor: Actor, now: dt.datetime) -> bool:
     begun = select(FileRead.id).where(
         FileRead.person_id == actor.id,
         FileRead.file_id == file.id,
+        FileRead.sha256 == file.sha256,
         FileRead.way == way,
         FileRead.at > now - ONE_READING,
     )

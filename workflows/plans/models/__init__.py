@@ -10,6 +10,7 @@ from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Obser
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending
 from workflows.plans.models.enclosure import EnclosureRule
 from workflows.plans.models.reading import FileRead
+from workflows.plans.models.returned import ReturnFile
 from workflows.plans.models.step import Step
 
 __all__ = [
@@ -33,6 +34,7 @@ __all__ = [
     "Observation",
     "Opinion",
     "PlanFile",
+    "ReturnFile",
     "Sending",
     "Setting",
     "Step",

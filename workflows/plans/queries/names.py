@@ -79,8 +79,7 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
     ).all()
     verdicts = verdicts_on(session, document, found)
     return [
-        (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]} · {edition.hash[:12]}")
-        for edition in found
+        (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]}") for edition in found
     ]
 
 

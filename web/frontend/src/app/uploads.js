@@ -12,6 +12,11 @@ export function startUploads(htmx) {
     { capture: true },
   );
 
+  // A file that is chosen and not sent would be left behind by the form beside it.
+  document.addEventListener("change", ({ target }) => {
+    if (target.matches("[data-upload-at-once] [type=file]") && target.files.length > 0) target.form.requestSubmit();
+  });
+
   document.addEventListener("htmx:xhr:progress", (event) => {
     const form = event.target.closest?.("form[data-upload]");
     if (!form) return;

@@ -1,0 +1,139 @@
+"""What goes with an agency's data, what the signer of an invitation sees, and what is read of it all afterwards."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.test_acts_that_others_feel import begin, filled
+from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft
+from web.backups.stores import named_files
+from workflows.organization.offices import add_office
+from workflows.organization.roles import UnitKind
+from workflows.plans import return_files
+from workflows.plans.files import unused_of
+from workflows.plans.models import FileRead, ReturnFile
+
+SCRIPT = {"HX-Request": "true"}
+SAID = {"v:summary": "ผลผลิตลำไย", "v:source": "สำรวจปี 2568"}
+
+
+@pytest.fixture
+def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(database_url, tmp_path / "files")
+    yield product
+    product.close()
+
+
+def words(page: str, path: str) -> list[str]:
+    return [" ".join(found.text_content().split()) for found in html.fromstring(page).xpath(path)]
+
+
+def at(product: Product, position: str) -> Browser:
+    return product.browser(product.holder(position).actor.id, position)
+
+
+def attach(browser: Browser, task: str, name: str, content: bytes = A_PDF) -> tuple[int, str]:
+    sent = {"file": (io.BytesIO(content), name)}
+    answer = browser.post(f"/plans/data/{task}/attach", sent, content_type="multipart/form-data", headers=SCRIPT)
+    return answer.status_code, answer.text
+
+
+def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
+    product: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(return_files, "MOST_FILES", 2)
+    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    own, theirs, *_rest = (one for one in product.engine.tasks(business_key=key) if one.element_id == "return_data")
+    agency, other, planner = (
+        at(product, one) for one in (own.candidate_groups[0], theirs.candidate_groups[0], PLANNER)
+    )
+    assert attach(agency, own.id, "ก่อนรับงาน.pdf")[0] == 403
+    agency.post(f"/tasks/{own.id}/claim")
+    other.post(f"/tasks/{theirs.id}/claim")
+
+    sent = [attach(agency, own.id, name)[0] for name in ("ผิด.pdf", "ลำไย.pdf", "ลำไย.pdf", "เกิน.pdf")]
+    assert sent == [200, 200, 200, 422]
+    assert attach(other, theirs.id, "ปลอม.pdf", b"no document")[0] == 422
+    page = html.fromstring(agency.get(f"/tasks/{own.id}").text)
+    wrong, right = page.xpath('//input[@name="attached"]/@value')
+    address = f"/plans/{key}/data/{right}"
+    assert planner.get(address).status_code == 404, "it is not sent yet"
+    other.post(f"/plans/data/{theirs.id}/detach", {"attached": right})
+    agency.post(f"/plans/data/{own.id}/detach", {"attached": wrong})
+    assert agency.post(f"/tasks/{own.id}/complete", SAID).status_code == 303
+
+    assert agency.post(f"/plans/data/{own.id}/detach", {"attached": right}).status_code == 409
+    closing = product.task(key, "close_collection").id
+    for reader, place in (
+        (planner, f"/plans/{key}?tab=data"),
+        (planner, f"/tasks/{closing}"),
+        (agency, f"/tasks/{own.id}"),
+    ):
+        assert words(reader.get(place).text, f'//a[contains(@href, "{key}/data/")]') == ["ลำไย.pdf"]
+    assert "ผลผลิตลำไย" in words(agency.get(f"/tasks/{own.id}").text, "//dd")
+    with planner.get(address) as answer:
+        assert answer.data == A_PDF
+    assert other.get(address).status_code == 404
+    assert "ลำไย.pdf" not in other.get(f"/plans/{key}?tab=data").text
+    with product.engine.reading() as read:
+        kept = read.session.scalars(select(ReturnFile.sha256)).one()
+        assert read.session.scalars(select(FileRead.name)).all() == ["ลำไย.pdf"]
+        assert unused_of(read.session, [kept]) == set()
+        assert kept in named_files(read.session.connection())
+
+
+def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_no_task(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    invited = [{"sector": sector, "name": name} for sector, name in (("civil", "กลุ่มผู้ใช้น้ำ"), ("local", "เทศบาล"))]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited * 2}
+    product.act(key, "plan_meeting", meeting | {"comment": "โปรดลงนามวันนี้"})
+
+    page = at(product, GOVERNOR).get(f"/tasks/{product.task(key, 'sign_invitation').id}").text
+    (letter,) = words(page, "//*[@data-letter]")
+    for said in ("แผนพัฒนาจังหวัดลำพูน", "12 มีนาคม 2569 ณ หอประชุม", "ฉบับที่ 1", "ผู้ว่าราชการจังหวัดลำพูน", "โปรดลงนามวันนี้"):
+        assert said in letter
+    assert words(page, "//*[@data-letter]//li") == ["เทศบาล", "กลุ่มผู้ใช้น้ำ"]
+
+    product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    planner, task = begin(product, key, "hold_meeting", PLANNER)
+    minutes = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "สรุป", "v:attendance:s1:status": "absent"}
+    assert planner.post(f"/tasks/{task}/complete", minutes).status_code == 303
+    assert not {"hold_meeting", "answer", "amend_draft"} & set(product.open(key))
+    done = planner.get(f"/tasks/{task}").text
+    assert words(done, '//section[starts-with(@aria-labelledby, "answers")]//td[3]') == ["มา", "ไม่มา"]
+
+    for shown in (page, done, planner.get(f"/plans/{key}?tab=history").text):
+        hashes = html.fromstring(shown).xpath('//*[@class="hash"]')
+        assert {one.xpath("string(ancestor::details[1][not(@open)]/summary/text())") for one in hashes} == {"หลักฐาน"}
+
+
+def test_history_names_every_office_and_folds_what_repeats(product: Product) -> None:
+    with product.engine.unit_of_work() as uow:
+        for number in range(4):
+            add_office(uow.session, LAMPHUN, kind=UnitKind.AGENCY, name_th=f"สำนักงานสมมติที่ {number}")
+    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    asked = [one for one in product.engine.tasks(business_key=key) if one.element_id == "return_data"]
+    for task in asked:
+        if "-51-A" not in task.candidate_groups[0] or task.candidate_groups[0].endswith("AGRI"):  # somebody holds it
+            product.engine.complete(task.id, {"summary": "ข้อมูล"}, product.holder(task.candidate_groups[0]).actor)
+    planner = at(product, PLANNER)
+
+    beside = planner.get(f"/tasks/{product.task(key, 'close_collection').id}").text
+    for page in (beside, planner.get(f"/plans/{key}?tab=history").text):
+        assert words(page, "//li[@data-repeats]/details[not(@open)]/summary") == [f"{asked[0].name} · 3 รายการ"]
+        assert len({line.rpartition(" · ")[2] for line in words(page, "//li[@data-repeats]//li")}) == 3
+    waiting = words(beside, '//ol[@class="timeline"]/li/details/ul/li')
+    assert len(waiting) == len(asked)
+    assert "สำนักงานสมมติที่ 3" in waiting

@@ -1,0 +1,27 @@
+"""The files that an agency sends with its data."""
+
+from __future__ import annotations
+
+from sqlalchemy import ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import BIG, Key, Moment, Ref, Txt
+
+
+class ReturnFile(Base):
+    """A file of one agency's data; it is no part of the plan, and its bytes stand under their SHA-256."""
+
+    __tablename__ = "plan_return_file"
+    __table_args__ = (Index("ix_plan_return_file_document_id", "document_id", "unit"),)  # of a plan, of one agency
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    unit: Mapped[Txt]
+    name: Mapped[Txt]
+    media_type: Mapped[Txt]
+    size: Mapped[int] = mapped_column(BIG)
+    sha256: Mapped[Txt] = mapped_column(index=True)  # whether any file still has these bytes
+    uploaded_at: Mapped[Moment]
+    uploaded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
