@@ -20,7 +20,7 @@ from web.folding import repeats
 from web.texts import install_texts, language
 from web.typed_text import as_typed, told_too_long
 from workflows import calendar
-from workflows.calendar import BANGKOK, buddhist_year, end_of
+from workflows.calendar import BANGKOK, buddhist_year, came_late, end_of
 
 _ONE_WORD = re.compile(r"[^\s\x00-\x1f\x7f\\]+")
 _BARE_HOST = re.compile(r"[\w-]+(?:\.[\w-]+)+(?:/[^\s\\]*)?")
@@ -156,17 +156,38 @@ def end_of_week(now: dt.datetime) -> dt.date:
     return today + dt.timedelta(days=6 - today.weekday())
 
 
-def due_chip(due: dt.datetime | None, now: dt.datetime, working_days: int | None = None) -> DueChip:
-    """Return the chip of a due date; `working_days` is the count between today and the due day, both ways positive."""
+def due_chip(
+    due: dt.datetime | None, now: dt.datetime, working_days: int | None = None, came: dt.datetime | None = None
+) -> DueChip:
+    """Return the chip of a due date; `working_days` is the count between today and `late_from`, both ways positive."""
     if due is None:
         return DueChip(_("no due date"), "plain", "calendar-event", "")
+    if came_late(due, came):
+        return DueChip(came_late_words(working_days or 0), "due", "clock", _due_title(due))
     # A list shows few due moments many times.
     return _due_chip(due, (bangkok_date(due) - bangkok_date(now)).days, working_days, language(), late=due <= now)
 
 
+def came_late_words(working_days: int) -> str:
+    """Return that a date had passed before its task came, with the working days since then."""
+    if not working_days:
+        return str(_("past its date before it came"))
+    return str(
+        ngettext(
+            "past its date before it came; here for %(num)d working day",
+            "past its date before it came; here for %(num)d working days",
+            working_days,
+        )
+    )
+
+
+def _due_title(due: dt.datetime) -> str:
+    return str(_("due %(date)s", date=f"{weekday_date(due)} {clock_time(due)}"))
+
+
 @lru_cache(maxsize=10_000)
 def _due_chip(due: dt.datetime, days: int, working_days: int | None, _language: str, *, late: bool) -> DueChip:
-    title = _("due %(date)s", date=f"{weekday_date(due)} {clock_time(due)}")
+    title = _due_title(due)
     count = abs(days) if working_days is None else working_days
     if late:
         if days == 0 or count == 0:
@@ -275,6 +296,7 @@ def install_formatting(app: Flask) -> None:
         told_too_long=told_too_long,
         month_names=month_names,
         due_chip=due_chip,
+        came_late_words=came_late_words,
         period=period,
         label=labels.label,
         labels=labels,

@@ -158,6 +158,7 @@ DELAY_CAUSES: dict[str, LazyString] = {
     "system": _l("A system or the line did not work"),
     "other": _l("Another cause"),
 }
+COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("The date had passed before the task came")}
 CLOCK_STATES: dict[str, LazyString] = {
     "running": _l("open"),
     "paused": _l("Paused by order"),

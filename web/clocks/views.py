@@ -34,6 +34,7 @@ from web.preferences import select_locale
 from web.sight import opens_task, visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema
+from workflows.calendar import late_from
 from workflows.clocks import ClockState, ClockView, find_clock, plan_ahead
 from workflows.clocks.errors import OrderRefused
 from workflows.clocks.orders import FURTHEST, Order, OrderKind, Orders
@@ -130,7 +131,9 @@ def _page(read: Reading, task: Task, clock: ClockView | None, bound: BoundForm |
         subject=subject,
         state=STATES[clock.state] if clock else "",
         now=read.now,
-        working_days=directory().day_counter(read.session, read.now)(clock.due, clock.unit) if clock else None,
+        working_days=directory().day_counter(read.session, read.now)(late_from(clock.due, clock.started_at), clock.unit)
+        if clock
+        else None,
         history=say_history(read, clock) if clock else [],
         ahead=[(when_words(step.days), at) for step, at in plan_ahead(read.session, clock, areas_of)] if clock else [],
         form=bound,

@@ -61,6 +61,7 @@ class Waiting:
     count: int
     due: dt.datetime | None
     working_days: int
+    came: dt.datetime
 
 
 @blueprint.get("")
@@ -198,5 +199,6 @@ def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
     found = []
     for (name, groups), same in together.items():
         first = min(same, key=lambda step: step.due or latest)
-        found.append(Waiting(name, groups, len(same), first.due, first.working_days_late or first.working_days_left))
+        days = first.working_days_late or first.working_days_left
+        found.append(Waiting(name, groups, len(same), first.due, days, first.opened_at))
     return sorted(found, key=lambda waiting: waiting.due or latest)

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from markupsafe import Markup
 
+from web import labels
 from web.assets import icon
 from web.formatting import short_date
 from workflows.plans.queries import BoardCell, CellState, Standing
@@ -52,22 +53,27 @@ class CellWords:
     """Says the cells of one page; what is the same is said once."""
 
     def __init__(self) -> None:
-        self._said: dict[tuple[CellState, int, dt.datetime | None], Said] = {}
+        self._said: dict[tuple[CellState, int, bool, dt.datetime | None], Said] = {}
         self._icons = {state: icon(name) for state, name in ICONS.items()}
 
     def __call__(self, cell: BoardCell) -> Said:
         """Return a cell in words."""
-        key = (cell.state, cell.working_days, cell.due if cell.state is CellState.UPCOMING else None)
+        key = (cell.state, cell.working_days, cell.came_late, cell.due if cell.state is CellState.UPCOMING else None)
         found = self._said.get(key)
         if found is None:
             head, text = _say(cell)
-            found = Said(cell.state.value.replace("_", "-"), self._icons.get(cell.state, Markup()), head, text)
+            looks = CellState.DUE_SOON if cell.came_late else cell.state
+            found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
             self._said[key] = found
         return found
 
 
 def _say(cell: BoardCell) -> tuple[str, str]:
     days = cell.working_days
+    if cell.came_late:
+        return _("Came late"), ngettext(
+            "here for %(num)d working day", "here for %(num)d working days", days
+        ) if days else ""
     said: dict[CellState, Callable[[], tuple[str, str]]] = {
         CellState.LATE: lambda: (_("Late"), _late(days)),
         CellState.DUE_SOON: lambda: (_("Due soon"), _left(days)),
@@ -78,6 +84,8 @@ def _say(cell: BoardCell) -> tuple[str, str]:
             ngettext("%(num)d working day late", "%(num)d working days late", days),
         ),
         CellState.LEFT_OUT: lambda: (_("Skipped"), _("by administrators")),
+        CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
+        CellState.REFUSED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.SKIPPED: lambda: (_("Not needed"), ""),
         CellState.UPCOMING: lambda: ("", short_date(cell.due) if cell.due is not None else ""),
         CellState.NONE: lambda: ("", ""),

@@ -52,14 +52,15 @@ class BoardWords:
                 yield None
             else:
                 count = cell.late if cell.lateness is Lateness.LATE else cell.open
-                yield _say(self._language, column, cell.lateness, cell.working_days, count)
+                yield _say(self._language, column, cell.lateness, cell.working_days, count, came_late=cell.came_late)
 
 
 @lru_cache(maxsize=20_000)
-def _say(_language: str, column: str, lateness: Lateness, days: int, count: int) -> Said:
+def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, *, came_late: bool) -> Said:
     head = icon(*_ICONS[lateness]) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
-    return Said(KINDS[lateness], head, str(ngettext("%(num)d step", "%(num)d steps", count)), query)
+    steps = str(ngettext("%(num)d step", "%(num)d steps", count))
+    return Said(KINDS[lateness], head, f"{steps} · {_('came late')}" if came_late else steps, query)
 
 
 def _days(lateness: Lateness, days: int) -> str:

@@ -122,7 +122,7 @@ def _rates(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
 def _causes(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
     rows = [
         (
-            labels.label(labels.DELAY_CAUSES, entry.cause) if entry.cause else _("No cause given yet"),
+            labels.label(labels.COUNTED_CAUSES, entry.cause) if entry.cause else _("No cause given yet"),
             entry.steps, entry.units, bangkok_date(entry.earliest_due),
         )
         for entry in sums_by_cause(read.session, extent, now=read.now)

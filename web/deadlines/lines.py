@@ -66,7 +66,7 @@ def lines_of(read: Reading, items: Sequence[WorkItem], *, acts: bool = True) -> 
                 owner=names.get(item.assignee, item.assignee) if item.assignee else "",
                 office=office,
                 last_act=_last_act(item, last.get(item.instance_id), names),
-                cause=labels.label(labels.DELAY_CAUSES, item.cause) if item.cause else "",
+                cause=labels.label(labels.COUNTED_CAUSES, item.cause) if item.cause else "",
                 reminded=short_date(item.reminded_at) if item.reminded_at is not None else "",
                 outlook=outlooks.get(item.clock_id),
                 is_reminded_today=item.reminded_at is not None and day_of(item.reminded_at) == day_of(read.now),

@@ -11,8 +11,8 @@ from web.deadlines.asking import Asked, days_off_of, own_extent
 from web.deadlines.cells import RateWords
 from web.deadlines.lines import lines_of
 from web.deadlines.views import blueprint, choices, place_name, place_title
+from web.labels import COUNTED_CAUSES
 from workflows.deadlines import Lateness, Rate, Wish, months_until, on_time_rates, sums_by_cause, worklist
-from workflows.deadlines.causes import Cause
 
 
 @blueprint.get("/rates")
@@ -47,7 +47,7 @@ def causes() -> str:
     """Show what late steps wait for, and those of one cause."""
     asked = Asked.from_query(request.args)
     cause = request.args.get("cause")
-    chosen = cause if cause in {"", *Cause} else None
+    chosen = cause if cause in {"", *COUNTED_CAUSES} else None
     with reading() as read:
         whole = own_extent(read)
         extent = asked.cut(whole)

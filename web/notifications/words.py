@@ -10,7 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.formatting import bangkok_date, due_day, weekday_date
+from web.formatting import bangkok_date, came_late_words, due_day, weekday_date
 from web.notifications.in_ones_name import say_acted_for, say_way_in
 from web.notifications.new_tasks import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.results import name_result, say_result
@@ -144,6 +144,8 @@ def _say_ahead(message: Message, today: dt.date | None) -> str:
 
 def _overdue(facts: Mapping[str, object], _unit: str) -> str:
     days = _number(facts, "working_days_late")
+    if facts.get("came_late"):
+        return _came_late(facts, "")
     if days == 0:
         return str(_("“%(task)s” is late; it was due on %(date)s.", task=_text(facts, "name"), date=_date(facts)))
     return str(
@@ -157,7 +159,15 @@ def _overdue(facts: Mapping[str, object], _unit: str) -> str:
     )
 
 
+def _came_late(facts: Mapping[str, object], unit: str) -> str:
+    task = " – ".join(filter(None, (f"“{_text(facts, 'name')}”", unit)))
+    words = came_late_words(_number(facts, "working_days_late"))
+    return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=words, date=_date(facts)))
+
+
 def _overdue_below(facts: Mapping[str, object], unit: str) -> str:
+    if facts.get("came_late"):
+        return _came_late(facts, unit or _text(facts, "unit"))
     days = _number(facts, "working_days_late")
     return str(
         ngettext(

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 
 from web.areas import areas_asked, cluster_name, is_within, region_name
 from web.composition import Reading, directory
+from web.plans.standing import name_of
 from web.sight import sight
 from web.task_forms.values import clean_text
-from workflows.organization.roles import unit_of
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import BOARD_STAGES
@@ -81,6 +81,7 @@ class Line:
 
     row: PlanRow
     stage: str
+    name: str
     whom: str
     working_days: int | None
 
@@ -110,8 +111,9 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
             Line(
                 row=row,
                 stage=_STAGES.get(waiting.stage, "") if waiting else "",
+                name=name_of(waiting) if waiting else "",
                 whom=", ".join(titles[group] for group in waiting.groups) if waiting else "",
-                working_days=count_days(waiting.due, unit_of(waiting.groups)) if waiting else None,
+                working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
             )
         )
     known = choices(session, seen)

@@ -20,7 +20,7 @@ from web.identity import SignedIn
 from web.names_then import NamesThen
 from web.plans.history import history_of
 from web.plans.runs import chosen_run, runs_of
-from web.plans.standing import Onlooker, Wait, input_wait, pressing_first, review_wait, sentence_of, waits_of
+from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
 from web.sight import sight_of
 from workflows.calendar import read_calendar
@@ -168,8 +168,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     asked = cache(lambda group: whom(read, [group]))  # says which position is vacant
     onlooker = Onlooker(read.now, asked, days, _holders(read, tasks), doable)
     dates = calendar_of(session, document.cycle_id, document.unit)
-    others = (review_wait(page, document.review_stage, dates, onlooker), input_wait(page, dates, onlooker))
-    waits = pressing_first([*waits_of(page.waiting, onlooker), *(wait for wait in others if wait is not None)])
+    waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)])
     return PlanView(
         page=page,
         submissions=handed_in(read, page),

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import LazyString, ngettext
@@ -11,11 +11,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web import labels
-from web.formatting import bangkok_date, clock_time, long_date, weekday_date
-from workflows.plans.queries import DueView, PlanPage, StepView
-from workflows.plans.queries.path import StageState
+from web.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
+from workflows.calendar import came_late
+from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
-from workflows.plans.states import NATIONAL, Body, DocumentState, ReviewStage
+from workflows.plans.standing import INTAKE, Pending
+from workflows.plans.states import Body, DocumentState
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 """Working days after the day of one moment up to that of a later one."""
@@ -23,16 +24,15 @@ DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 TitleOf = Callable[[str], str]
 """A candidate group in words."""
 
-INTAKE = "cluster_inputs"
-_REVIEWS: Mapping[str, tuple[LazyString, str, str]] = {
-    ReviewStage.AWAITED: (_l("screening"), "central_team@TH", "central_screening"),
-    ReviewStage.ARRIVED: (_l("screening"), "central_team@TH", "central_screening"),
-    ReviewStage.SCREENED: (_l("review of the region"), "regional_subcommittee@{region}", "regional_review"),
-    ReviewStage.REGIONAL: (_l("resolution of ก.น.บ."), "policy_committee@TH", "policy_committee"),
-    ReviewStage.POLICY: (_l("resolution of cabinet"), "cabinet@TH", "cabinet"),
-    ReviewStage.FINAL: (_l("circular of the resolution"), "nesdc@TH", "notification"),
+_OWED: Mapping[str, LazyString] = {
+    "central_screening": _l("screening"),
+    "regional_review": _l("review of the region"),
+    "policy_committee": _l("resolution of ก.น.บ."),
+    "cabinet": _l("resolution of cabinet"),
+    "notification": _l("circular of the resolution"),
+    INTAKE: _l("input of the provinces"),
 }
-"""Whom a plan that was handed in waits for, and until which step of the calendar; the tasks are the cycle's."""
+"""What a plan waits for by tasks that are not its own, by the step of the calendar."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,6 +51,11 @@ class Wait:
     left_days: int
     task_id: str  # the task, when the person may do it; else empty
     clock_of: str = ""  # the task whose due date this is
+
+    @property
+    def came_late(self) -> bool:
+        """Tell whether its date had passed before it came; then `late_days` are those since it came."""
+        return came_late(self.due, self.since)
 
 
 @dataclass(frozen=True, slots=True)
@@ -72,50 +77,30 @@ def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
     return pressing_first(_wait(same, onlooker) for same in together.values())
 
 
-def review_wait(page: PlanPage, review_stage: str, dates: Sequence[DueView], onlooker: Onlooker) -> Wait | None:
-    """Return which body a plan in the national review waits for; None for a plan that is not there."""
-    found = _REVIEWS.get(review_stage) if page.summary.state == DocumentState.SUBMITTED else None
-    if found is None or page.submitted_at is None:
-        return None
-    name, group, step = found
-    group = group.format(region=page.summary.region)
-    due = next((date.due for date in dates if date.step == step), None)
-    since = max([page.submitted_at, *(decision.at for decision in page.decisions if decision.body in NATIONAL)])
-    return Wait(
-        stage="review",
-        name=str(name),
-        groups=(group,),
-        whom=(onlooker.title_of(group),),
-        holder="",
-        since=since,
-        due=due,
-        waited_days=onlooker.days(since, onlooker.now),
-        late_days=onlooker.days(due, onlooker.now) if due else 0,
-        left_days=onlooker.days(onlooker.now, due) if due else 0,
-        task_id="",
-    )
+def name_of(pending: Pending) -> str:
+    """Return what is waited for in words."""
+    return pending.name or str(_OWED[pending.step])
 
 
-def input_wait(page: PlanPage, dates: Sequence[DueView], onlooker: Onlooker) -> Wait | None:
-    """Return which member provinces still owe a cluster their input, while it is taken; it comes by their own tasks."""
-    intake = next((stage for stage in page.stages if stage.code == INTAKE), None)
-    groups = tuple(f"province_strategy@{row.province}" for row in page.inputs if row.received_at is None)
-    if intake is None or intake.state is not StageState.CURRENT or intake.started_at is None or not groups:
-        return None
-    due = next((date.due for date in dates if date.step == INTAKE), None)
-    return Wait(
-        stage=INTAKE,
-        name=str(_("input of the provinces")),
-        groups=groups,
-        whom=tuple(onlooker.title_of(group) for group in groups),
-        holder="",
-        since=intake.started_at,
-        due=due,
-        waited_days=onlooker.days(intake.started_at, onlooker.now),
-        late_days=onlooker.days(due, onlooker.now) if due else 0,
-        left_days=onlooker.days(onlooker.now, due) if due else 0,
-        task_id="",
-    )
+def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
+    """Yield what a plan waits for by tasks that are not its own: a national body, the members that owe their input."""
+    members = tuple(f"province_strategy@{row.province}" for row in page.inputs if row.received_at is None)
+    for pending in page.pending:
+        groups, since = members if pending.step == INTAKE else pending.groups, pending.counted_from
+        if pending.step and groups:
+            yield Wait(
+                stage=pending.stage,
+                name=name_of(pending),
+                groups=groups,
+                whom=tuple(onlooker.title_of(group) for group in groups),
+                holder="",
+                since=pending.since,
+                due=pending.due,
+                waited_days=onlooker.days(pending.since, onlooker.now),
+                late_days=onlooker.days(since, onlooker.now) if since else 0,
+                left_days=onlooker.days(onlooker.now, since) if since else 0,
+                task_id="",
+            )
 
 
 def pressing_first(waits: Iterable[Wait]) -> list[Wait]:
@@ -164,6 +149,8 @@ def due_words(wait: Wait, *, now: dt.datetime) -> str:
     """Return the due date of a wait as the end of a sentence."""
     if wait.due is None:
         return str(_("without a due date"))
+    if wait.came_late:
+        return came_late_words(0)  # the days since it came stand before it
     days = (bangkok_date(wait.due) - bangkok_date(now)).days
     if wait.due <= now and wait.late_days:
         return str(ngettext("%(num)d working day late", "%(num)d working days late", wait.late_days))
@@ -184,7 +171,7 @@ def _since(wait: Wait, now: dt.datetime) -> str:
 
 def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
     first = min(same, key=lambda step: (step.due is None, step.due or step.opened_at))
-    since = min(step.opened_at for step in same)
+    since = first.opened_at
     groups = tuple(dict.fromkeys(group for step in same for group in step.groups))
     doable = [step.task_id for step in same if step.task_id in onlooker.doable]
     return Wait(

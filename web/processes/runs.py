@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
@@ -47,6 +48,8 @@ from web.run_words import (
     stuck_elements,
 )
 from web.typed_repairs import reason_problem
+from workflows.calendar import late_from
+from workflows.clocks.queries import when_they_came
 from workflows.organization.roles import unit_of
 from workflows.repairs import needs_second
 
@@ -71,7 +74,9 @@ class RunPage:
     skipped: frozenset[str]
     here: frozenset[str]
     data: ToldData
-    tasks: Sequence[tuple[Task, str, int | None]]  # with who has it, and working days to or since its due date
+    tasks: Sequence[
+        tuple[Task, str, int | None, dt.datetime]
+    ]  # with who has it, and working days to or since its due date
     jobs: Sequence[Job]
     incidents: Sequence[Incident]
     choices: Sequence[AdHocChoice]  # ad-hoc sub-processes, with what somebody may begin in them
@@ -233,8 +238,12 @@ def _lines(read: Reading, instance_id: str, after: int, *, every_line: bool) -> 
     return read.history.of_instance(instance_id, limit=LINES_OF_PAGE + 1, after=max(0, after), kinds=kinds)
 
 
-def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | None]]:
+def _open_tasks(read: Reading, instance_id: str) -> list[tuple[Task, str, int | None, dt.datetime]]:
     count_days = directory().day_counter(read.session, read.now)
     found = read.tasks.find(TaskFilter(instance_id=instance_id), limit=MOST_SHOWN)
     holders = holders_of(read, found)
-    return [(task, holders[task.id], count_days(task.due_at, unit_of(task.candidate_groups))) for task in found]
+    came = when_they_came(read.session, found)
+    days = {
+        task.id: count_days(late_from(task.due_at, came[task.id]), unit_of(task.candidate_groups)) for task in found
+    }
+    return [(task, holders[task.id], days[task.id], came[task.id]) for task in found]

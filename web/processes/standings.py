@@ -21,6 +21,8 @@ from web.holders import holders_of
 from web.processes.blueprint import blueprint
 from web.processes.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.run_words import element_names
+from workflows.calendar import late_from
+from workflows.clocks.queries import when_they_came
 from workflows.organization.roles import unit_of
 
 ONLY: Final[dict[str, LazyString]] = {"": _l("All"), "late": _l("Late"), "stuck": _l("Stuck")}
@@ -94,6 +96,7 @@ class PlanAtStep:
     holder: str
     due_at: dt.datetime | None
     working_days: int | None
+    came: dt.datetime | None
 
 
 def standing_plans(read: Reading, definition_id: int) -> StandingPlans:
@@ -172,7 +175,9 @@ def _lines(read: Reading, runs: Sequence[Instance], element_id: str) -> list[Pla
     for line in run_lines(read, runs):
         task = tasks[line.instance.id]
         due_at, unit = (task.due_at, unit_of(task.candidate_groups)) if task else (None, "")
-        found.append(PlanAtStep(line, holders[task.id] if task else "", due_at, count_days(due_at, unit)))
+        since = when_they_came(read.session, [task])[task.id] if task else None
+        days = count_days(late_from(due_at, since), unit)
+        found.append(PlanAtStep(line, holders[task.id] if task else "", due_at, days, since))
     return found
 
 

@@ -15,7 +15,8 @@ from web.panels import Panels, Subject
 from web.people import DayCounter
 from web.sight import task_filter
 from web.tasks.recorded import told_decided
-from workflows.calendar import BANGKOK
+from workflows.calendar import BANGKOK, late_from
+from workflows.clocks.queries import when_they_came
 from workflows.organization.named import named_by
 from workflows.organization.roles import unit_of
 
@@ -77,6 +78,7 @@ class Row:
     task: Task
     subject: Subject | None
     working_days: int | None
+    came: dt.datetime
     holder: str = ""  # with whom it waits
     decided: str = ""  # what a body has recorded in it
 
@@ -127,11 +129,13 @@ def read_inbox(
     subjects = panels.subjects(read, keys, linked=False)
     held = holders(page.items) if wish.tab is TaskList.WAITING else {}
     decided = told_decided(read, page.items) if wish.tab is TaskList.DONE else {}
+    came = when_they_came(read.session, page.items)
     rows = [
         Row(
             task,
             subjects.get(task.business_key or ""),
-            count_days(task.due_at, unit_of(task.candidate_groups)),
+            count_days(late_from(task.due_at, came[task.id]), unit_of(task.candidate_groups)),
+            came[task.id],
             held.get(task.id, ""),
             decided.get(task.id, ""),
         )

@@ -32,7 +32,9 @@ from web.tasks.history import read_history
 from web.tasks.kept import given_in, is_unsent, told_unsent
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
+from workflows.calendar import late_from
 from workflows.clocks import is_paused
+from workflows.clocks.queries import when_they_came
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import holders_of_any
 from workflows.organization.roles import unit_of
@@ -50,6 +52,7 @@ class TaskPageView:
     now: dt.datetime
     subject: Subject | None
     working_days: int | None
+    came: dt.datetime
     holder: str
     completed_by: str
     is_open: bool
@@ -144,13 +147,17 @@ def build_page(
     shown = shown_by(read.session, task) if is_open else ()
     sends = is_mine and not shown and edition_choice(form) is not None
     offered = offered_of(read.session, task.business_key or "") if sends else ()
+    came = when_they_came(read.session, [task])[task.id]
     return TaskPageView(
         task=task,
         now=read.now,
         subject=composition().panels.subjects(read, [task.business_key]).get(task.business_key)
         if task.business_key
         else None,
-        working_days=directory().day_counter(read.session, read.now)(task.due_at, unit_of(task.candidate_groups)),
+        working_days=directory().day_counter(read.session, read.now)(
+            late_from(task.due_at, came), unit_of(task.candidate_groups)
+        ),
+        came=came,
         holder=holders_of(read, [task], reader=user)[task.id],
         completed_by=names.at(task.completed_by, task.ended_at),
         is_open=is_open,

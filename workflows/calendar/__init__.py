@@ -7,6 +7,7 @@ from workflows.calendar.counting import Count, Unit, count, end_of_period
 from workflows.calendar.days_off import DayOff, DaysOff
 from workflows.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
 from workflows.calendar.hours import USUAL, Hours
+from workflows.calendar.lateness import came_late, late_from
 from workflows.calendar.moments import (
     BANGKOK,
     OFFICE_OPENS,
@@ -50,6 +51,7 @@ __all__ = [
     "WorkingDaysBetween",
     "add_holidays",
     "buddhist_year",
+    "came_late",
     "change_calendar",
     "count",
     "day_of",
@@ -62,6 +64,7 @@ __all__ = [
     "fiscal_year",
     "go_on",
     "is_in_time",
+    "late_from",
     "moment_of",
     "own_hours",
     "read_calendar",

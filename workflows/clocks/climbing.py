@@ -18,7 +18,7 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, EngineError, Prepared
-from workflows.calendar import AreasOf, DaysOff, day_of, read_calendar
+from workflows.calendar import AreasOf, DaysOff, came_late, day_of, late_from, read_calendar
 from workflows.clocks.audience import Ownership, Told, groups_of_all, ownership_of, people_of
 from workflows.clocks.deeds import put_deeds
 from workflows.clocks.keeper import line
@@ -162,12 +162,13 @@ class _Batch:
             areas = self._areas_of(self._session, clock.unit)
             self._days_off[clock.unit] = read_calendar(self._session, areas).days_off
         days_off, since = self._days_off[clock.unit], clock.laddered_since or clock.started_at
-        planned = next_step(ladder.steps, clock.due, days_off, climbed=clock.climbed, since=since)
+        due = late_from(clock.due, clock.started_at)  # nobody above hears of days that had passed before it came
+        planned = next_step(ladder.steps, due, days_off, climbed=clock.climbed, since=since)
         climbed = clock.climbed
         if planned is not None and planned.at <= self._now:
             self._speak(clock, ladder, planned, days_off)
             climbed = planned.step.days
-            planned = next_step(ladder.steps, clock.due, days_off, climbed=climbed, since=since)
+            planned = next_step(ladder.steps, due, days_off, climbed=climbed, since=since)
         rung, at = (planned.step.days, planned.at) if planned is not None else (None, None)
         self._place(clock, climbed, rung, at)
 
@@ -250,7 +251,7 @@ def _kind(days: int, part: str) -> MessageKind:
 
 
 def _facts(clock: Row[Any], planned: Planned, days_off: DaysOff, now: dt.datetime) -> dict[str, object]:
-    away = days_off.between(day_of(now), day_of(clock.due))
+    away = days_off.between(day_of(now), day_of(late_from(clock.due, clock.started_at)))
     return {
         "clock": clock.id,
         "task_id": str(clock.task_id),
@@ -263,6 +264,7 @@ def _facts(clock: Row[Any], planned: Planned, days_off: DaysOff, now: dt.datetim
         "rung": planned.step.days,
         "working_days_late": -away if now > clock.due else 0,
         "working_days_left": away if now <= clock.due else 0,
+        "came_late": came_late(clock.due, clock.started_at),
         "assignee": clock.assignee,
         "late_seconds": int((now - planned.at).total_seconds()),
     }

@@ -9,7 +9,7 @@ from typing import Any, Final
 from sqlalchemy import Row, select, text
 from sqlalchemy.orm import Session
 
-from workflows.calendar import AreasOf, day_of, end_of, moment_of, read_calendar
+from workflows.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
 from workflows.clocks.audience import Told, ownership_of
 from workflows.clocks.climbing import people_of_step
 from workflows.clocks.ladder import Step, moment_of_rung
@@ -106,10 +106,11 @@ class _Steps:
 
     def of(self, clock: Row[Any]) -> Step | None:
         ladder = self._book.ladder_for(clock.process_id, clock.element_id, clock.role, clock.ladder)
-        key = (clock.unit, clock.due, ladder.name)
+        due = late_from(clock.due, clock.started_at)
+        key = (clock.unit, due, ladder.name)
         if key not in self._known:
             days_off = read_calendar(self._session, self._areas_of(self._session, clock.unit)).days_off
-            planned = ((step, moment_of_rung(step.days, clock.due, days_off)) for step in ladder.steps)
+            planned = ((step, moment_of_rung(step.days, due, days_off)) for step in ladder.steps)
             self._known[key] = tuple(pair for pair in planned if day_of(pair[1]) == self._day)
         since = clock.laddered_since or clock.started_at
         ahead = (step for step, at in self._known[key] if at > since)
@@ -120,7 +121,8 @@ def _around(book: Book, day: dt.date) -> Any:
     """Return the question for the clocks whose due date is near enough for a rung on the day."""
     days = [step.days for ladder in book.ladders.values() for step in ladder.steps] or [0]
     before, after = (dt.timedelta(weeks=abs(reach) // _WORKING_DAYS * 2 + 3) for reach in (max(days), min(days)))
-    near = _C.due.between(end_of(day - before), end_of(day + after))
+    first, last = end_of(day - before), end_of(day + after)
+    near = (_C.due <= last) & ((_C.due >= first) | (_C.started_at >= first))
     return select(Clock.__table__).where(_OPEN, _C.state == ClockState.RUNNING, near).order_by(_C.due, _C.id)
 
 

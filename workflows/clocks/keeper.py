@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Prepared
-from workflows.calendar import AreasOf, DaysOff, day_of, is_in_time, read_calendar
+from workflows.calendar import AreasOf, DaysOff, day_of, is_in_time, late_from, read_calendar
 from workflows.clocks.counts import counted_by
 from workflows.clocks.ladder import Planned, next_step
 from workflows.clocks.ladders import read_ladders
@@ -68,7 +68,7 @@ _MOVE: Final = Prepared(
     )
 )
 _OLD: Final = Prepared(
-    select(_C.ladder, _C.state, _C.due, _C.unit, _C.paused_on).where(_C.task_id == bindparam("task"))
+    select(_C.ladder, _C.state, _C.due, _C.unit, _C.paused_on, _C.started_at).where(_C.task_id == bindparam("task"))
 )
 _OLD_OF_MANY: Final = select(_C.id, _C.task_id, _C.ladder, _C.state, _C.due).where(
     _C.task_id.in_(bindparam("tasks", expanding=True))
@@ -259,7 +259,8 @@ class ClockKeeper:
         paused = _OLD.row(session.connection(), {"task": int(event.task_id)})
         if paused is not None and paused["state"] == ClockState.PAUSED:
             due, stands = day_of(paused["due"]), paused["paused_on"]
-            late = self._days_off(session, paused["unit"]).between(due, stands) if stands > due else 0
+            since = day_of(late_from(paused["due"], paused["started_at"]))
+            late = self._days_off(session, paused["unit"]).between(since, stands) if stands > since else 0
             state = ClockState.MISSED if stands > due else ClockState.MET
             self._end(session, event, state, now, was=ClockState.PAUSED, late=late)
 
@@ -289,7 +290,9 @@ class ClockKeeper:
     def _lateness(self, session: Session, event: engine.events.TaskEvent, due: dt.datetime, now: dt.datetime) -> int:
         if day_of(now) <= day_of(due):
             return 0
-        return self._days_off(session, unit_of(event.candidate_groups)).between(day_of(due), day_of(now))
+        clock = _OLD.row(session.connection(), {"task": int(event.task_id)})
+        since = late_from(due, clock["started_at"] if clock is not None else None)
+        return self._days_off(session, unit_of(event.candidate_groups)).between(day_of(since), day_of(now))
 
     def _first(
         self,

@@ -32,11 +32,13 @@ class Clock(Base):
             "process_id",
             "element_id",
             "due",
+            "started_at",
             sqlite_where=RUNNING,
             postgresql_where=RUNNING,
         ),
         Index("ix_clock_clock_open_due", "due", "id", sqlite_where=RUNNING, postgresql_where=RUNNING),
-        Index("ix_clock_clock_due", "due", "unit", "state"),  # what was due in a month, and how much of it was met
+        # What was due in a month, and how much of it was met.
+        Index("ix_clock_clock_due", "due", "unit", "state", "started_at"),
         # Whose ladder changes when that of a process, step or role does.
         Index("ix_clock_clock_step", "process_id", "element_id", "role", sqlite_where=OPEN, postgresql_where=OPEN),
     )
@@ -73,6 +75,10 @@ class Clock(Base):
     climbed: Mapped[int | None]  # the rung that was climbed last for this due date
     next_rung: Mapped[int | None]
     next_at: Mapped[Moment | None]  # when it is looked at next: at the latest when its next rung stands
+
+
+CAME_LATE = Clock.__table__.c.started_at > Clock.__table__.c.due
+"""The date had passed before the task came (`workflows.calendar.came_late`), for sums that the database makes."""
 
 
 class ClockEvent(Base):

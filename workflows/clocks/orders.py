@@ -19,11 +19,13 @@ from workflows.calendar import (
     Calendar,
     Period,
     Unit,
+    came_late,
     day_of,
     days_left,
     end_of_period,
     go_on,
     is_in_time,
+    late_from,
     read_calendar,
     read_period,
 )
@@ -137,7 +139,9 @@ class Orders:
     def _late(self, session: Session, clock: Row[Any], due: dt.datetime) -> int:
         if is_in_time(clock.ended_at, due):
             return 0
-        return max(1, self._calendar(session, clock).days_off.between(day_of(due), day_of(clock.ended_at)))
+        since = late_from(due, clock.started_at)
+        days = self._calendar(session, clock).days_off.between(day_of(since), day_of(clock.ended_at))
+        return days if came_late(due, clock.started_at) else max(1, days)
 
     def _calendar(self, session: Session, clock: Row[Any]) -> Calendar:
         return read_calendar(session, self._areas_of(session, clock.unit))

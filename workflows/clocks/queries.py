@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
 from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import AreasOf, read_calendar
+from engine import Task
+from workflows.calendar import AreasOf, came_late, late_from, read_calendar
 from workflows.clocks.counts import read_count
 from workflows.clocks.explanation import Explanation, counted
 from workflows.clocks.ladder import Step, next_step
@@ -162,16 +163,23 @@ def sum_of_rule(session: Session, rule: object, start: dt.date, unit: str, areas
     return counted(read_calendar(session, areas_of(session, whose)), start, period.number, period.unit, whose)
 
 
+def when_they_came(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
+    """Return when tasks came, by their ids; one that has begun again by a repair came when its clock began."""
+    came = {task.id: task.created_at for task in tasks}
+    if after := [int(task.id) for task in tasks if came_late(task.due_at, task.created_at)]:
+        begun = select(Clock.task_id, Clock.started_at).where(Clock.task_id.in_(after))
+        came |= {str(task): started for task, started in session.connection().execute(begun)}
+    return came
+
+
 def plan_ahead(session: Session, clock: ClockView, areas_of: AreasOf) -> list[tuple[Step, dt.datetime]]:
     """Return what the ladder of a running clock has still to say, and when."""
     if clock.state is not ClockState.RUNNING:
         return []
     ladder = read_ladders(session).ladder_for(clock.process_id, clock.element_id, clock.role, clock.ladder)
     days_off = read_calendar(session, areas_of(session, clock.unit)).days_off
-    planned, climbed = [], clock.climbed
-    while (
-        found := next_step(ladder.steps, clock.due, days_off, climbed=climbed, since=clock.laddered_since)
-    ) is not None:
+    planned, climbed, due = [], clock.climbed, late_from(clock.due, clock.started_at)
+    while (found := next_step(ladder.steps, due, days_off, climbed=climbed, since=clock.laddered_since)) is not None:
         planned.append((found.step, found.at))
         climbed = found.step.days
     return planned

@@ -11,8 +11,8 @@ from typing import Final
 from sqlalchemy import bindparam, case, func, select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import DaysOff, day_of
-from workflows.clocks.models import RUNNING, Clock
+from workflows.calendar import DaysOff, day_of, late_from
+from workflows.clocks.models import CAME_LATE, RUNNING, Clock
 from workflows.deadlines.columns import COLUMNS, column_of
 from workflows.deadlines.extent import Extent, Place, home_of
 from workflows.plans.steps import Stage
@@ -44,6 +44,7 @@ class Cell:
     first_due: dt.datetime
     open: int
     late: int
+    came_late: bool = False  # all that are late came after their date
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,7 +95,9 @@ _OPEN: Final = select(
     _C.element_id,
     func.count().label("open"),
     func.sum(case((_C.due < _NOW, 1), else_=0)).label("late"),
+    func.sum(case((CAME_LATE, 1), else_=0)).label("came_late"),
     func.min(_C.due).label("due"),
+    func.min(case((CAME_LATE, _C.started_at), else_=_C.due)).label("since"),
 ).where(RUNNING)
 
 
@@ -102,23 +105,28 @@ _OPEN: Final = select(
 class _Sum:
     open: int
     late: int
+    came_late: int
     due: dt.datetime
+    since: dt.datetime
 
 
 def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_off_of: DaysOffOf) -> DeadlineBoard:
     """Return the board of an extent; one question to the database, however much is open."""
     wanted = _OPEN.where(extent.counts(session, _C.unit)).group_by(_C.unit, _C.process_id, _C.element_id)
     sums: dict[str, dict[str, _Sum]] = {}
-    for unit, process_id, element_id, open_, late, due in session.connection().execute(wanted, {"now": now}).all():
+    for unit, process_id, element_id, *summed in session.connection().execute(wanted, {"now": now}).all():
+        more = _Sum(*summed)
         cells = sums.setdefault(home_of(unit), {})
         column = column_of(process_id, element_id)
         known = cells.get(column)
         if known is None:
-            cells[column] = _Sum(open_, late, due)
+            cells[column] = more
         else:
-            known.open += open_
-            known.late += late
-            known.due = min(known.due, due)
+            known.open += more.open
+            known.late += more.late
+            known.came_late += more.came_late
+            known.due = min(known.due, more.due)
+            known.since = min(known.since, more.since)
     rows = tuple(
         Row(
             place,
@@ -130,17 +138,17 @@ def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_o
     return DeadlineBoard(tuple(_used(rows)), rows)
 
 
-def standing(due: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
-    """Return how a due date stands, and the working days that it is late by or has left."""
+def standing(due: dt.datetime, came: dt.datetime, now: dt.datetime, days_off: DaysOff) -> tuple[Lateness, int]:
+    """Return how a due date stands, and the working days that it is late by since it came, or has left."""
     if due < now:
-        return Lateness.LATE, days_off.between(day_of(due), day_of(now))
+        return Lateness.LATE, days_off.between(day_of(late_from(due, came)), day_of(now))
     left = days_off.between(day_of(now), day_of(due))
     return (Lateness.SOON if left <= DUE_SOON else Lateness.ON_TIME), left
 
 
 def _cell(column: str, found: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
-    lateness, days = standing(found.due, now, days_off)
-    return Cell(column, lateness, days, found.due, found.open, found.late)
+    lateness, days = standing(found.due, found.since, now, days_off)
+    return Cell(column, lateness, days, found.due, found.open, found.late, 0 < found.late == found.came_late)
 
 
 def _used(rows: Iterable[Row]) -> Iterable[Stage]:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import bindparam, case, func, insert, select, update
+from sqlalchemy import bindparam, func, insert, select, update
 from sqlalchemy.orm import Session
 
 from workflows.clocks.keeper import line
@@ -15,7 +15,7 @@ from workflows.clocks.states import ClockEventKind
 from workflows.deadlines.board import DaysOffOf, Lateness
 from workflows.deadlines.errors import CauseRefused, DeadlineNotFound
 from workflows.deadlines.extent import Extent
-from workflows.deadlines.models import DelayCause
+from workflows.deadlines.models import CAUSE, DelayCause
 from workflows.deadlines.worklist import WorkItem, find_item
 from workflows.organization.authority import Authority
 from workflows.organization.directory import Directory
@@ -119,13 +119,12 @@ def _write(uow: UnitOfWork, item: WorkItem, kind: ClockEventKind, reason: str) -
 
 def sums_by_cause(session: Session, extent: Extent, *, now: dt.datetime) -> tuple[CauseSum, ...]:
     """Return what the late steps of an extent wait for, the most frequent first, those without a cause last."""
-    cause = func.coalesce(_D.cause, "").label("cause")
+    cause = CAUSE.label("why")
     found = session.connection().execute(
         select(cause, func.count().label("steps"), func.count(_C.unit.distinct()), func.min(_C.due))
         .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
         .where(RUNNING, _C.due < bindparam("now", type_=_C.due.type), extent.counts(session, _C.unit))
-        .group_by(cause)
-        .order_by(case((cause == "", 1), else_=0), func.count().desc(), cause),
+        .group_by(cause),
         {"now": now},
     )
-    return tuple(CauseSum(*row) for row in found)
+    return tuple(sorted((CauseSum(*row) for row in found), key=lambda one: (not one.cause, -one.steps, one.cause)))

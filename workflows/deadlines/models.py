@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey
+from typing import Final
+
+from sqlalchemy import ForeignKey, case, func
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
+from workflows.clocks.models import CAME_LATE
 from workflows.columns import BIG, Moment, Txt
 
 
@@ -20,3 +23,10 @@ class DelayCause(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
+
+
+CAME_AFTER_ITS_DATE: Final = "came_late"
+"""The cause that nobody has to say, and nobody can choose."""
+
+CAUSE: Final = func.coalesce(DelayCause.__table__.c.cause, case((CAME_LATE, CAME_AFTER_ITS_DATE), else_=""))
+"""Why a clock is late: what its office has said, else that it came so; empty where there is neither."""

@@ -11,7 +11,7 @@ from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, o
 from sqlalchemy.orm import Session
 
 from workflows.calendar import BANGKOK
-from workflows.clocks.models import RUNNING, Clock
+from workflows.clocks.models import CAME_LATE, RUNNING, Clock
 from workflows.clocks.states import ClockState
 from workflows.deadlines.extent import Extent, Place, home_of
 
@@ -64,10 +64,11 @@ def on_time_rates(
     """Return the rates of an extent for months in a row.
 
     A due date belongs to the month in which it fell, as it stands now: extended ones to the later month. One that has
-    passed while its step is open was not met; one that has not come yet, stands still or was cancelled, counts nowhere.
+    passed while its step is open was not met; one that has not come yet, stands still or was cancelled, counts nowhere;
+    nor does one that had passed before its task came.
     """
     begins = [_begin(month) for month in months]
-    came = or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
+    came = ~CAME_LATE & or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
     bucket = _bucket(begins[1:])
     wanted = (
         select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))

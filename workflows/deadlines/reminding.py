@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import insert, select
 
-from workflows.calendar import day_of
+from workflows.calendar import came_late, day_of
 from workflows.clocks.audience import Ownership, Told, people_of
 from workflows.clocks.keeper import line
 from workflows.clocks.ladder import Audience
@@ -102,6 +102,7 @@ def _facts(item: WorkItem) -> dict[str, object]:
         "rung": item.working_days if late else -item.working_days,
         "working_days_late": item.working_days if late else 0,
         "working_days_left": 0 if late else item.working_days,
+        "came_late": came_late(item.due, item.started_at),
         "assignee": item.assignee,
         "late_seconds": 0,
     }

@@ -16,7 +16,7 @@ from workflows.clocks.states import ClockEventKind
 from workflows.deadlines.board import DUE_SOON, DaysOffOf, Lateness, standing
 from workflows.deadlines.columns import OTHER, column_of, elements_of
 from workflows.deadlines.extent import Extent, home_of
-from workflows.deadlines.models import DelayCause
+from workflows.deadlines.models import CAUSE, DelayCause
 from workflows.organization.geography import NATION
 
 PAGE: Final = 25
@@ -96,7 +96,7 @@ def worklist(
     ]
     conditions += _pressing(wish.lateness, now, days_off_of)
     if wish.cause is not None:
-        conditions.append(func.coalesce(_D.cause, "") == wish.cause)
+        conditions.append(wish.cause == CAUSE)
     wanted = _rows(*conditions).order_by(_C.due, _C.id).offset((page - 1) * size).limit(size + 1)
     found = session.connection().execute(wanted).all()
     reminded = reminded_at(session, [row.id for row in found[:size]])
@@ -128,7 +128,7 @@ def reminded_at(session: Session, clocks: Collection[int]) -> Mapping[int, dt.da
 
 def _rows(*conditions: ColumnElement[bool] | TextClause) -> Select[Any]:
     return (
-        select(Clock.__table__, _D.cause, _D.note)
+        select(Clock.__table__, CAUSE.label("cause"), _D.note)
         .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
         .where(*conditions)
     )
@@ -153,7 +153,7 @@ def _pressing(lateness: Lateness | None, now: dt.datetime, days_off_of: DaysOffO
 
 
 def _item(row: Row[Any], reminded: dt.datetime | None, now: dt.datetime, days_off_of: DaysOffOf) -> WorkItem:
-    lateness, days = standing(row.due, now, days_off_of(row.unit))
+    lateness, days = standing(row.due, row.started_at, now, days_off_of(row.unit))
     return WorkItem(
         clock_id=row.id,
         task_id=str(row.task_id),
@@ -172,7 +172,7 @@ def _item(row: Row[Any], reminded: dt.datetime | None, now: dt.datetime, days_of
         due=row.due,
         lateness=lateness,
         working_days=days,
-        cause=row.cause or "",
+        cause=row.cause,
         cause_note=row.note or "",
         reminded_at=reminded,
     )

@@ -12,7 +12,8 @@ class MessageKind(StrEnum):
     Most are about a task and have these facts: `clock`, `task_id`, `name`, `process_id`, `element_id`,
     `business_key`, `unit`, `due` (ISO 8601, UTC), `rung` (working days after the due day, negative before it),
     `working_days_late` (0 until it is late), `working_days_left` (on the day on which it is told, 0 from the due day
-    on), `as` (`owner`, `superior` or `second_superior`: why this person is told), `group` (the candidate group through
+    on), `came_late` (the date had passed before it came: its days are counted since then),
+    `as` (`owner`, `superior` or `second_superior`: why this person is told), `group` (the candidate group through
     which), `assignee` (a person id, or null) and `late_seconds` (how much later than planned it was told).
 
     `new_task` has of these `task_id`, `name`, `process_id`, `element_id`, `business_key`, `unit`, `due` (or null),

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Prepared
+from workflows.calendar import came_late, late_from
 from workflows.plans.cycle_dates import CYCLE_DUE
 from workflows.plans.models import Consultation, Cycle, CycleDue, Document, Step
 from workflows.plans.states import StepState
@@ -87,6 +88,7 @@ _AGAIN: Final = Prepared(
         **dict.fromkeys(("done_at", "actor", "capacity", "outcome", "working_days_late")),
     )
 )
+_OPENED: Final = Prepared(select(_S.opened_at).where(_OF_TASK))
 _MOVE: Final = Prepared(update(Step).where(_OF_TASK).values(due=bindparam("new_due")))
 
 
@@ -114,6 +116,9 @@ class Progress:
 
     def _open(self, session: Session, event: engine.events.TaskCreated, now: dt.datetime) -> None:
         session.flush()  # a plan may have been opened in this very transaction
+        came = now
+        if event.resumes is not None and came_late(event.due_at, now):  # to begin again makes nobody less late
+            came = _OPENED.scalar(session.connection(), {"task": event.resumes}) or now
         _ADD.put(
             session.connection(),
             {
@@ -127,7 +132,7 @@ class Progress:
                 "groups": ",".join(event.candidate_groups),
                 "due_step": _due_step(event.due_date),
                 "state": str(StepState.OPEN),
-                "opened_at": now,
+                "opened_at": came,
                 "due": event.due_at,
             },
         )
@@ -147,7 +152,10 @@ class Progress:
     def _done(self, session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
         due = event.due_at
         unit = event.candidate_groups[0].rpartition("@")[2] if event.candidate_groups else ""
-        late = self._working_days(session, due, now, unit) if due is not None and due < now else 0
+        late = 0
+        if due is not None and due < now:
+            came = _OPENED.scalar(session.connection(), {"task": event.task_id})
+            late = self._working_days(session, late_from(due, came), now, unit)
         _DONE.put(
             session.connection(),
             {

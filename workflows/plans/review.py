@@ -16,9 +16,9 @@ from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
 from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
+from workflows.plans.standing import REFUSED, standings_of
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
-from workflows.plans.verdicts import refused_among
 
 _STATUS_NAMES = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
@@ -28,8 +28,9 @@ _STATUS_NAMES = {
     ReviewStage.POLICY: "ผ่าน ก.น.บ.",
     ReviewStage.FINAL: "พิจารณาเสร็จสิ้นแล้ว",
 }
-_STATE_NAMES = {
-    DocumentState.RETURNED: "ส่งกลับแก้ไข ยังไม่ส่งใหม่",
+_STANDING_NAMES: Mapping[str, str] = {
+    DocumentState.RETURNED: "ส่งแล้ว ถูกส่งกลับแก้ไข",
+    REFUSED: "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่",
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }
@@ -61,7 +62,7 @@ def awaited_plan(document: Document) -> dict[str, object]:
         "unit": document.unit,
         "name": document.title,
         "screened": document.review_stage not in (ReviewStage.AWAITED, ReviewStage.ARRIVED),
-        "status": _status(document),
+        "status": _status(document, document.state),
     }
 
 
@@ -74,10 +75,9 @@ def drop_bundle(session: Session, cycle: Cycle) -> None:
 def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     """Return every plan of a cycle with how far it has come by now, for whoever closes the intake."""
     documents = documents_of(session, cycle)
-    refused = refused_among(session, documents)
+    standings = standings_of(session, documents)
     return [
-        {"plan_key": one.plan_key, "name": one.title, "status": _status(one, is_refused=one.id in refused)}
-        for one in documents
+        {"plan_key": one.plan_key, "name": one.title, "status": _status(one, standings[one.id])} for one in documents
     ]
 
 
@@ -201,10 +201,11 @@ def _record_one(
     return kept
 
 
-def _status(document: Document, *, is_refused: bool = False) -> str:
-    if is_refused:
-        return "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่"
-    return _STATE_NAMES.get(DocumentState(document.state)) or _STATUS_NAMES[ReviewStage(document.review_stage)]
+def _status(document: Document, standing: str) -> str:
+    """Return how far a plan has come, in the words of the desk: only one that was never handed in is not sent."""
+    is_on_its_way = standing == DocumentState.SUBMITTED and document.review_stage == ReviewStage.AWAITED
+    stage = ReviewStage.ARRIVED if is_on_its_way else ReviewStage(document.review_stage)
+    return _STANDING_NAMES.get(standing, _STATUS_NAMES[stage])
 
 
 def _message(decision: Decision, *, final: bool) -> dict[str, object]:

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.calendar import read_calendar
+from workflows.calendar import late_from, read_calendar
 from workflows.clocks import read_ladders
 from workflows.clocks.keeper import LADDER, role_of
 from workflows.clocks.ladder import next_step
@@ -38,7 +38,8 @@ def reminders(session: Session, task: engine.events.TaskCreated, until: dt.datet
     ladder = read_ladders(session).ladder_for(task.process_id, task.element_id, role_of(groups), named)
     days_off = read_calendar(session, areas_of(session, unit_of(groups))).days_off
     climbed = None
-    while (found := next_step(ladder.steps, task.due_at, days_off, climbed=climbed, since=task.at)) is not None:
+    due = late_from(task.due_at, task.at)
+    while (found := next_step(ladder.steps, due, days_off, climbed=climbed, since=task.at)) is not None:
         if found.at > until:
             return
         climbed = found.step.days

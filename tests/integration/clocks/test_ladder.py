@@ -168,16 +168,15 @@ def test_a_clock_that_begins_late_tells_only_the_newest_rung_of_those_passed(clo
     assert clockwork.told("ann") == [("due_soon", -1), ("due_today", 0)]
 
 
-def test_a_clock_that_begins_overdue_escalates_by_its_last_passed_rung(clockwork: Clockwork) -> None:
+def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockwork: Clockwork) -> None:
     clockwork.begin(due="2025-12-01")
 
     clockwork.driver.engine.run_due()
 
-    assert [rung["rung"] for rung in clockwork.rungs()] == [5]
-    assert (clockwork.told("desk"), clockwork.told("ann")) == ([("overdue_below", 5)], [])
-    facts = clockwork.messages("desk")[0].facts
+    assert (clockwork.told("desk"), clockwork.told("ann")) == ([], [("due_today", 0)])
+    facts = clockwork.messages("ann")[0].facts
     assert facts["late_seconds"] == 0, "it was told as soon as there was a clock"
-    assert facts["working_days_late"] == 20
+    assert (facts["came_late"], facts["working_days_late"]) == (True, 0)
 
 
 def test_a_moved_due_date_moves_the_ladder(clockwork: Clockwork) -> None:

@@ -48,7 +48,8 @@ def add_step(
         Step(
             cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=stage, stage=stage,
             task_id=f"t{next(_ids)}", name=f"งาน {stage}", groups=f"province_strategy@{document.unit}", due_step=stage,
-            state=state, opened_at=NOW, original_due=end_of(due), due=end_of(due), done_at=None, actor=None,
+            state=state, opened_at=NOW - dt.timedelta(days=30), original_due=end_of(due), due=end_of(due),
+            done_at=None, actor=None,
             capacity=None, outcome=None, working_days_late=late if state is StepState.DONE else None,
         )
     )  # fmt: skip
@@ -118,10 +119,10 @@ def test_a_plan_at_its_end_waits_for_nothing(session: Session, cycle: Cycle, lam
 def test_the_national_review_counts_from_submission_to_cabinet(
     session: Session, cycle: Cycle, lampang: Document
 ) -> None:
-    lampang.state = DocumentState.SUBMITTED
+    lampang.state, lampang.submitted_at = DocumentState.SUBMITTED, NOW
     session.flush()
     assert cell_of(session, cycle, "TH-52", "review").state is CellState.ON_TIME
-    assert cell_of(session, cycle, "TH-52", "review", after=190).state is CellState.LATE
+    assert cell_of(session, cycle, "TH-52", "review", after=100).state is CellState.LATE  # for the screening
 
     about = About(cycle=cycle, body=Body.CABINET, document=lampang)
     record(session, about, {"outcome": Outcome.NOTE}, actor=PLANNER, now=NOW + dt.timedelta(days=183))

@@ -84,7 +84,7 @@ def test_a_row_tells_the_step_that_is_due_first_and_counts_the_others(
     (row,) = list_plans(session, NATION, PlanFilter(text="ลำปาง"), now=NOW).rows
 
     assert row.waiting is not None
-    assert (row.waiting.name, row.waiting.others) == ("first", 2)
+    assert (row.waiting.name, row.others) == ("first", 2)
     assert row.waiting.groups == ("province_strategy@TH-52",)
 
 

@@ -17,7 +17,7 @@ from workflows.plans.queries.cycle import (
 )
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.letters import HandedIn, handed_in
-from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanRow, WaitedFor, choices, list_plans
+from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.path import StageView, StepView
 from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
@@ -58,7 +58,6 @@ __all__ = [
     "StepView",
     "SubjectName",
     "UnitOfPage",
-    "WaitedFor",
     "any_cycle",
     "board",
     "choices",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final
@@ -12,9 +12,11 @@ from typing import Final
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.calendar import late_from
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
 from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
@@ -30,6 +32,8 @@ class CellState(StrEnum):
     UPCOMING = "upcoming"
     SKIPPED = "skipped"  # the path went on, or ended, without it
     LEFT_OUT = "left_out"  # a body was to decide, and the plan went on without that
+    RETURNED = "returned"  # the national review rests: the plan is with its unit, to be corrected
+    REFUSED = "refused"  # the same, because it was not approved
     ON_TIME = "on_time"
     DUE_SOON = "due_soon"
     LATE = "late"
@@ -60,6 +64,7 @@ class BoardCell:
     working_days: int  # late by, or left until the date
     task_id: str | None
     task_name: str
+    came_late: bool = False  # the date had passed before it came: the days are those since then
 
 
 @dataclass(frozen=True, slots=True)
@@ -76,6 +81,7 @@ class BoardRow:
     cells: tuple[BoardCell, ...]
     worst: int  # working days that it is late with an open step
     standing: Standing
+    pending: tuple[Pending, ...] = ()
 
     @property
     def active(self) -> tuple[BoardCell, ...]:
@@ -122,6 +128,11 @@ def board(
     return Board(cycle.code, BOARD_STAGES, tuple(rows))
 
 
+def row_of(session: Session, cycle: Cycle, unit: CycleUnit, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
+    """Return what the board says of one unit; the page of its plan says the same."""
+    return _row(_facts(session, cycle, now, working_days, [unit.unit]), unit)
+
+
 def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
     """Count units by how they stand."""
     counted = Counter(row.standing for row in rows)
@@ -129,14 +140,12 @@ def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
 
 
 @dataclass(frozen=True, slots=True)
-class _Task:
-    task_id: str
-    stage: str
+class _Finished:
+    """What the finished tasks of a stage come to: the last name, and how late the latest was."""
+
     name: str
-    is_open: bool
-    due: dt.datetime | None
     working_days_late: int
-    left_out: bool = False
+    left_out: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,7 +157,9 @@ class _Facts:
     now: dt.datetime
     working_days: WorkingDays
     documents: Mapping[str, Document]
-    tasks: Mapping[int, Mapping[str, Sequence[_Task]]]  # by document and stage
+    standings: Mapping[int, str]
+    pending: Mapping[int, Sequence[Pending]]
+    finished: Mapping[tuple[int, str], _Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
     reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
     clusters: Mapping[str | None, CycleUnit]
@@ -167,13 +178,11 @@ class _Facts:
 
 def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: WorkingDays, units: Sequence[str]) -> _Facts:
     documents = session.scalars(select(Document).where(Document.cycle_id == cycle.id, Document.unit.in_(units))).all()
-    tasks: dict[int, dict[str, list[_Task]]] = {}
-    for document_id, task in _tasks_of(session, cycle, [document.id for document in documents]):
-        tasks.setdefault(document_id, {}).setdefault(task.stage, []).append(task)
+    ids = [document.id for document in documents]
     dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
     decided = (
         select(Decision.document_id, Decision.at, Decision.outcome)
-        .where(Decision.cycle_id == cycle.id, Decision.body == Body.CABINET)
+        .where(Decision.document_id.in_(ids), Decision.body == Body.CABINET)
         .order_by(Decision.id)  # the latest counts
     )
     clusters = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
@@ -183,19 +192,17 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         now=now,
         working_days=working_days,
         documents={document.unit: document for document in documents},
-        tasks=tasks,
+        standings=standings_of(session, documents),
+        pending=pending_of(session, documents),
+        finished=_finished(session, cycle, ids),
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
         reviewed={document: (at, outcome) for document, at, outcome in session.execute(decided) if document},
         clusters={cluster.unit: cluster for cluster in session.scalars(clusters)},
     )
 
 
-def _tasks_of(session: Session, cycle: Cycle, documents: Sequence[int]) -> Iterator[tuple[int, _Task]]:
-    """Yield what the tasks of each plan and stage come to.
-
-    Of the finished ones how late the latest was and the last name, of the open ones the first, with their earliest due
-    moment: a unit may have many of a stage.
-    """
+def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], _Finished]:
+    """Return what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
     of_plans = (Step.cycle_id == cycle.id, Step.document_id.in_(documents))
     finished = (
         select(
@@ -208,26 +215,13 @@ def _tasks_of(session: Session, cycle: Cycle, documents: Sequence[int]) -> Itera
         .group_by(Step.document_id, Step.stage)
         .subquery()
     )
-    done = select(
-        finished.c.document_id, finished.c.stage, finished.c.late, Step.task_id, Step.name, Step.outcome
-    ).join(Step, Step.id == finished.c.last)
-    for document_id, stage, late, task_id, name, outcome in session.execute(done):
-        left_out = outcome == Outcome.SKIPPED
-        yield (
-            document_id,
-            _Task(task_id, stage, name, is_open=False, due=None, working_days_late=late or 0, left_out=left_out),
-        )
-    waiting = (
-        select(Step.document_id, Step.stage, func.min(Step.due).label("due"), func.min(Step.id).label("first"))
-        .where(*of_plans, Step.state == StepState.OPEN)
-        .group_by(Step.document_id, Step.stage)
-        .subquery()
+    done = select(finished.c.document_id, finished.c.stage, finished.c.late, Step.name, Step.outcome).join(
+        Step, Step.id == finished.c.last
     )
-    opened = select(waiting.c.document_id, waiting.c.stage, waiting.c.due, Step.task_id, Step.name).join(
-        Step, Step.id == waiting.c.first
-    )
-    for document_id, stage, due, task_id, name in session.execute(opened):
-        yield document_id, _Task(task_id, stage, name, is_open=True, due=due, working_days_late=0)
+    return {
+        (document_id, stage): _Finished(name, late or 0, outcome == Outcome.SKIPPED)
+        for document_id, stage, late, name, outcome in session.execute(done)
+    }
 
 
 def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
@@ -240,10 +234,11 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
             feeds_cluster=unit.feeds(facts.clusters.get(unit.cluster)),
         )
     }
-    tasks = facts.tasks.get(document.id, {}) if document is not None else {}
+    pending = facts.pending[document.id] if document is not None else ()
+    pressing = {one.stage: one for one in reversed(pending)}
     cells = _with_skipped(
         [
-            _cell(facts, unit.unit, document, own[column.code], tasks.get(column.code, ()))
+            _cell(facts, unit.unit, document, own[column.code], pressing.get(column.code))
             if column.code in own
             else BoardCell(column.code, CellState.NONE, None, 0, None, "")
             for column in BOARD_STAGES
@@ -257,71 +252,61 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
         region=unit.region,
         cluster=unit.cluster if unit.level == Level.PROVINCE else unit.unit,
         plan_key=document.plan_key if document is not None else None,
-        plan_state=document.state if document is not None else DocumentState.PLANNED,
+        plan_state=facts.standings[document.id] if document is not None else DocumentState.PLANNED,
         cells=cells,
         worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
         standing=_standing(cells, document),
+        pending=tuple(pending),
     )
 
 
-def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, tasks: Sequence[_Task]) -> BoardCell:
-    waiting = [task for task in tasks if task.is_open]
-    planned = facts.due(stage.due_step, unit) if stage.due_step else None
-    due = min((task.due for task in waiting if task.due is not None), default=planned)
-    if waiting:
-        return _active(facts, unit, stage, due, waiting[0])
-    if stage.code == "review":
-        return _review(facts, unit, document, stage, planned)
-    if stage.code == "cluster_inputs" and document is not None and document.level == Level.CLUSTER:
-        return _intake(facts, document, stage, planned)
-    if not tasks:
+def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
+    if pending is not None:
+        return _active(facts, unit, stage, pending)
+    due = facts.due(stage.due_step, unit) if stage.due_step else None
+    if document is not None and stage.code == "review":
+        return _review(facts, document, stage, due)
+    if document is not None and stage.code == "cluster_inputs" and document.inputs_closed_at is not None:
+        # It is the provinces that have the tasks: the cluster has waited for them.
+        return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
+    done = facts.finished.get((document.id, stage.code)) if document is not None else None
+    if done is None:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    if any(task.left_out for task in tasks):
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, tasks[-1].name)
-    late = max(task.working_days_late for task in tasks)
-    return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, tasks[-1].name)
+    if done.left_out:
+        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name)
+    late = done.working_days_late
+    return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, done.name)
 
 
-def _active(facts: _Facts, unit: str, stage: Stage, due: dt.datetime | None, task: _Task | None) -> BoardCell:
-    task_id, name = (task.task_id, task.name) if task is not None else (None, stage.name)
-    if due is None:
-        return BoardCell(stage.code, CellState.ON_TIME, None, 0, task_id, name)
+def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
+    due, since, task = pending.due, pending.counted_from, (pending.task_id, pending.name or stage.name)
+    if due is None or since is None:
+        return BoardCell(stage.code, CellState.ON_TIME, None, 0, *task)
     if due < facts.now:
         # On the weekend after a Friday no working day has passed yet, but late it is.
-        return BoardCell(stage.code, CellState.LATE, due, facts.days(due, facts.now, unit), task_id, name)
+        return BoardCell(stage.code, CellState.LATE, due, facts.days(since, facts.now, unit), *task, pending.came_late)
     left = facts.days(facts.now, due, unit)
-    state = CellState.DUE_SOON if left <= DUE_SOON else CellState.ON_TIME
-    return BoardCell(stage.code, state, due, left, task_id, name)
+    return BoardCell(stage.code, CellState.DUE_SOON if left <= DUE_SOON else CellState.ON_TIME, due, left, *task)
 
 
-def _review(facts: _Facts, unit: str, document: Document | None, stage: Stage, due: dt.datetime | None) -> BoardCell:
-    """Return the cell of the national review, whose tasks are those of the cycle, not of one plan."""
-    state = document.state if document is not None else DocumentState.PLANNED
-    if state in (DocumentState.SUBMITTED, DocumentState.RETURNED):
-        return _active(facts, unit, stage, due, None)
-    if document is None or (state != DocumentState.APPROVED and state not in FINAL_STATES):
-        return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    if document.id not in facts.reviewed:
+def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
+    """Return the cell of the national review while no body has the plan: before it, after it, or sent back."""
+    if document.state == DocumentState.RETURNED:
+        state = CellState.REFUSED if facts.standings[document.id] == REFUSED else CellState.RETURNED
+        return BoardCell(stage.code, state, None, 0, None, stage.name)
+    is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
+    if not is_over or document.id not in facts.reviewed:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
     at, outcome = facts.reviewed[document.id]
     if outcome == Outcome.SKIPPED:
         return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name)
-    return _done(facts, unit, stage, due, at)
+    return _done(facts, document.unit, stage, due, came=document.submitted_at, at=at)
 
 
-def _intake(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
-    """Return the cell of a cluster's intake: it is the provinces that have the tasks, the cluster waits for them."""
-    ended = document.state in FINAL_STATES and document.inputs_closed_at is None
-    if document.opened_at is None or ended:
-        return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
-    at = document.inputs_closed_at
-    return (
-        _active(facts, document.unit, stage, due, None) if at is None else _done(facts, document.unit, stage, due, at)
-    )
-
-
-def _done(facts: _Facts, unit: str, stage: Stage, due: dt.datetime | None, at: dt.datetime) -> BoardCell:
-    late = facts.days(due, at, unit) if due is not None and due < at else 0
+def _done(
+    facts: _Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
+) -> BoardCell:
+    late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
     return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, stage.name)
 
 

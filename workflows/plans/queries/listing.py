@@ -11,10 +11,9 @@ from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from engine import find_subjects
-from workflows.plans.models import Cycle, CycleUnit, Document, Step
+from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
-from workflows.plans.states import StepState
-from workflows.plans.verdicts import refused_among
+from workflows.plans.standing import Pending, is_overdue, pending_of, standings_of
 from workflows.plans.visibility import Sight
 
 Columns = TypeVarTuple("Columns")
@@ -24,7 +23,7 @@ LAST_PAGE = 1_000
 
 @dataclass(frozen=True, slots=True)
 class PlanFilter:
-    """What is asked for; empty is everything. `late` are plans with an open step whose date has passed."""
+    """What is asked for; empty is everything. `late` are plans that wait for something whose date has passed."""
 
     cycle: str = ""
     region: str = ""
@@ -35,24 +34,13 @@ class PlanFilter:
 
 
 @dataclass(frozen=True, slots=True)
-class WaitedFor:
-    """The step of a plan that is due first, and how many others are open beside it."""
-
-    stage: str
-    name: str
-    groups: tuple[str, ...]
-    opened_at: dt.datetime
-    due: dt.datetime | None
-    others: int
-
-
-@dataclass(frozen=True, slots=True)
 class PlanRow:
     """A plan in the list."""
 
     plan: PlanSummary
     cycle_name: str
-    waiting: WaitedFor | None
+    waiting: Pending | None  # what is due first
+    others: int  # how much is open beside it
     since: dt.datetime | dt.date | None  # the plan stands so, where nothing is waited for
 
 
@@ -98,13 +86,14 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         .limit(PAGE)
         .offset(skipped)
     ).all()
-    waiting = _waited_for(session, [row[0].id for row in found])
-    refused = refused_among(session, (row[0] for row in found))
+    documents = [row[0] for row in found]
+    pending, standings = pending_of(session, documents), standings_of(session, documents)
     rows = tuple(
         PlanRow(
-            plan=summary_of(document, cycle, unit, refused),
+            plan=summary_of(document, cycle, unit, standings[document.id]),
             cycle_name=cycle.name,
-            waiting=waiting.get(document.id),
+            waiting=next(iter(pending[document.id]), None),
+            others=max(0, sum(one.count for one in pending[document.id]) - 1),
             since=document.announced_on or document.submitted_at or document.opened_at,
         )
         for document, cycle, unit in found
@@ -183,41 +172,5 @@ def _conditions(session: Session, wish: PlanFilter, now: dt.datetime) -> list[Co
     if wish.text:
         conditions.append(Document.plan_key.in_(find_subjects(session.connection(), wish.text)))
     if wish.late:
-        late = select(Step.id).where(
-            Step.cycle_id == Document.cycle_id,
-            Step.state == StepState.OPEN,
-            Step.document_id == Document.id,
-            Step.due < now,
-        )
-        conditions.append(late.exists())
+        conditions.append(is_overdue(now))
     return conditions
-
-
-def _waited_for(session: Session, documents: Sequence[int]) -> dict[int, WaitedFor]:
-    """Return what plans wait for: of each the step that is due first, picked by the database."""
-    urgency = (Step.due.is_(None), Step.due, Step.id)
-    ranked = (
-        select(
-            Step.document_id,
-            Step.stage,
-            Step.name,
-            Step.groups,
-            Step.opened_at,
-            Step.due,
-            func.row_number().over(partition_by=Step.document_id, order_by=urgency).label("rank"),
-            func.count().over(partition_by=Step.document_id).label("steps"),
-        )
-        .where(Step.document_id.in_(documents), Step.state == StepState.OPEN)
-        .subquery()
-    )
-    return {
-        row.document_id: WaitedFor(
-            stage=row.stage,
-            name=row.name,
-            groups=tuple(filter(None, row.groups.split(","))),
-            opened_at=row.opened_at,
-            due=row.due,
-            others=row.steps - 1,
-        )
-        for row in session.execute(select(ranked).where(ranked.c.rank == 1))
-    }

@@ -10,8 +10,10 @@ from enum import StrEnum
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.calendar import late_from
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, StepState
 from workflows.plans.steps import Stage, stages_of
@@ -69,6 +71,8 @@ class StageView:
     finished_at: dt.datetime | None
     working_days_late: int
     left_out: LeftOutView | None = None
+    runs_until: dt.datetime | None = None  # the date of what presses most in it now; `due` is that of the calendar
+    came_late: bool = False
     may_consult_first: bool = False  # of the next one after a return
 
 
@@ -89,10 +93,9 @@ def path_of(
     steps: Sequence[StepView],
     *,
     left_out: Sequence[LeftOutView],
-    now: dt.datetime,
-    working_days: WorkingDays,
+    cells: Mapping[str, BoardCell],
 ) -> tuple[StageView, ...]:
-    """Return the stages of a plan in their order."""
+    """Return the stages of a plan in their order; how late each is, its cell of the board says."""
     unit = session.get(CycleUnit, (cycle.id, document.unit))
     home = unit.cluster if unit is not None else None
     stages = stages_of(
@@ -110,10 +113,7 @@ def path_of(
     for stage in stages:
         standing = _standing(session, document, stage, steps, {one.task_id: one for one in left_out})
         due = dues.get(stage.due_step)
-        until = standing.finished if standing.state is StageState.DONE else now
-        late = 0
-        if due is not None and until is not None and standing.state is not StageState.UPCOMING:
-            late = working_days(session, due.due, until, document.unit)
+        cell = cells[stage.code]
         found.append(
             StageView(
                 code=stage.code,
@@ -123,8 +123,10 @@ def path_of(
                 due=due.due if due is not None else None,
                 started_at=standing.started,
                 finished_at=standing.finished if standing.state is StageState.DONE else None,
-                working_days_late=late,
+                working_days_late=cell.working_days if cell.state in {CellState.LATE, CellState.DONE_LATE} else 0,
                 left_out=standing.left_out,
+                runs_until=cell.due if cell.state in ACTIVE else None,
+                came_late=cell.came_late,
             )
         )
     return _with_skipped(found, ended=document.state in FINAL_STATES)
@@ -153,7 +155,7 @@ def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, work
     late = step.working_days_late or 0
     left = 0
     if open_ and step.due is not None:
-        late = working_days(session, step.due, now, unit)
+        late = working_days(session, late_from(step.due, step.opened_at), now, unit)
         left = working_days(session, now, step.due, unit)
     return StepView(
         task_id=step.task_id,
@@ -199,7 +201,7 @@ def _standing(
 
 def _review(session: Session, document: Document, left_out: tuple[LeftOutView, ...]) -> _Standing:
     """Return the national review, whose tasks are those of the cycle: it ends with what cabinet decided."""
-    if document.state in (DocumentState.SUBMITTED, DocumentState.RETURNED):
+    if document.state == DocumentState.SUBMITTED:
         return _Standing(StageState.CURRENT, document.submitted_at)
     decided = session.scalar(
         select(Decision)

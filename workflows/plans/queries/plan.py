@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.documents import get_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.queries.board import row_of
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
 from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view
 from workflows.plans.queries.registers import (
@@ -33,8 +34,8 @@ from workflows.plans.queries.registers import (
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.states import DocumentState, Level, ReviewStage, StepState
-from workflows.plans.verdicts import refused_among
+from workflows.plans.standing import RESOLVED, Pending, standings_of
+from workflows.plans.states import Level, StepState
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,15 +52,12 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
-    awaits_circular: bool = False  # it has passed cabinet, of which its unit hears by circular
-    is_refused: bool = False  # it was not approved, and is with its unit
+    standing: str  # its state, `resolved` or `refused` (workflows.plans.standing)
 
     @property
-    def standing(self) -> str:
-        """Its state; `resolved` between cabinet and the circular, `refused` while its unit answers a rejection."""
-        if self.is_refused:
-            return "refused"
-        return "resolved" if self.awaits_circular else self.state
+    def awaits_circular(self) -> bool:
+        """Tell whether it has passed cabinet, of which its unit hears by circular."""
+        return self.standing == RESOLVED
 
     @property
     def unit_title(self) -> str:
@@ -75,6 +73,7 @@ class PlanPage:
     cycle_name: str
     stages: tuple[StageView, ...]
     waiting: tuple[StepView, ...]
+    pending: tuple[Pending, ...]
     next_stage: StageView | None
     steps: tuple[StepView, ...]
     editions: tuple[EditionView, ...]
@@ -95,11 +94,6 @@ class PlanPage:
     url: str | None
     emenscr_code: str | None
 
-    @property
-    def standing(self) -> str:
-        """That of its summary."""
-        return self.summary.standing
-
 
 def plan_summaries(
     session: Session, *, cycle: str | None = None, units: Sequence[str] | None = None
@@ -115,9 +109,9 @@ def plan_summaries(
         wanted = wanted.where(Cycle.code == cycle)
     if units is not None:
         wanted = wanted.where(Document.unit.in_(units))
-    found = session.execute(wanted).all()
-    refused = refused_among(session, (document for document, _cycle, _unit in found))
-    return [summary_of(document, of, unit, refused) for document, of, unit in found]
+    rows = session.execute(wanted).all()
+    standings = standings_of(session, [row[0] for row in rows])
+    return [summary_of(document, found, unit, standings[document.id]) for document, found, unit in rows]
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
@@ -134,12 +128,14 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     found = session.scalars(select(Step).where(Step.document_id == document.id).order_by(Step.opened_at, Step.id))
     steps = tuple(step_view(session, step, document.unit, now=now, working_days=working_days) for step in found)
     left_out = left_out_of(session, document)
-    stages = path_of(session, cycle, document, steps, left_out=left_out, now=now, working_days=working_days)
+    row = row_of(session, cycle, unit, now=now, working_days=working_days)
+    stages = path_of(session, cycle, document, steps, left_out=left_out, cells={one.stage: one for one in row.cells})
     return PlanPage(
-        summary=summary_of(document, cycle, unit, refused_among(session, [document])),
+        summary=summary_of(document, cycle, unit, row.plan_state),
         cycle_name=cycle.name,
         stages=stages,
         waiting=tuple(step for step in steps if step.state == StepState.OPEN),
+        pending=row.pending,
         next_stage=next_stage(stages, steps),
         steps=steps,
         editions=editions_of(session, document),
@@ -162,7 +158,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     )
 
 
-def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, refused: Collection[int]) -> PlanSummary:
+def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str) -> PlanSummary:
     """Return a plan as lists show it."""
     return PlanSummary(
         plan_key=document.plan_key,
@@ -175,6 +171,5 @@ def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, refused: Colle
         cycle=cycle.code,
         state=document.state,
         instance_id=str(document.process_instance_id) if document.process_instance_id is not None else None,
-        awaits_circular=document.state == DocumentState.SUBMITTED and document.review_stage == ReviewStage.FINAL,
-        is_refused=document.id in refused,
+        standing=standing,
     )

@@ -1,0 +1,29 @@
+"""Boards and rates find in their indexes whether a date had passed before its task came."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20261226_0520"
+down_revision = "20261226_0510"
+branch_labels = None
+depends_on = None
+
+RUNNING = sa.text("ended_at IS NULL AND paused_on IS NULL")
+
+
+def upgrade() -> None:
+    _index("started_at")
+
+
+def downgrade() -> None:
+    _index()
+
+
+def _index(*more: str) -> None:
+    op.drop_index("ix_clock_clock_open", table_name="clock_clock")
+    op.drop_index("ix_clock_clock_due", table_name="clock_clock")
+    of_steps = ["unit", "process_id", "element_id", "due", *more]
+    op.create_index("ix_clock_clock_open", "clock_clock", of_steps, sqlite_where=RUNNING, postgresql_where=RUNNING)
+    op.create_index("ix_clock_clock_due", "clock_clock", ["due", "unit", "state", *more])

@@ -1,0 +1,20 @@
+"""Late means late by one's own fault: the one rule from when lateness is counted, for pages, boards and messages."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import overload
+
+
+def came_late(due: dt.datetime | None, came: dt.datetime | None) -> bool:
+    """Tell whether the date of some work had passed before it came."""
+    return due is not None and came is not None and came > due
+
+
+@overload
+def late_from(due: dt.datetime, came: dt.datetime | None) -> dt.datetime: ...
+@overload
+def late_from(due: dt.datetime | None, came: dt.datetime | None) -> dt.datetime | None: ...
+def late_from(due: dt.datetime | None, came: dt.datetime | None) -> dt.datetime | None:
+    """Return from when days of lateness are counted: the due moment, or when the work came if that was later."""
+    return came if came_late(due, came) else due

@@ -1,0 +1,172 @@
+"""Where plans stand, worked out once: in one word, and what each waits for. Pages, boards, lists and forms read it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import ColumnElement, and_, case, func, or_, select
+from sqlalchemy.orm import Session, aliased
+
+from workflows.calendar import came_late, late_from
+from workflows.plans.models import STANDS, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
+from workflows.plans.verdicts import refused_among
+
+RESOLVED: Final = "resolved"  # it has passed cabinet, of which its unit hears by circular
+REFUSED: Final = "refused"  # it was not approved, and is with its unit
+REVIEW: Final = "review"
+INTAKE: Final = "cluster_inputs"
+
+_REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
+    ReviewStage.AWAITED: ("central_team@TH", "central_screening"),
+    ReviewStage.ARRIVED: ("central_team@TH", "central_screening"),
+    ReviewStage.SCREENED: ("regional_subcommittee@{region}", "regional_review"),
+    ReviewStage.REGIONAL: ("policy_committee@TH", "policy_committee"),
+    ReviewStage.POLICY: ("cabinet@TH", "cabinet"),
+    ReviewStage.FINAL: ("nesdc@TH", "notification"),
+}
+"""Whom a plan that was handed in waits for, and until which step of the calendar; the tasks are the cycle's."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Pending:
+    """What presses most in one stage of a plan: a task of its own, or a `step` of the calendar that others owe it."""
+
+    stage: str
+    since: dt.datetime
+    due: dt.datetime | None
+    task_id: str | None = None
+    name: str = ""
+    step: str = ""
+    groups: tuple[str, ...] = ()
+    count: int = 1  # how much is open in the stage
+
+    @property
+    def came_late(self) -> bool:
+        """Tell whether its date had passed before it came."""
+        return came_late(self.due, self.since)
+
+    @property
+    def counted_from(self) -> dt.datetime | None:
+        """The moment to which days are left, and after which they are late."""
+        return late_from(self.due, self.since)
+
+
+def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
+    """Return where plans stand in one word: their state, `RESOLVED` or `REFUSED`."""
+    refused = refused_among(session, documents)
+    found = {}
+    for one in documents:
+        found[one.id] = one.state
+        if one.state == DocumentState.SUBMITTED and one.review_stage == ReviewStage.FINAL:
+            found[one.id] = RESOLVED
+        elif one.id in refused:
+            found[one.id] = REFUSED
+    return found
+
+
+def pending_of(session: Session, documents: Sequence[Document]) -> dict[int, list[Pending]]:
+    """Return what plans wait for, of each stage what is due first, the most pressing first; in a few questions."""
+    found: dict[int, list[Pending]] = {one.id: [] for one in documents}
+    for document, pending in (*_tasks(session, documents), *_owed(session, documents)):
+        found[document].append(pending)
+    for waits in found.values():
+        waits.sort(key=lambda one: (one.due is None, one.due or one.since, one.since))
+    return found
+
+
+def is_overdue(now: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition of `Document` that something of `pending_of` is past its date."""
+    task = select(Step.id).where(
+        Step.cycle_id == Document.cycle_id,
+        Step.state == StepState.OPEN,
+        Step.document_id == Document.id,
+        Step.due < now,
+    )
+    step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
+    due = (
+        select(CycleDue.due)
+        .where(CycleDue.cycle_id == Document.cycle_id, CycleDue.step == step)
+        .where(or_(CycleDue.unit == "", CycleDue.unit == Document.unit))
+        .order_by(CycleDue.unit.desc())
+        .limit(1)
+    )
+    return or_(task.exists(), and_(Document.state == DocumentState.SUBMITTED, due.scalar_subquery() < now))
+
+
+def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
+    """Yield of each plan and stage the open task that is due first; the database picks it in the index of steps."""
+    stages = (
+        select(
+            Step.cycle_id,
+            Step.document_id,
+            Step.stage,
+            func.min(Step.due).label("due"),
+            func.min(Step.id).label("first"),
+            func.count().label("tasks"),
+        )
+        .where(Step.cycle_id.in_({one.cycle_id for one in documents}), Step.state == StepState.OPEN)
+        .where(Step.document_id.in_([one.id for one in documents]))
+        .group_by(Step.cycle_id, Step.document_id, Step.stage)
+        .subquery()
+    )
+    same = aliased(Step)
+    earliest = select(func.min(same.id)).where(
+        same.state == StepState.OPEN,
+        *(getattr(same, name) == stages.c[name] for name in ("cycle_id", "document_id", "stage", "due")),
+    )
+    found = (
+        select(stages, Step.task_id, Step.name, Step.groups, Step.opened_at)
+        .join(Step, Step.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
+        .order_by(Step.id)
+    )
+    for row in session.execute(found):
+        task = {"task_id": row.task_id, "name": row.name, "groups": tuple(filter(None, row.groups.split(",")))}
+        yield row.document_id, Pending(stage=row.stage, since=row.opened_at, due=row.due, count=row.tasks, **task)
+
+
+def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
+    """Yield what plans wait for by tasks that are not theirs: the next national body, the input of members."""
+    sent = [one for one in documents if one.state == DocumentState.SUBMITTED]
+    taking = [one for one in documents if _takes_inputs(one)]
+    cycles = {one.cycle_id for one in (*sent, *taking)}
+    if not cycles:
+        return
+    dates = select(CycleDue.cycle_id, CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id.in_(cycles))
+    dues = {(cycle, step, unit): due for cycle, step, unit, due in session.execute(dates)}
+
+    def due_of(plan: Document, step: str) -> dt.datetime | None:
+        return dues.get((plan.cycle_id, step, plan.unit)) or dues.get((plan.cycle_id, step, ""))
+
+    for one in taking:
+        assert one.opened_at is not None
+        yield one.id, Pending(stage=INTAKE, since=one.opened_at, due=due_of(one, INTAKE), step=INTAKE)
+    if not sent:
+        return
+    homes = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
+    regions = {(cycle, unit): region for cycle, unit, region in session.execute(homes)}
+    last = _last_decided(session, sent)
+    for one in sent:
+        group, step = _REVIEWS[one.review_stage]
+        groups = (group.format(region=regions[one.cycle_id, one.unit]),)
+        since = max(filter(None, (one.opened_at, one.submitted_at, last.get(one.id))), default=None)
+        if since is not None:
+            yield one.id, Pending(stage=REVIEW, since=since, due=due_of(one, step), step=step, groups=groups)
+
+
+def _takes_inputs(document: Document) -> bool:
+    is_open = document.opened_at is not None and document.state not in FINAL_STATES
+    return document.level == Level.CLUSTER and is_open and document.inputs_closed_at is None
+
+
+def _last_decided(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
+    """Return when a national body decided last on each plan."""
+    said = (
+        select(Decision.document_id, Decision.at)
+        .where(Decision.document_id.in_([one.id for one in documents]), Decision.body.in_(sorted(NATIONAL)), STANDS)
+        .order_by(Decision.id)
+    )
+    return {row.document_id: row.at for row in session.execute(said)}
