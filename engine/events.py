@@ -125,6 +125,8 @@ class TaskClaimed(TaskEvent):
 class TaskReleased(TaskEvent):
     """A person gave a task back to its candidates."""
 
+    previous_assignee: str | None = None
+
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskAssigned(TaskEvent):

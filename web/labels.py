@@ -34,6 +34,8 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
     MessageKind.NOBODYS_TASK: _l("A task waits for a position in which nobody is"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
+    MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
+    MessageKind.TAKEN_BACK: _l("A task of yours was taken back"),
     MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
     MessageKind.WAY_IN: _l("Somebody else has changed your name, or opened a way into your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),

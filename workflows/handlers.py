@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from engine import BpmnError, HandlerContext, TaskHandler
 from workflows.arrivals import sent_back
 from workflows.plans import bundles, consultations, cycles, decisions, documents, endings, inputs, review
+from workflows.plans.answered import tell_answered
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
@@ -294,6 +295,7 @@ class Handlers:
         must_amend = consultations.keep_answers(
             context.session, consultation, answers, actor=context.actor, now=context.now
         )
+        tell_answered(context.session, consultation, document, now=context.now)
         return {"must_amend": must_amend or has_newer_draft(context.session, document, consultation.edition_number)}
 
     def close_consultation(self, context: HandlerContext) -> Answer:

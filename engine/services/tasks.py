@@ -108,7 +108,9 @@ class Tasks(TaskLists):
         changed = self._change(row, state=TaskState.CREATED, assignee=None, claimed_at=None)
         details = {"task": str(row["id"]), "assignee": row["assignee"]}
         run.record("task_released", row["element_id"], details, by=self._tx.actor)
-        self._tx.emit(TaskReleased(**run_facts(self._tx, run), **task_facts(changed)))
+        self._tx.emit(
+            TaskReleased(**run_facts(self._tx, run), **task_facts(changed), previous_assignee=row["assignee"])
+        )
         return self._saved(run, changed)
 
     def assign(self, task_id: str, assignee: str, *, reason: str = "") -> Task:

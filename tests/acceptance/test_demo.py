@@ -12,6 +12,9 @@ from sqlalchemy import select
 
 from engine import ProcessEngine, TaskFilter
 from tests.support.clock import ManualClock
+from tests.support.product import Product
+from tests.support.reading import alike, lines_of
+from web.demo_accounts import create_demo_accounts
 from workflows import demo, install
 from workflows.calendar import day_of, read_calendar
 from workflows.cast import PROVINCES, people
@@ -103,6 +106,17 @@ def test_the_people_of_the_demo_have_work_each_in_their_own_inbox(engine: Proces
         "province_strategy@TH-50",
         "province_strategy@TH-58",
     }
+
+
+def test_no_two_open_tasks_of_a_list_read_alike(url: str, tmp_path: Path) -> None:
+    product = Product(url, tmp_path, morning=TUESDAY.isoformat(), prepared=True)
+    create_demo_accounts(product.engine)
+    offices = {group for task in product.engine.tasks(limit=1_000) for group in task.candidate_groups}
+    browsers = {office: product.browser(product.holder(office).actor.id, office) for office in offices}
+
+    assert {office: found for office, browser in browsers.items() if (found := alike(browser))} == {}
+    assert len(lines_of(browsers["province_strategy@TH-50"], "tab=waiting&q=ความเห็น")) > 1
+    product.close()
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:

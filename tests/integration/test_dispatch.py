@@ -145,6 +145,18 @@ def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session
     assert earliest(session, EMAIL) == fast.until
 
 
+@pytest.mark.parametrize("told", [at("21:00", 8), at("00:05", 9), at("11:00", 10), at("07:30", 11)])
+def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
+    session: Session, told: dt.datetime
+) -> None:
+    save_wishes(session, "bob", Wishes(digest=False, quiet=None), now=at("09:00"))
+    tell(session, "ann", "a", "b", now=told)
+    tell(session, "bob", "a", "b", now=told)
+
+    assert took(session, told) == took(session, at("08:00", 11)) == []
+    assert sorted(inside(took(session, at("08:32", 11)))) == [("ann", ["a", "b"]), ("bob", ["a"]), ("bob", ["b"])]
+
+
 def test_the_digest_of_a_morning_is_one_parcel_for_each_person(session: Session) -> None:
     tell(session, "ann", "a", now=at("15:00", 6), urgent=False)
     tell(session, "ann", "b", "c", now=at("08:30"), urgent=False)

@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import uuid
 import zlib
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -41,6 +42,11 @@ LATE: Final = {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW}
 _NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
 SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
 _EXAMPLES: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
+_EVENTS: Final[Mapping[MessageKind, Mapping[str, object]]] = {
+    MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
+    MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
+    MessageKind.TAKEN_BACK: {"how": "withdrawn"},
+}
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
 
 
@@ -242,6 +248,7 @@ def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
         due = calendar.due_moment(calendar.days_off.shift(day_of(read.now), away))
         facts = {"due": due.isoformat(), "rung": -3, "working_days_late": 1}
         names = [_("Draft the provincial plan"), _("Hold the public hearing")]
+        facts |= _EVENTS.get(kind, {})
         if kind in OF_PROCESSES:
             names = [_("Making a provincial plan")]
             facts = {"note": _("Time for a second reading"), "result": "approved"}

@@ -121,7 +121,8 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if not is_owner(message):
         with reading() as read:
             subject = _subjects(read, [message]).get(_key(message))
-        return subject.url if subject is not None else ""
+        url = subject.url if subject is not None else ""
+        return f"{url}?tab=consultations" if url and message.kind is MessageKind.OPINION_ANSWERED else url
     if whole and may_see:
         return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""

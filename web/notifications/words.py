@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.formatting import bangkok_date, came_late_words, due_day, weekday_date
+from web.notifications.events import say_answered, say_taken_back
 from web.notifications.in_ones_name import say_acted_for, say_way_in
 from web.notifications.new_tasks import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.results import name_result, say_result
@@ -18,7 +19,9 @@ from web.panels import Subject
 from workflows.notifications import Channel, Message, MessageKind
 
 OWNER = "owner"
-WITH_A_REASON = frozenset({MessageKind.NEW_TASK, MessageKind.PLAN_RESULT})
+WITH_A_REASON = frozenset(
+    {MessageKind.NEW_TASK, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED, MessageKind.TAKEN_BACK}
+)
 _OF_A_TASK = frozenset(
     {MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW},
 )
@@ -277,6 +280,8 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.LEFT_OUT: _left_out,
     MessageKind.NOBODYS_TASK: _nobodys_task,
     MessageKind.PLAN_RESULT: say_result,
+    MessageKind.OPINION_ANSWERED: say_answered,
+    MessageKind.TAKEN_BACK: say_taken_back,
     MessageKind.ACTED_FOR: say_acted_for,
     MessageKind.WAY_IN: say_way_in,
     MessageKind.INVITATION: _of_account,

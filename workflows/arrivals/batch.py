@@ -12,6 +12,7 @@ from sqlalchemy import Row, and_, or_, select, update
 
 from engine import SYSTEM, TaskState
 from workflows.arrivals.facts import key_of, notice
+from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
@@ -33,7 +34,7 @@ TOLD_ANEW: Final = "told_anew"
 
 _N: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
-_SILENT: Final = frozenset({Happening.TAKEN, Happening.OVER, Happening.SENT_BACK})
+_SILENT: Final = frozenset({Happening.TAKEN, Happening.OVER, Happening.LOST, Happening.SENT_BACK})
 REASONS: Final = {Happening.SENT_BACK: Arrival.RETURNED, Happening.REPAIRED: Arrival.OPENED}
 """What says why a task has opened that opens in the same run at the same moment, and how it then comes."""
 
@@ -73,8 +74,19 @@ class Batch:
         for number, events in self._events.items():
             if whose[number]:
                 notices += self._notices(tasks[str(number)], whose[number], events)
+        losses = self._losses(positions, notices)  # before what they were told counts as read
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
-        tell(self._uow.session, notices, now=self._uow.now)
+        tell(self._uow.session, [*notices, *losses], now=self._uow.now)
+
+    def _losses(self, positions: Remembered, coming: Sequence[Notice]) -> list[Notice]:
+        lost = [
+            (event, task, _candidates_of(task, positions))
+            for number, events in self._events.items()
+            for event in events
+            if event.kind == Happening.LOST and (task := self._tasks.get(str(number))) is not None
+        ]
+        led_on = {(one.person_id, self._events[int(str(one.facts["task_id"]))][-1].at) for one in coming}
+        return notices_of_losses(self._uow.session, lost, led_on=led_on) if lost else []
         unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
         tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
 
@@ -99,6 +111,9 @@ class Batch:
             case Happening.LED_TO:
                 has_taken_it = task.assignee == last.actor and task.claimed_at is not None
                 people = {} if has_taken_it else {last.actor: people[last.actor]} if last.actor in people else {}
+        had = {json.loads(one.detail)["from"] for one in events if one.kind == Happening.LOST and one.at == last.at}
+        if last.kind == Happening.GIVEN_BACK:  # they are told that it was taken from them
+            people = {person: group for person, group in people.items() if person not in had}
         by = None if last.actor == SYSTEM.id else last.actor
         for person, group in people.items():
             if person != last.actor or last.kind == Happening.LED_TO:
@@ -147,8 +162,10 @@ def _people_of(task: Task | None, positions: Remembered) -> dict[str, str]:
     """Return whose an open task is, each with the group through which: who has it, else all who may take it."""
     if task is None or task.state not in _OPEN:
         return {}
-    if task.assignee is not None:
-        return {task.assignee: ""}
+    return {task.assignee: ""} if task.assignee is not None else _candidates_of(task, positions)
+
+
+def _candidates_of(task: Task, positions: Remembered) -> dict[str, str]:
     found = dict.fromkeys(task.candidate_users, "")
     for group in task.candidate_groups:
         for holder in positions.holders_of(group):

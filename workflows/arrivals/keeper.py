@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import json
 from collections.abc import Mapping
 from typing import Final
 
@@ -12,6 +13,7 @@ from sqlalchemy.orm import Session
 import engine
 from engine import HandlerContext, Prepared
 from workflows.arrivals.models import ArrivalEvent, Happening
+from workflows.notifications.kinds import Loss
 from workflows.notifications.models import ARRIVED, Notification
 
 _KINDS: Final[Mapping[type[engine.events.TaskEvent], Happening]] = {
@@ -23,7 +25,6 @@ _KINDS: Final[Mapping[type[engine.events.TaskEvent], Happening]] = {
     engine.events.TaskReleased: Happening.GIVEN_BACK,
     engine.events.TaskReopened: Happening.REOPENED,
     engine.events.TaskCompleted: Happening.OVER,
-    engine.events.TaskCancelled: Happening.OVER,
 }
 _COMES: Final = frozenset({Happening.OPENED, Happening.OFFERED, Happening.GOES_ON})
 _N: Final = Notification.__table__.c
@@ -50,6 +51,8 @@ class ArrivalKeeper:
             return
         task = int(event.task_id)
         _put(session, event, kind, detail, now, task=task)
+        if kind is not Happening.LOST and (loss := _taken_away(event)):
+            _put(session, event, Happening.LOST, loss, now, task=task)
         if kind not in _COMES:
             _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
 
@@ -88,6 +91,8 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
             kind, detail = Happening.SENT_BACK, event.comment or ""
         case engine.events.TaskCancelled(handed_on=True):
             kind = None  # the task that goes on with it says so
+        case engine.events.TaskCancelled():
+            kind, detail = Happening.LOST, _loss(Loss.WITHDRAWN, event.assignee, event.reason)
         case engine.events.TaskAssigned():
             kind, detail = (Happening.TAKEN, "") if event.assignee == event.actor else (kind, event.reason)
         case engine.events.TaskReopened():
@@ -95,3 +100,18 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
         case engine.events.TaskOffered() | engine.events.TaskMigrated():
             kind, detail = (kind, ",".join(event.further_groups)) if event.further_groups else (None, "")
     return kind, detail
+
+
+def _taken_away(event: engine.events.TaskEvent) -> str:
+    """Return how somebody has lost an open task by another's act; empty where nobody has."""
+    if not isinstance(event, engine.events.TaskAssigned | engine.events.TaskReleased):
+        return ""
+    if event.previous_assignee in {None, event.actor, event.assignee}:
+        return ""
+    if isinstance(event, engine.events.TaskReleased):
+        return _loss(Loss.RELEASED, event.previous_assignee, "")
+    return _loss(Loss.HANDED_ON, event.previous_assignee, event.reason)
+
+
+def _loss(how: Loss, person: str | None, reason: str) -> str:
+    return json.dumps({"how": how, "from": person, "reason": reason}, ensure_ascii=False)

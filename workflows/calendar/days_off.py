@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.calendar.moments import OFFICE_OPENS, moment_of
+from workflows.calendar.moments import NIGHT_BEGINS, OFFICE_OPENS, day_of, moment_of
 
 _ONE: Final = dt.timedelta(days=1)
 _WEEK: Final = 7
@@ -54,6 +54,13 @@ class DaysOff:
     def opening(self, day: dt.date) -> dt.datetime:
         """Return the moment at which the offices open on a working day, in UTC."""
         return moment_of(day, self._opens_at(day) if self._opens_at is not None else OFFICE_OPENS)
+
+    def awake(self, moment: dt.datetime) -> dt.datetime:
+        """Return a moment where it lies in a working day before its night; else when the offices open next."""
+        day = day_of(moment)
+        if self.is_working(day) and moment < moment_of(day, NIGHT_BEGINS):
+            return max(moment, self.opening(day))
+        return self.opening(self.next_working(day + dt.timedelta(days=1)))
 
     def is_working(self, day: dt.date) -> bool:
         """Tell whether the offices are open."""

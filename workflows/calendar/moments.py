@@ -11,6 +11,7 @@ from workflows.thai import BUDDHIST_ERA
 
 BANGKOK: Final = ZoneInfo("Asia/Bangkok")
 END_OF_DAY: Final = dt.time(23, 59, 59)
+NIGHT_BEGINS: Final = dt.time(20, 0)
 OFFICE_OPENS: Final = dt.time(8, 30)
 OFFICE_CLOSES: Final = dt.time(16, 30)
 """Office hours of the civil service; announcement of the Prime Minister's Office on working hours and holidays."""

@@ -166,11 +166,19 @@ class _Batch:
         planned = next_step(ladder.steps, due, days_off, climbed=clock.climbed, since=since)
         climbed = clock.climbed
         if planned is not None and planned.at <= self._now:
+            morning = days_off.awake(self._now)
+            if morning > self._now and not self._comes_with_task(clock, planned):
+                self._place(clock, climbed, planned.step.days, morning)  # nothing rings at night, or on a day off
+                return
             self._speak(clock, ladder, planned, days_off)
             climbed = planned.step.days
             planned = next_step(ladder.steps, due, days_off, climbed=climbed, since=since)
         rung, at = (planned.step.days, planned.at) if planned is not None else (None, None)
         self._place(clock, climbed, rung, at)
+
+    def _comes_with_task(self, clock: Row[Any], planned: Planned) -> bool:
+        """Tell whether a rung lay behind a task when it opened: that is said with the task, and not once more."""
+        return bool(self._tells_with_task and clock.started_by == TASK_OPENED and planned.at == clock.started_at)
 
     def _place(self, clock: Row[Any], climbed: int | None, rung: int | None, at: dt.datetime | None) -> None:
         self._places.append({"key": clock.id, "last": climbed, "rung": rung, "at": at})
@@ -185,8 +193,7 @@ class _Batch:
             log.info("rung_without_anybody", extra={"clock": clock.id, "rung": planned.step.days})
         key = key_of_rung(clock.id, planned.step.days, clock.due)
         facts = _facts(clock, planned, days_off, self._now)
-        # What lay behind a task when it opened is said with the task itself, and not once more beside it.
-        comes = self._tells_with_task and clock.started_by == TASK_OPENED and planned.at == clock.started_at
+        comes = self._comes_with_task(clock, planned)
         if not comes and any(told.part == Audience.OWNER for told, _channels in people):
             self._reminded.append(clock.task_id)
         self._notices += [

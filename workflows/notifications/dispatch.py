@@ -19,10 +19,10 @@ from sqlalchemy import Row, and_, func, select, text, update
 from sqlalchemy.orm import Session
 
 from workflows.notifications.channels import Channel
-from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_OFFICE_HOURS, MessageKind
 from workflows.notifications.messages import Message
 from workflows.notifications.models import WAITING, Delivery, Notification, Preference
-from workflows.notifications.packing import IS_WAITING, let_sleep, pack_digest, pack_new_tasks
+from workflows.notifications.packing import IS_WAITING, let_rest, let_sleep, pack_digest, pack_new_tasks
 from workflows.notifications.states import DeliveryState
 from workflows.notifications.wishes import Wishes, read_wishes
 
@@ -73,7 +73,8 @@ def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 2
     """Pack what is due and lend it until `now` + `LEASE`, the earliest first; of many, about `limit` at once.
 
     A digest leaves on working days of its person's unit, once a day; else it waits for the next morning. New tasks
-    leave together. What an outage left behind does not leave in its person's quiet hours either; only what somebody
+    leave together, reminders and events not at night or on a day off.
+    What an outage left behind does not leave in its person's quiet hours either; only what somebody
     sends once more does.
     """
     if session.connection().dialect.name == "postgresql":
@@ -85,6 +86,9 @@ def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 2
         .limit(limit)
     ).all()
     wishes = _wishes(session, {row.person_id for row in due})
+    of_work = {row.id: row.person_id for row in due if _keeps_office_hours(row)}
+    resting = let_rest(session, channel, {person: wishes[person] for person in of_work.values()}, now)
+    due = [row for row in due if of_work.get(row.id) not in resting]
     asleep = let_sleep(session, channel, wishes, now)
     due = [row for row in due if row.again_of is not None or row.kind in OF_ACCOUNTS or row.person_id not in asleep]
     single = [row.id for row in due if _leaves_alone(row)]
@@ -97,6 +101,10 @@ def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 2
     }
     parcels = (row.parcel or (row.id if row.id in single else packed[row.person_id, row.digest]) for row in due)
     return _lend(session, [parcel for parcel in dict.fromkeys(parcels) if parcel is not None], wishes, now)
+
+
+def _keeps_office_hours(row: Any) -> bool:
+    return row.kind in OF_OFFICE_HOURS and row.again_of is None
 
 
 def _leaves_alone(row: Any) -> bool:

@@ -35,6 +35,12 @@ class MessageKind(StrEnum):
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
     decision also `body`, its own `word`, `remarks` (how many came with it) and whether it is `corrected`.
 
+    `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
+    opinion, the `reason` of its answer.
+
+    `taken_back` is about one or several tasks: `task_id`, `name`, `business_key` and `group` are those of the first,
+    `count` says how many, `how` what has become of them (`Loss`), `reason` why.
+
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
     down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end).
 
@@ -56,6 +62,8 @@ class MessageKind(StrEnum):
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
     NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
+    OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
+    TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds
     WAY_IN = "way_in"  # somebody else has opened a way into the account of this person
     INVITATION = "invitation"  # this person has an account, and a link by which to begin
@@ -73,6 +81,14 @@ class Arrival(StrEnum):
     WAITING = "waiting"  # it was there before this person came into the position
 
 
+class Loss(StrEnum):
+    """How a task has gone from somebody."""
+
+    WITHDRAWN = "withdrawn"  # nobody has to do it any more
+    HANDED_ON = "handed_on"  # another has it
+    RELEASED = "released"  # it is back with all who may take it
+
+
 class WayIn(StrEnum):
     """How somebody else than its owner could get into an account, or has changed whose it seems to be."""
 
@@ -86,6 +102,15 @@ class WayIn(StrEnum):
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED})
 """The kinds that only administrators are told."""
+
+OF_OFFICE_HOURS: Final = frozenset(
+    {
+        MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW,
+        MessageKind.DUE_MOVED, MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED,
+        MessageKind.TAKEN_BACK,
+    }
+)  # fmt: skip
+"""Reminders and events of work: what arises at night or on a day off waits for the next working morning."""
 
 OF_ACCOUNTS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
 """The kinds that enclose something for their reader: nobody chooses how they are told of these."""

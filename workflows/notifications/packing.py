@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import DaysOff, day_of, moment_of, read_calendar
 from workflows.notifications.channels import Channel
 from workflows.notifications.gathering import SPAN
-from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_OFFICE_HOURS, MessageKind
 from workflows.notifications.models import WAITING, Delivery, Notification
 from workflows.notifications.planning import GATHERING, after_quiet
 from workflows.notifications.states import DeliveryState
@@ -40,6 +40,25 @@ def let_sleep(session: Session, channel: Channel, wishes: Mapping[str, Wishes], 
         due = and_(due, _D.kind.not_in(sorted(map(str, OF_ACCOUNTS))))
         session.execute(update(Delivery).where(due, _D.person_id == person).values(due_at=ends[person]))
     return asleep
+
+
+def let_rest(session: Session, channel: Channel, wishes: Mapping[str, Wishes], now: dt.datetime) -> set[str]:
+    """Let reminders and events wait for the next working morning, in its summary where people have one.
+
+    Returns:
+        Those for whom it is night, or a day off.
+    """
+    mornings = {person: _days_off(session, person, now).awake(now) for person in wishes}
+    resting = {person for person, morning in mornings.items() if morning > now}
+    for person in resting:
+        due = and_(
+            IS_WAITING, _D.person_id == person, _D.channel == str(channel), _D.due_at <= now, _D.again_of.is_(None),
+            _D.kind.in_(sorted(map(str, OF_OFFICE_HOURS))),
+        )  # fmt: skip
+        if wishes[person].digest:
+            session.execute(update(Delivery).where(due, _D.parcel.is_(None)).values(digest=True))
+        session.execute(update(Delivery).where(due).values(due_at=mornings[person] + GATHERING))
+    return resting
 
 
 def pack_digest(session: Session, channel: Channel, person: str, now: dt.datetime) -> int | None:

@@ -14,7 +14,6 @@ from engine import Actor
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.directory import holders_of_any
 from workflows.organization.roles import group
-from workflows.plans.documents import drafters_of
 from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
 
@@ -53,11 +52,18 @@ _BY_BODY: Final[Mapping[str, Next]] = {
     Body.CLUSTER_COMMITTEE: Next.SIGN,
     Body.CABINET: Next.ANNOUNCE,
 }
-_AT_ONCE: Final = frozenset({Next.CORRECT, Next.ANSWER_REJECTION})
+_OPENS_A_TASK: Final[Mapping[Next, Mapping[str, str]]] = {
+    Next.REVISE: {Level.PROVINCE: "province_strategy"},
+    **dict.fromkeys(
+        (Next.CORRECT, Next.ANSWER_REJECTION), {Level.PROVINCE: "province_strategy", Level.CLUSTER: "cluster_office"}
+    ),
+    **dict.fromkeys((Next.SIGN, Next.SIGN_UNCHANGED), {Level.PROVINCE: "governor", Level.CLUSTER: "cluster_head"}),
+}
+"""Who gets a task by a result: the news of that task is their one message of it, with the reason of a return."""
 
 
 def tell_decided(session: Session, document: Document, decision: Decision) -> None:
-    """Tell a unit what a body has decided on its plan; what sends it back does not wait for the morning."""
+    """Tell a unit what a body has decided on its plan."""
     then = _next(decision)
     remarks = session.scalar(
         select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
@@ -71,8 +77,7 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         "remarks": remarks,
         "next": then,
     }
-    # Its drafters hear at once of their task, with the reason.
-    at_once = set(_of_unit(document.level, document.unit)) - {drafters_of(document)} if then in _AT_ONCE else set()
+    role = _OPENS_A_TASK.get(then, {}).get(document.level) if decision.corrects is None else None
     _tell(
         session,
         document,
@@ -81,7 +86,7 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         key=f"decision:{decision.id}",
         by=decision.actor,
         now=decision.at,
-        at_once=at_once,
+        with_task=group(role, document.unit) if role else "",
     )
 
 
@@ -132,17 +137,19 @@ def _tell(
     key: str,
     by: str,
     now: dt.datetime,
-    at_once: Collection[str] = (),
+    with_task: str = "",
 ) -> None:
     """Tell each who acts in one of these positions once; nobody of their own act."""
-    positions = {holder.person: holder.position for holder in holders_of_any(session, groups, now)}
+    holders = holders_of_any(session, groups, now)
+    positions = {holder.person: holder.position for holder in holders}
+    get_a_task = {holder.person for holder in holders if holder.position == with_task}
     notices = [
         Notice(
             person_id=person,
             kind=MessageKind.PLAN_RESULT,
             key=f"result:{key}",
             facts={**said, "business_key": document.plan_key, "group": position, "as": "concerned"},
-            urgent=position in at_once,
+            with_task=person in get_a_task,
         )
         for person, position in sorted(positions.items())
         if person != by

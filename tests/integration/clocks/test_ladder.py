@@ -168,6 +168,16 @@ def test_a_clock_that_begins_late_tells_only_the_newest_rung_of_those_passed(clo
     assert clockwork.told("ann") == [("due_soon", -1), ("due_today", 0)]
 
 
+def test_what_an_outage_has_left_does_not_ring_on_a_saturday_night(clockwork: Clockwork) -> None:
+    clockwork.begin(due="2026-01-16")  # a Friday
+
+    clockwork.at(dt.date(2026, 1, 17), "00:05")
+    assert clockwork.told("ann") == []
+
+    clockwork.at(dt.date(2026, 1, 19))
+    assert clockwork.told("ann")[-1] == ("overdue", 1)
+
+
 def test_a_clock_that_begins_overdue_climbs_from_the_day_on_which_it_came(clockwork: Clockwork) -> None:
     clockwork.begin(due="2025-12-01")
 

@@ -1,0 +1,187 @@
+"""Tasks name their subject, all pages say the same of a plan, late is one's own fault, and events are told once."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from engine import SYSTEM
+from tests.acceptance.story import LETTER, MEETING
+from tests.support.bodies import Bodies
+from tests.support.product import NESDC, Product
+from tests.support.reading import alike, lines_of, words_of
+from workflows.notifications import Message, MessageKind, mark_all_read, page
+from workflows.organization import geography
+
+PLANNERS, GOVERNOR, HEAD = "province_strategy@TH-52", "governor@TH-52", "province_office_head@TH-52"
+TEAM, FARMS = "central_team@TH", "agency@TH-52-AGRI"
+
+
+@pytest.fixture
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    product = Product(sqlite_url, tmp_path)
+    yield Bodies(product, tmp_path / "files")
+    product.close()
+
+
+def news(story: Bodies, *offices: str) -> list[list[Message]]:
+    """Return what each of these has not read, and let them read it."""
+    story.engine.run_due()
+    people = [story.product.holder(office).actor.id for office in offices]
+    with story.engine.unit_of_work() as uow:
+        found = [page(uow.session, person, unread=True) for person in people]
+        for person in people:
+            mark_all_read(uow.session, person, now=uow.now)
+    story.clock.advance(seconds=1)
+    return found
+
+
+def kinds(told: list[list[Message]]) -> list[list[str]]:
+    return [[str(message.kind) for message in messages] for messages in told]
+
+
+def part(story: Bodies, address: str, pattern: str, office: str = NESDC) -> str:
+    """Return the words of a part of a page."""
+    found = re.search(pattern, story.browser(office).get(address).text, re.DOTALL)
+    assert found, (address, pattern)
+    return words_of(found[0])
+
+
+def everywhere(story: Bodies, stage: str) -> list[str]:
+    """Return what sentence and path of the plan's page, the board and the list of plans say of Lampang."""
+    plan = f"/plans/{story.key('TH-52')}"
+    return [
+        part(story, plan, r'<p class="answer.*?</p>'),
+        part(story, plan, rf'<li id="stage-{stage}".*?</li>'),
+        cell(story, stage),
+        part(story, "/plans?q=ลำปาง+แผน", r'<li class="plan-row">.*?</li>'),
+    ]
+
+
+def cell(story: Bodies, stage: str) -> str:
+    return part(story, f"/cycles/{story.cycle}", rf'<a href="[^"]*TH-52#stage-{stage}".*?</a>')
+
+
+def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(story: Bodies) -> None:
+    units = [*geography.clusters(), *geography.provinces()]
+    story.cycle = story.product.open_cycle(units)
+    with story.engine.unit_of_work() as uow:
+        for unit in units:
+            uow.messages.correlate("plan-submitted", story.key(unit), {"submission": {"missing": []}})
+    story.engine.run_due()
+    team = story.browser(TEAM)
+
+    assert len(set(lines_of(team, "tab=takeable"))) == len(units) == 94
+    (found,) = lines_of(team, "q=เชียงใหม่+กลั่นกรอง")
+    assert found.startswith("กลั่นกรองแผนพัฒนาจังหวัดเชียงใหม่")
+
+    screenings = {task.name.split()[0]: task for task in story.engine.tasks(element_id="screen", limit=100)}
+    for bundle in (("เชียงใหม่", "ลำปาง"), ("น่าน", "แพร่")):
+        for name in bundle:
+            task = screenings[f"กลั่นกรองแผนพัฒนาจังหวัด{name}"]
+            story.engine.complete(task.id, {"outcome": "approve"}, story.actor(task), outcome="approve")
+        story.do("close_intake", {}, "close", comment="ปิดรับ")
+    for element in ("regional_review", "policy_resolution", "cabinet_resolution", "circulate"):
+        names = [task.name for task in story.engine.tasks(element_id=element)]
+        assert len(set(names)) == 2, names
+        assert all(name.endswith("(2 แผน)") for name in names)
+        for _bundle in names if element != "circulate" else ():
+            story.body(element, "approve")
+    assert alike(story.browser(NESDC)) == []
+
+
+def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_plan(story: Bodies) -> None:
+    story.open_cycle("TH-50", "TH-52")
+    story.to_committee("TH-52")
+    news(story, PLANNERS, GOVERNOR, HEAD)
+    story.do("committee_resolution", MEETING, "approve", unit="TH-52")
+    assert kinds(news(story, PLANNERS, GOVERNOR, HEAD)) == [["plan_result"], ["new_task"], ["plan_result"]]
+    story.do("sign_submission", LETTER, "sign", unit="TH-52")
+    assert kinds(news(story, PLANNERS, GOVERNOR, HEAD)) == [["plan_result"], [], ["plan_result"]]
+    left = re.findall(r"(\d+) วันทำการ", cell(story, "review"))
+    assert left == re.findall(r"(\d+) วันทำการ", everywhere(story, "review")[-1]) != []
+
+    story.do("screen", {"fix_by": dt.date(2026, 3, 9)}, "return", plan="TH-52", comment="ขาดตัวชี้วัด")
+    told = news(story, PLANNERS, GOVERNOR, HEAD)
+    assert kinds(told) == [["new_task"], ["plan_result"], ["plan_result"]]
+    assert {message.facts["reason"] for (message,) in told} == {"ขาดตัวชี้วัด"}
+
+    story.pass_days(8)  # Tuesday, the day after
+    story.engine.run_due()
+    late = "เกินกำหนด 1 วันทำการ"
+    said = [*everywhere(story, "draft"), part(story, "/notifications", r"<main.*?</main>", PLANNERS)]
+    assert [words for words in said if late not in words] == []
+    assert "ส่งกลับแก้ไข" in cell(story, "review")
+    assert re.search(r"ลำปาง[^\n]*,1,", story.browser(NESDC).get("/deadlines/late.csv").text)
+    batch = words_of(story.page(story.task("close_intake")).text)
+    assert re.search(r"ลำปาง.{0,90}ส่งแล้ว ถูกส่งกลับแก้ไข", batch), batch
+
+
+def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodies) -> None:
+    story.open_cycle("TH-52")
+    story.pass_days(21)  # both steps were due two weeks ago
+    story.do("decide_review", MEETING, "revise", unit="TH-52")
+    story.engine.run_due()
+    story.pass_days(2)
+    story.engine.run_due()
+    words, task = "พ้นกำหนดก่อนงานมาถึง · รอมา 2 วันทำการ", story.task("work_plan", "TH-52")
+
+    sentence, path, board, listed = everywhere(story, "work_plan")
+    assert "พ้นกำหนดก่อนงานมาถึง" in sentence
+    assert board == "มาถึงหลังกำหนด รอมา 2 วันทำการ"
+    pages = ("/tasks?tab=takeable", f"/tasks/{task.id}", "/notifications", "/deadlines")
+    shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
+    assert [one for one in shown if words not in one] == []
+    assert "มาถึงหลังกำหนด" in shown[-1]
+    assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
+    assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
+    assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own
+    (told,) = news(story, GOVERNOR)
+    assert [one for one in told if one.facts.get("task_id") == task.id] == []
+
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
+    assert re.findall(r"\d+", cell(story, "work_plan")) == ["2"]
+
+
+def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opinions(story: Bodies) -> None:
+    story.open_cycle("TH-52")
+    story.do("decide_review", MEETING, "revise", unit="TH-52")
+    task, planner = story.task("work_plan", "TH-52"), story.product.holder(PLANNERS).actor
+    story.engine.claim(task.id, planner)
+    news(story, PLANNERS)
+    with story.engine.unit_of_work(SYSTEM) as uow:
+        uow.tasks.release(task.id)
+    ((released,),) = news(story, PLANNERS)
+    assert (released.kind, released.facts["how"]) == (MessageKind.TAKEN_BACK, "released")
+    assert story.browser(PLANNERS).get(f"/notifications/{released.id}").location == f"/tasks/{task.id}"
+
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
+    assert kinds(news(story, FARMS)) == [["new_task"]]
+    story.do("close_collection", unit="TH-52", comment="ปิดรับ")
+    assert kinds(news(story, FARMS, PLANNERS)) == [["taken_back"], []]
+    assert "ท่านไม่ต้องดำเนินการต่อ" in story.browser(FARMS).get("/notifications").text
+
+    story.do("analysis", {"summary": "วิเคราะห์"}, unit="TH-52")
+    story.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit="TH-52")
+    story.do("draft", {"edition": story.upload("TH-52"), "substance_changed": True}, unit="TH-52")
+    suggested, day = story.task("plan_meeting", "TH-52").variables["invitations"], story.product.day(7)
+    assert isinstance(suggested, list)
+    invited = [row for row in suggested if "เกษตร" in row["name"]]
+    meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited, "edition": 1}
+    story.do("plan_meeting", meeting, unit="TH-52")
+    story.do("sign_invitation", LETTER, "sign", unit="TH-52")
+    story.do("give_opinion", {"opinions": [{"text": "ขอเพิ่มพื้นที่"}, {"text": "ขอลดงบ"}]}, unit="TH-52")
+    story.do("hold_meeting", {"held_on": day, "attendance": [], "opinions": [], "summary": "สรุป"}, unit="TH-52")
+    rows = story.task("answer", "TH-52").variables["unanswered"]
+    assert isinstance(rows, list)
+    news(story, FARMS)
+    answers = [{"id": row["id"], "disposition": "declined", "reason": "งบไม่พอ"} for row in rows]
+    story.do("answer", {"answers": answers}, unit="TH-52")
+
+    ((answered,),) = news(story, FARMS)
+    assert (answered.kind, answered.facts["answers"]) == (MessageKind.OPINION_ANSWERED, {"declined": 2})
+    assert "งบไม่พอ" in story.browser(FARMS).get(f"/notifications/{answered.id}", follow_redirects=True).text

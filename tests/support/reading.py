@@ -1,0 +1,33 @@
+"""What people read in the lists of their inbox."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from html import unescape
+
+from tests.support.web import Browser
+
+
+def words_of(markup: str) -> str:
+    """Return markup as it is read."""
+    return " ".join(unescape(re.sub(r"<[^>]+>", " ", markup)).split())
+
+
+def lines_of(browser: Browser, query: str) -> list[str]:
+    """Return step, subject and holder of each row on all pages of a list; its number and dates tell nobody what it is."""
+    lines, address = [], f"/tasks?{query}"
+    while address:
+        page = browser.get(address).text
+        for row in re.findall(r"<li[^>]*data-task-row.*?</li>", page, re.DOTALL):
+            holder = re.findall(r"<span>(อยู่ที่[^<]*)</span>", row)
+            lines.append(" ".join([words_of(row.partition('<span class="row-foot">')[0]), *holder]))
+        following = re.search(r'<a(?=[^>]*rel="next")[^>]*href="([^"]+)"', page)
+        address = unescape(following[1]) if following else ""
+    return lines
+
+
+def alike(browser: Browser) -> list[str]:
+    """Return the lines that stand more than once in a list of open tasks."""
+    lists = (Counter(lines_of(browser, f"tab={tab}")) for tab in ("mine", "takeable", "waiting"))
+    return [line for counted in lists for line, times in counted.items() if times > 1]

@@ -1,0 +1,35 @@
+"""Events in words: opinions have their answers, tasks have gone from their reader."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web import labels
+from workflows.notifications.kinds import Loss
+from workflows.plans.values import mapping, number, text
+
+_LOST: Final[Mapping[str, LazyString]] = {
+    Loss.WITHDRAWN: _l("%(task)s was withdrawn; you need not go on with it."),
+    Loss.HANDED_ON: _l("%(task)s was handed on to another; you need not go on with it."),
+    Loss.RELEASED: _l("%(task)s was given back to its group; take it again if you want to go on with it."),
+}
+
+
+def say_answered(facts: Mapping[str, object], unit: str) -> str:
+    """Return how the opinions of the reader's office were answered."""
+    counted = mapping(facts.get("answers"))
+    answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
+    return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
+
+
+def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
+    """Return which tasks are the reader's no longer, and what has become of them."""
+    task, more = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
+    if more:
+        task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
+    return str(_LOST[text(facts, "how")]) % {"task": task}

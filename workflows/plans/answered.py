@@ -1,0 +1,41 @@
+"""Tells who gave opinions on a draft that these have their answers: one message for a round."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+
+from sqlalchemy.orm import Session
+
+from workflows.notifications import MessageKind, Notice, notify
+from workflows.organization.directory import holders_of_any
+from workflows.organization.roles import group
+from workflows.plans.consultations import invitations_of, opinions_of
+from workflows.plans.models import Consultation, Document, Opinion
+
+
+def tell_answered(session: Session, consultation: Consultation, document: Document, *, now: dt.datetime) -> None:
+    """Tell each invited office with an inbox here in whose name opinions stand, given before or in the meeting."""
+    offices = {
+        row.name: group(row.role, row.unit) for row in invitations_of(session, consultation) if row.unit and row.role
+    }
+    given: dict[str, list[Opinion]] = {}
+    for opinion in opinions_of(session, consultation):
+        if opinion.disposition is not None and opinion.speaker in offices:
+            given.setdefault(offices[opinion.speaker], []).append(opinion)
+    notices = {
+        holder.person: Notice(
+            person_id=holder.person,
+            kind=MessageKind.OPINION_ANSWERED,
+            key=f"answered:{consultation.id}",
+            facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
+            | _answers(given[holder.position]),
+        )
+        for holder in holders_of_any(session, given, now)
+    }
+    notify(session, list(notices.values()), now=now)
+
+
+def _answers(opinions: list[Opinion]) -> dict[str, object]:
+    counted = Counter(str(opinion.disposition) for opinion in opinions)
+    return {"answers": dict(counted), "reason": opinions[0].reason if len(opinions) == 1 else ""}
