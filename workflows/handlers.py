@@ -291,11 +291,9 @@ class Handlers:
     def keep_answers(self, context: HandlerContext) -> Answer:
         """Keep the answers; the draft is sent anew where they ask for it, or where a newer one would stay behind."""
         consultation, document = _consultation(context)
-        answers = context.variables.get("answers")
-        must_amend = consultations.keep_answers(
-            context.session, consultation, answers, actor=context.actor, now=context.now
-        )
-        tell_answered(context.session, consultation, document, now=context.now)
+        session, answers = context.session, context.variables.get("answers")
+        must_amend = consultations.keep_answers(session, consultation, answers, actor=context.actor, now=context.now)
+        tell_answered(session, consultation, document, now=context.now)
         return {"must_amend": must_amend or has_newer_draft(context.session, document, consultation.edition_number)}
 
     def close_consultation(self, context: HandlerContext) -> Answer:

@@ -58,7 +58,7 @@ def everywhere(story: Bodies, stage: str) -> list[str]:
         part(story, plan, r'<p class="answer.*?</p>'),
         part(story, plan, rf'<li id="stage-{stage}".*?</li>'),
         cell(story, stage),
-        part(story, "/plans?q=ลำปาง+แผน", r'<li class="plan-row">.*?</li>'),
+        part(story, "/plans?q=ลำปาง+แผนพัฒนา", r'<li class="plan-row">.*?</li>'),
     ]
 
 
@@ -99,7 +99,7 @@ def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_pl
     story.to_committee("TH-52")
     news(story, PLANNERS, GOVERNOR, HEAD)
     story.do("committee_resolution", MEETING, "approve", unit="TH-52")
-    assert kinds(news(story, PLANNERS, GOVERNOR, HEAD)) == [["plan_result"], ["new_task"], ["plan_result"]]
+    assert kinds(news(story, PLANNERS, GOVERNOR, HEAD)) == [["plan_result"], ["new_task"], []]  # who has recorded it
     story.do("sign_submission", LETTER, "sign", unit="TH-52")
     assert kinds(news(story, PLANNERS, GOVERNOR, HEAD)) == [["plan_result"], [], ["plan_result"]]
     left = re.findall(r"(\d+) วันทำการ", cell(story, "review"))
@@ -122,7 +122,7 @@ def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_pl
 
 
 def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodies) -> None:
-    story.open_cycle("TH-52")
+    story.open_cycle("NU1", "TH-50", "TH-52")
     story.pass_days(21)  # both steps were due two weeks ago
     story.do("decide_review", MEETING, "revise", unit="TH-52")
     story.engine.run_due()
@@ -136,7 +136,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     pages = ("/tasks?tab=takeable", f"/tasks/{task.id}", "/notifications", "/deadlines")
     shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
     assert [one for one in shown if words not in one] == []
-    assert "มาถึงหลังกำหนด" in shown[-1]
+    assert "มาถึงหลังกำหนด" in part(story, "/deadlines", r"<main.*?</main>")
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own
@@ -168,7 +168,7 @@ def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opin
     story.do("analysis", {"summary": "วิเคราะห์"}, unit="TH-52")
     story.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit="TH-52")
     story.do("draft", {"edition": story.upload("TH-52"), "substance_changed": True}, unit="TH-52")
-    suggested, day = story.task("plan_meeting", "TH-52").variables["invitations"], story.product.day(7)
+    suggested, day = story.task("plan_meeting", "TH-52").variables["suggested"], story.product.day(7)
     assert isinstance(suggested, list)
     invited = [row for row in suggested if "เกษตร" in row["name"]]
     meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited, "edition": 1}

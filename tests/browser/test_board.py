@@ -142,6 +142,23 @@ def test_on_a_phone_a_list_says_what_the_board_says(address: str, phone: Page) -
     expect(phone).to_have_url(re.compile(rf"/plans/{CYCLE}/TH-50"))
 
 
+def test_a_screener_reads_of_which_plan_each_task_is_and_finds_it(product: Product, address: str, phone: Page) -> None:
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        for unit in ("TH-50", "TH-51", "TH-52"):
+            uow.messages.correlate("plan-submitted", f"{CYCLE}/{unit}", {"submission": {"missing": []}})
+    sign_in(phone, address, person=product.holder("central_team@TH").actor.id)
+    phone.goto(f"{address}/tasks?tab=takeable")
+    names, search = phone.locator("[data-task-link]"), phone.locator("#filter")
+
+    expect(names).to_contain_text(["เชียงใหม่", "ลำพูน", "ลำปาง"])
+    assert flaws(phone) == []
+    number = phone.locator("[data-task-row] [data-task-number]").nth(1).inner_text()
+    for typed, found in ((number, "ลำพูน"), ("ลำปาง กลั่นกรอง", "ลำปาง")):
+        search.fill(typed)
+        search.press("Enter")
+        expect(names).to_have_text([re.compile(found)])
+
+
 def test_ticks_of_areas_and_units_follow_each_other(address: str, desk: Page) -> None:
     sign_in(desk, address, person=DESK)
     desk.goto(f"{address}/cycles/new?from=nothing")

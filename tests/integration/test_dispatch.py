@@ -197,13 +197,11 @@ def test_what_an_outage_left_behind_does_not_leave_at_night(session: Session) ->
     tell(session, "bob", "soon", now=at("08:30", 6), urgent=False)
 
     night = took(session, at("23:00", 6)) + took(session, at("02:00")) + took(session, at("06:59"))
-    awake = took(session, at("07:00"))
-    sent(session, awake[0], now=at("07:00"))
-    morning = took(session, at("08:32"))
+    morning = took(session, at("07:00")) + took(session, at("08:32"))
 
     assert night == []
-    assert inside(awake) == [("ann", ["late"])]
-    assert inside(morning) == [("bob", ["soon"])]
+    assert sorted(inside(morning)) == [("ann", ["late"]), ("bob", ["soon"])]
+    assert all(parcel.digest for parcel in morning)
 
 
 def test_a_digest_waits_for_the_end_of_quiet_hours_that_reach_into_the_morning(session: Session) -> None:

@@ -73,10 +73,13 @@ class Batch:
         notices: list[Notice] = []
         for number, events in self._events.items():
             if whose[number]:
-                notices += self._notices(tasks[str(number)], whose[number], events)
+                people = {one: group for one, group in whose[number].items() if one != _taken_from(events)}
+                notices += self._notices(tasks[str(number)], people, events)
         losses = self._losses(positions, notices)  # before what they were told counts as read
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
         tell(self._uow.session, [*notices, *losses], now=self._uow.now)
+        unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
+        tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
 
     def _losses(self, positions: Remembered, coming: Sequence[Notice]) -> list[Notice]:
         lost = [
@@ -87,8 +90,6 @@ class Batch:
         ]
         led_on = {(one.person_id, self._events[int(str(one.facts["task_id"]))][-1].at) for one in coming}
         return notices_of_losses(self._uow.session, lost, led_on=led_on) if lost else []
-        unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
-        tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
 
     def _notices(self, task: Task, people: Mapping[str, str], events: Sequence[Row[Any]]) -> Iterator[Notice]:
         """Yield what people are told of a task: the last that has happened counts."""
@@ -111,9 +112,6 @@ class Batch:
             case Happening.LED_TO:
                 has_taken_it = task.assignee == last.actor and task.claimed_at is not None
                 people = {} if has_taken_it else {last.actor: people[last.actor]} if last.actor in people else {}
-        had = {json.loads(one.detail)["from"] for one in events if one.kind == Happening.LOST and one.at == last.at}
-        if last.kind == Happening.GIVEN_BACK:  # they are told that it was taken from them
-            people = {person: group for person, group in people.items() if person not in had}
         by = None if last.actor == SYSTEM.id else last.actor
         for person, group in people.items():
             if person != last.actor or last.kind == Happening.LED_TO:
@@ -156,6 +154,11 @@ class Batch:
                 stale[TOLD_ANEW].append(row.id)
         for why, messages in stale.items():
             take_back(self._uow.session, select(_N.id).where(_N.id.in_(messages)), reason=why, now=self._uow.now)
+
+
+def _taken_from(events: Sequence[Row[Any]]) -> str | None:
+    """Return from whom a task was taken last: they are told that, and not that it can be taken."""
+    return json.loads(events[-1].detail)["from"] if events[-1].kind == Happening.LOST else None
 
 
 def _people_of(task: Task | None, positions: Remembered) -> dict[str, str]:

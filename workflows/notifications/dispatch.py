@@ -104,7 +104,7 @@ def take(session: Session, channel: Channel, *, now: dt.datetime, limit: int = 2
 
 
 def _keeps_office_hours(row: Any) -> bool:
-    return row.kind in OF_OFFICE_HOURS and row.again_of is None
+    return row.kind in OF_OFFICE_HOURS and row.parcel is None and row.again_of is None
 
 
 def _leaves_alone(row: Any) -> bool:

@@ -51,13 +51,9 @@ def let_rest(session: Session, channel: Channel, wishes: Mapping[str, Wishes], n
     mornings = {person: _days_off(session, person, now).awake(now) for person in wishes}
     resting = {person for person, morning in mornings.items() if morning > now}
     for person in resting:
-        due = and_(
-            IS_WAITING, _D.person_id == person, _D.channel == str(channel), _D.due_at <= now, _D.again_of.is_(None),
-            _D.kind.in_(sorted(map(str, OF_OFFICE_HOURS))),
-        )  # fmt: skip
-        if wishes[person].digest:
-            session.execute(update(Delivery).where(due, _D.parcel.is_(None)).values(digest=True))
-        session.execute(update(Delivery).where(due).values(due_at=mornings[person] + GATHERING))
+        of_work = and_(_D.kind.in_(sorted(map(str, OF_OFFICE_HOURS))), _D.due_at <= now, _D.again_of.is_(None))
+        later = {"digest": wishes[person].digest, "due_at": mornings[person] + GATHERING}
+        session.execute(update(Delivery).where(_loose(person, channel, of_work)).values(later))
     return resting
 
 

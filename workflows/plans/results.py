@@ -52,12 +52,14 @@ _BY_BODY: Final[Mapping[str, Next]] = {
     Body.CLUSTER_COMMITTEE: Next.SIGN,
     Body.CABINET: Next.ANNOUNCE,
 }
+_DRAFTERS: Final[Mapping[str, str]] = {Level.PROVINCE: "province_strategy", Level.CLUSTER: "cluster_office"}
+_SIGNERS: Final[Mapping[str, str]] = {Level.PROVINCE: "governor", Level.CLUSTER: "cluster_head"}
 _OPENS_A_TASK: Final[Mapping[Next, Mapping[str, str]]] = {
-    Next.REVISE: {Level.PROVINCE: "province_strategy"},
-    **dict.fromkeys(
-        (Next.CORRECT, Next.ANSWER_REJECTION), {Level.PROVINCE: "province_strategy", Level.CLUSTER: "cluster_office"}
-    ),
-    **dict.fromkeys((Next.SIGN, Next.SIGN_UNCHANGED), {Level.PROVINCE: "governor", Level.CLUSTER: "cluster_head"}),
+    Next.REVISE: {Level.PROVINCE: _DRAFTERS[Level.PROVINCE]},  # a cluster waits for its members first
+    Next.CORRECT: _DRAFTERS,
+    Next.ANSWER_REJECTION: _DRAFTERS,
+    Next.SIGN: _SIGNERS,
+    Next.SIGN_UNCHANGED: _SIGNERS,
 }
 """Who gets a task by a result: the news of that task is their one message of it, with the reason of a return."""
 
