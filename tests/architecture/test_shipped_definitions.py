@@ -69,3 +69,14 @@ def test_every_form_can_be_shown(path: Path) -> None:
     form = parse_form(path.read_bytes())
 
     assert form.id == path.stem
+
+
+def test_a_meeting_is_recorded_by_its_number_only() -> None:
+    forms = [parse_form(path.read_bytes()) for path in FOLDER.rglob("*.form")]
+    groups = [field for form in forms for field in form.fields]
+    asked = [field for group in groups for field in (group, *group.children) if field.key == "meeting_no"]
+    typed = ["3/2569", "๓/๒๕๖๙", "พิเศษ 1/2569", "ครม. 38/2569", "3", "3/2026", "10 มิ.ย. 2568"]
+
+    assert len(asked) >= 8
+    for field in asked:
+        assert [text for text in typed if field.pattern is None or field.pattern.matches(text)] == typed[:3]

@@ -214,6 +214,8 @@ def _example_text(field: Field) -> str:
         return "1"
     if field.type is FieldType.NUMBER:
         return str(field.minimum or 1)
+    if field.pattern and (shown := next(filter(field.pattern.matches, field.hint.split()), None)):
+        return shown  # the example that the form itself gives
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))
     return special or word * -(-(field.min_length or 1) // len(word))

@@ -29,7 +29,7 @@ from web.page_forms import (
     years_away,
 )
 from web.sight import visible_task
-from web.task_forms import BoundForm, TaskForm, told
+from web.task_forms import BoundForm, Field, TaskForm, told
 from web.task_forms.decisions import OBSERVATIONS, is_decision
 from web.task_forms.limits import TODAY
 from web.task_forms.schema import set_apart
@@ -139,21 +139,23 @@ def _find(read: Reading, task: Task) -> Correction | None:
     )
 
 
-def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, str], set[str]]:
-    """Return the outcomes that the task's own form offers, with their words, and the keys of all that it asks."""
+def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, str], dict[str, Field]]:
+    """Return the outcomes that the task's own form offers, with their words, and all that it asks, by key."""
     form = read_form(read, task)
     ends = decision.body == read.session.get_one(Cycle, decision.cycle_id).ending_body
     controls = list(form.open({**task.variables, "ends": ends, "plans": [{}]}).walk()) if form else []
     deciding = (control for control in controls if control.field.outcome or is_decision(control.field))
     words = {option.code: option.label for control in deciding for option in control.options}
-    return words, {control.field.key for control in controls}
+    return words, {control.field.key: control.field for control in controls}
 
 
-def _fields(words: Mapping[str, str], asked: set[str], *, are_many: bool, body: str) -> list[dict[str, object]]:
+def _fields(
+    words: Mapping[str, str], asked: Mapping[str, Field], *, are_many: bool, body: str
+) -> list[dict[str, object]]:
     for_all = _("Another number or date holds for all plans of this meeting.") if are_many else ""
     area = {"type": "textarea"}
     own = {
-        "meeting_no": text_field("meeting_no", _("Number of the meeting"), hint=for_all, longest=40),
+        "meeting_no": _meeting_number(asked.get("meeting_no"), hint=for_all),
         "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(body)),
         OBSERVATIONS: text_field(OBSERVATIONS, _("Observations, one a line"), longest=20_000, required=False) | area,
     }
@@ -163,6 +165,15 @@ def _fields(words: Mapping[str, str], asked: set[str], *, are_many: bool, body: 
         text_field("comment", _("Reason or opinion"), longest=5_000, required=False) | area,
         reason_field(_("Why it is corrected"), hint=_("The unit and the other bodies read this.")),
     ]
+
+
+def _meeting_number(first: Field | None, *, hint: str) -> dict[str, object]:
+    """Return the field for the number of a meeting, which takes what the task's own form takes."""
+    field = text_field("meeting_no", _("Number of the meeting"), hint=hint, longest=40)
+    if first is None or first.pattern is None:
+        return field
+    validate = {"required": True, "pattern": first.pattern.text}
+    return field | {"validate": validate, "saanphaen": {"patternMessage": first.pattern_message}}
 
 
 def _limits(body: str) -> Within:
