@@ -28,6 +28,7 @@ UNITS = (
     UnitOfCycle("NU1", Level.CLUSTER, "กลุ่มจังหวัดภาคเหนือตอนบน 1", "NORTH"),
     UnitOfCycle("TH-50", Level.PROVINCE, "เชียงใหม่", "NORTH", "NU1"),
     UnitOfCycle("TH-52", Level.PROVINCE, "ลำปาง", "NORTH", "NU1"),
+    UnitOfCycle("TH-40", Level.PROVINCE, "ขอนแก่น", "NORTHEAST", "NEM"),
 )
 
 

@@ -13,14 +13,18 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Task
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
-from tests.acceptance.story import LETTER, MEETING, NESDC, Story
+from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
 from workflows.install import deploy_definitions
-from workflows.plans import commands
+from workflows.plans import agendas, commands
+from workflows.plans.cycles import get_cycle
+from workflows.plans.joining import join_cycle, proposed_dates
 from workflows.plans.models import Cycle, Document
 from workflows.plans.movers import By, movers
 from workflows.plans.states import FINAL_STATES, CycleState
 from workflows.plans.values import rows
 
+LATE = ("NU1", "TH-52")
+"""Those that join the cycle at some moment."""
 ACTS = 600
 """More than any order of acts has needed; a cycle that takes longer goes in circles."""
 
@@ -52,13 +56,17 @@ class Officials:
         self.story = story
         self.chance = random.Random(seed)
         self.done: list[str] = []
+        self.late = [unit for unit in UNITS if unit.unit in LATE]
 
     def act(self) -> bool:
         """Do one open task; False when there is none."""
         tasks = self.story.engine.tasks(limit=200)
         if not tasks:
             return False
-        task = self.story.engine.task(self.chance.choice(tasks).id)
+        if self.late and (len(tasks) == 1 or self.chance.random() < 0.05):
+            self._let_join()
+            return True
+        task = self._united(self.story.engine.task(self.chance.choice(tasks).id))
         values = self._answers(task)
         self.done.append(f"{task.business_key} {task.element_id} {values.get('outcome') or values.get('outcomes')}")
         outcome = values.get("outcome")
@@ -66,6 +74,20 @@ class Officials:
         self.story.engine.complete(task.id, values, actor, outcome=str(outcome) if outcome else None, comment="เหตุผล")
         self.story.engine.run_due()
         return True
+
+    def _let_join(self) -> None:
+        unit = self.late.pop(self.chance.randrange(len(self.late)))
+        self.done.append(f"{unit.unit} joins")
+        with self.story.engine.unit_of_work(NESDC) as uow:
+            dates = proposed_dates(uow.session, get_cycle(uow.session, self.story.cycle), uow.now)
+            join_cycle(uow, self.story.cycle, [unit], dates)
+        self.story.engine.run_due()
+
+    def _united(self, task: Task) -> Task:
+        """Put what else waits for the same body into a task."""
+        with self.story.engine.unit_of_work(self.story.actor(task)) as uow:
+            others = [one.id for one in agendas.beside(uow, task)]
+            return agendas.unite(uow, task.id, others, why="ประชุมครั้งเดียวกัน")[0] if others else task
 
     def _answers(self, task: Task) -> dict[str, object]:
         """Return answers to any form of a cycle after its circular."""
@@ -109,7 +131,7 @@ class Officials:
 
 @pytest.mark.parametrize("seed", range(4))
 def test_in_any_order_of_acts_somebody_can_move_every_plan_on(story: Story, seed: int) -> None:
-    story.open_cycle("TH-50", "TH-52", "NU1")
+    story.open_cycle("TH-50", "TH-40")
     officials = Officials(story, seed)
 
     for _ in range(ACTS):
@@ -137,6 +159,17 @@ def test_a_plan_that_no_body_has_is_stuck_until_the_intake_is_opened_again(story
 
     assert stuck(story) == []
     assert story.open() == ["close_intake", "screen"]
+
+
+def test_a_plan_that_waits_for_the_other_regions_of_its_bundle_is_not_stuck(story: Story) -> None:
+    story.open_cycle("TH-50", "TH-40")
+    for unit in ("TH-50", "TH-40"):
+        story.to_review(unit)
+        story.do("screen", {}, "approve", plan=unit)
+
+    story.body("regional_review", "agree")
+
+    assert (story.open(), stuck(story)) == (["regional_review"], [])
 
 
 def test_a_task_of_a_vacant_position_is_told(story: Story) -> None:

@@ -94,7 +94,10 @@ def _of_bodies(read: UnitOfWork, cycle: Cycle, documents: Sequence[Document]) ->
         variables = read.tasks.get(step.task_id).variables
         named = [mapping(variables.get("plan")), *rows(variables.get("plans"))]
         found |= {text(row, "plan_key"): step for row in named}
+    of_bundles = {one.bundle: found[one.plan_key] for one in documents if one.bundle and one.plan_key in found}
     for document in documents:
+        if document.review_stage == ReviewStage.REGIONAL and document.bundle in of_bundles:
+            found.setdefault(document.plan_key, of_bundles[document.bundle])  # another region has still to meet
         waits = document.review_stage == ReviewStage.AWAITED or (not document.bundle and cycle.gathering)
         if waits and steps:  # it is in the bundle that is gathered, or in the next one when this one is over
             found.setdefault(document.plan_key, steps[-1])
