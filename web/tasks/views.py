@@ -171,7 +171,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         form = read_form(read, task)
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
     if bound and bound.errors:
-        return _not_finished(task_id, bound), 422
+        return _lost(task_id, typed) if task.ended_at else (_not_finished(task_id, bound), 422)
     if "effects_leave" in request.form:
         return _not_finished(task_id, bound)
     values = dict(bound.values) if bound else {}

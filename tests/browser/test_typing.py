@@ -1,0 +1,80 @@
+"""The mistakes that people make at a form: a day too soon, a Sunday, too much text, and a second window."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.browser import flaws, look, served, sign_in
+from tests.support.product import Product
+from tests.web.test_shown_editions import PLANNER, to_the_draft
+
+pytestmark = pytest.mark.browser
+ADDRESS = f"https://example.go.th/{'a' * 150}"
+TABLE = f"งบประมาณ\n\tปี 2569\nถนน\t5 ล้านบาท\n{ADDRESS}"
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(sqlite_url, tmp_path)
+    yield product
+    product.close()
+
+
+def send(page: Page, day: int) -> None:
+    page.get_by_label("วัน", exact=True).fill(str(day))
+    with page.expect_navigation():
+        page.locator(".outcome .btn-primary").click()
+
+
+def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk: Page) -> None:
+    key, page, planner = to_the_draft(product), desk, product.holder(PLANNER).actor
+    product.act(key, "draft", {"edition": 1})
+    task = product.task(key, "plan_meeting").id
+    product.engine.claim(task, planner)
+    with served(product.app) as address:
+        sign_in(page, address, person=planner.id)
+        other = page.context.new_page()
+        for window in (other, page):
+            window.goto(f"{address}/tasks/{task}")
+
+        page.get_by_label("เดือน").select_option("3")
+        page.get_by_label("พ.ศ.").fill("69")
+        page.get_by_label("สถานที่").fill("หอประชุม")
+        page.get_by_label("ในห้องประชุม").check()
+        send(page, 4)
+        expect(page.locator("fieldset.has-error")).to_contain_text(
+            "ต้องแจ้งล่วงหน้า 3 วัน วันแรกที่เชิญได้คือ วันพฤหัสบดีที่ 5 มีนาคม 2569"
+        )
+        look(page, "short-notice")
+        send(page, 8)
+        expect(page.locator("fieldset.has-question")).to_contain_text("เป็นวันหยุด (วันอาทิตย์)")
+        page.locator("[name=sure]").check()
+        send(page, 8)
+        signing = product.task(key, "sign_invitation")
+
+        page.goto(f"{address}/tasks/{task}/take-back")
+        page.locator("#reason").focus()
+        page.keyboard.insert_text("ก" * 1_200)
+        page.locator("main form .btn-primary").click()
+        expect(page.locator(".field-error")).to_contain_text("1,200")
+        assert len(page.locator("#reason").input_value()) == 1_200
+        look(page, "too-long")
+
+        other.get_by_label("สถานที่").fill(ADDRESS)
+        other.locator(".draft-state a").click()
+        expect(other.locator("[data-kept] dd", has_text=ADDRESS)).to_be_visible()
+        look(other, "kept")
+
+        governor = product.holder(signing.candidate_groups[0]).actor
+        product.engine.complete(signing.id, {"outcome": "return", "comment": TABLE}, governor, outcome="return")
+        page.goto(f"{address}/tasks/{product.task(key, 'plan_meeting').id}")
+        above, below = (page.get_by_role("cell", name=name).first.bounding_box() for name in ("ปี 2569", "5 ล้านบาท"))
+        assert above["x"] == below["x"]
+        assert above["y"] < below["y"]
+        assert flaws(page) == []
+        page.set_viewport_size({"width": 360, "height": 740})
+        look(page, "table")
