@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
@@ -15,6 +16,9 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from workflows.thai import BUDDHIST_ERA, whole_year
+
+_BUDDHIST_YEAR: Final = re.compile(r"^(\d\d|2[4-6]\d\d)(?=-)")
 _SHOWN: Final = 200  # characters; longer values are folded
 
 
@@ -93,7 +97,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
         return stripped == "true"
     if kind == ValueKind.DATE:
         try:
-            return dt.date.fromisoformat(stripped)
+            return dt.date.fromisoformat(_BUDDHIST_YEAR.sub(_common_year, stripped))
         except ValueError as error:
             raise UnreadableValue(_("Write the date as year-month-day of the common era: 2026-11-25.")) from error
     return evaluate(stripped)
@@ -108,6 +112,10 @@ def _moment(value: dt.datetime | dt.time) -> str:
     if isinstance(value.tzinfo, ZoneInfo):
         return f"{value.replace(tzinfo=None).isoformat()}@{value.tzinfo.key}"
     return value.isoformat()
+
+
+def _common_year(typed: re.Match[str]) -> str:
+    return str(whole_year(int(typed[0])) - BUDDHIST_ERA)
 
 
 def _duration(value: dt.timedelta) -> str:

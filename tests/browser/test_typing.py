@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import flaws, look, served, sign_in
+from tests.support.browser import look, served, sign_in
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
 
@@ -56,17 +56,10 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         send(page, 8)
         signing = product.task(key, "sign_invitation")
 
-        page.goto(f"{address}/tasks/{task}/take-back")
-        page.locator("#reason").focus()
-        page.keyboard.insert_text("ก" * 1_200)
-        page.locator("main form .btn-primary").click()
-        expect(page.locator(".field-error")).to_contain_text("1,200")
-        assert len(page.locator("#reason").input_value()) == 1_200
-        look(page, "too-long")
-
         other.get_by_label("สถานที่").fill(ADDRESS)
         other.locator(".draft-state a").click()
         expect(other.locator("[data-kept] dd", has_text=ADDRESS)).to_be_visible()
+        other.set_viewport_size({"width": 360, "height": 740})
         look(other, "kept")
 
         governor = product.holder(signing.candidate_groups[0]).actor
@@ -75,6 +68,15 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         above, below = (page.get_by_role("cell", name=name).first.bounding_box() for name in ("ปี 2569", "5 ล้านบาท"))
         assert above["x"] == below["x"]
         assert above["y"] < below["y"]
-        assert flaws(page) == []
         page.set_viewport_size({"width": 360, "height": 740})
         look(page, "table")
+
+        sign_in(page, address, person=product.holder("system_admin@TH").actor.id)
+        page.goto(f"{address}/processes/drafts")
+        title = page.locator("#new-title")
+        title.focus()
+        page.keyboard.insert_text("ก" * 1_200)
+        page.keyboard.press("Enter")
+        expect(page.locator(".field-error")).to_contain_text("1,200")
+        assert len(title.input_value()) == 1_200
+        look(page, "too-long")

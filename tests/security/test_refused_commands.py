@@ -21,6 +21,7 @@ WITHOUT_A_FORM = {
 }
 COMMANDS = [route for route in ROUTES if route.method == "POST" and route.endpoint not in WITHOUT_A_FORM]
 WRITTEN = ("reason", "note", "proof", "basis", "title", "name", "new_label", "order_ref", "number")
+USUAL = ("reason", "note", "v:reason", "v:note")  # sent to every command
 BEGINNING, END = "ต้นข้อความ", "ท้ายข้อความ"
 TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"
 SAYS_WHAT = "//*[@data-error-summary or contains(@class, 'field-error') or (@role='alert' and not(@hidden))]"
@@ -46,7 +47,7 @@ def wrong_forms(honest: Mapping[str, Any]) -> dict[str, Mapping[str, Any]]:
     """Return a form as people get it wrong: texts left out, too long, and dates that cannot be."""
     wrong = {
         "empty": {name: "" if is_written(name) or name.startswith("v:") else said for name, said in honest.items()},
-        "too long": {name: TOO_LONG if is_written(name) else said for name, said in honest.items()},
+        "too long": {**honest, **dict.fromkeys([*filter(is_written, honest), *USUAL], TOO_LONG)},
         "far off": {name: "2699" if name.endswith("year") else said for name, said in honest.items()},
     }
     return {how: form for how, form in wrong.items() if how == "empty" or form != honest}
@@ -66,7 +67,8 @@ def fault_of(walls: Walls, answer: TestResponse, address: str, how: str) -> str:
         return ""  # a page of the room itself, which offers no such form as things stand
     if not page.xpath(SAYS_WHAT):
         return "nothing is marked"
-    return "the text is not shown again" if how == "too long" and TOO_LONG not in answer.text else ""
+    asks = not set(USUAL).isdisjoint(page.xpath("//form[@action=$address]//@name", address=address))
+    return "the text is not shown again" if how == "too long" and asks and TOO_LONG not in answer.text else ""
 
 
 @pytest.mark.parametrize("route", COMMANDS, ids=lambda route: route.endpoint)

@@ -16,7 +16,7 @@ from werkzeug.test import TestResponse
 from engine import compile_expression
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
-from tests.support.task_forms import DATE, TODAY, form, typed
+from tests.support.task_forms import DATE, NOON, TODAY, form, typed
 from tests.support.web import Office
 from web.processes.forms.document import FormDocument
 from web.processes.forms.names import rename
@@ -25,7 +25,7 @@ from web.processes.trial_forms import answered
 from web.task_forms import BoundForm, FieldType, TaskForm, parse_form
 from web.task_forms.limits import Days, KnownDay
 from web.task_forms.values import show_value
-from web.variables import feel_text
+from web.variables import feel_text, read_value
 from workflows import definitions
 
 START = {**DATE, "key": "start", "dateLabel": "Start"}
@@ -36,7 +36,7 @@ DAYS = Days(
 
 
 def evaluate(text: str, scope: Mapping[str, object]) -> object:
-    return compile_expression(text).evaluate(scope)
+    return compile_expression(text).evaluate(scope, now=NOON, zone=dt.UTC)
 
 
 def parts(key: str, day: dt.date) -> dict[str, str]:
@@ -115,6 +115,11 @@ def test_a_moment_keeps_the_name_of_its_zone(text: str) -> None:
 
     assert [texts[0] for texts in show_value(field, text).values()] == ["23:30", "30", "11", "2569"]
     assert feel_text(evaluate(written, {})) == written
+
+
+@pytest.mark.parametrize("text", ["69-11-25", "2569-11-25", "2026-11-25"])
+def test_an_administrator_types_a_date_in_either_era(text: str) -> None:
+    assert read_value("date", text, str) == dt.date(2026, 11, 25)
 
 
 def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:

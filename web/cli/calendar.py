@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 from pathlib import Path
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, Any, Final
 
 import click
+from typing_extensions import override
 
 from web.cli.days import Day
 from web.cli.output import progress, say, say_json, table
@@ -16,7 +17,17 @@ if TYPE_CHECKING:
     from workflows.calendar import Change
     from workflows.calendar.listing import HeldHoliday
 
-_YEAR: Final = click.IntRange(2500, 2699)  # of the Buddhist era: one of the common era is none of them
+
+class _Year(click.IntRange):
+    @override
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Read a year; 69 is 2569."""
+        from workflows.thai import whole_year
+
+        return super().convert(whole_year(click.INT.convert(value, param, ctx)), param, ctx)
+
+
+_YEAR: Final = _Year(2500, 2699)  # of the Buddhist era: one of the common era is none of them
 _NUMBER: Final = click.IntRange(1, 2**63 - 1)
 _KINDS: Final = ("annual", "substitution", "special", "regional")
 _NOTE = click.option("--note", required=True, help="Why: the announcement behind it. It stands in every history.")

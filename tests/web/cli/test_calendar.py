@@ -14,7 +14,7 @@ DAY = ("calendar", "add", "--date", "2027-03-03", "--name", "วันหยุ�
 
 def names(command: Command) -> dict[str, int]:
     """Return the days off of 2570 by name, with their numbers."""
-    found = json.loads(command("calendar", "list", "--year", "2570", "--json").stdout)
+    found = json.loads(command("calendar", "list", "--year", "70", "--json").stdout)
     return {day["name"]: day["number"] for day in found}
 
 
