@@ -158,6 +158,7 @@ if TYPE_CHECKING:
     from engine.services.anchor_series import AnchorSeries, file_name, read_anchors
     from engine.services.bundles import Bundle, BundleFile, form_ids
     from engine.services.chain_rows import verify_chains_of
+    from engine.services.history_search import HistoryFilter
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
     from engine.services.migration_batches import BatchedMigrations
     from engine.services.proposals import ApprovedDrafts
@@ -212,6 +213,7 @@ _LATE = {
     "TaskList": "engine.services.inbox",
     "TaskPage": "engine.services.inbox",
     "TaskFilter": "engine.services.task_lists",
+    "HistoryFilter": "engine.services.history_search",
     "UnitOfWork": "engine.unit_of_work",
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
@@ -309,6 +311,7 @@ __all__ = [
     "GridRule",
     "HandlerContext",
     "HistoryEntry",
+    "HistoryFilter",
     "IdempotencyMismatch",
     "IdentityProvider",
     "InboxFilter",

@@ -20,6 +20,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
 
     from web import (
         accounts,
+        audit,
         clocks,
         cycles,
         deadlines,
@@ -98,7 +99,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.register_blueprint(plans.blueprint)
     plans.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (*rooms, rights, privacy, first_steps, health, metrics):
+    for room in (*rooms, audit, rights, privacy, first_steps, health, metrics):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
     for_two.register(app)

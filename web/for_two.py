@@ -33,7 +33,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "retry_incident": _l("Try failed work again"),
     "cancel": _l("End a plan for good"),
     "appoint": _l("Appoint administrators, or people outside one's own office"),
-    "dismiss": _l("End a position outside one's own office, or close the account of another administrator"),
+    "dismiss": _l("End a position outside one's own office, or close the account of its holder"),
     "account_access": _l("Open a way into an account that is in use"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
     "reminders": _l("Take reminders away"),

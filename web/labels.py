@@ -37,7 +37,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
     MessageKind.TAKEN_BACK: _l("A task of yours was taken back"),
     MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
-    MessageKind.WAY_IN: _l("Somebody else has changed your name, or opened a way into your account"),
+    MessageKind.WAY_IN: _l("Somebody else has changed your name or your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
     MessageKind.NEW_PASSWORD: _l("A link for a new password"),
 }

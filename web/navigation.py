@@ -44,6 +44,7 @@ class Place:
 
 
 PLACES: Final = (
+    Place("audit.index", _l("Audit"), "shield-lock", "KeyA", _l("Search all histories, verify and export them")),
     Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("What waits for you and your office")),
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("How the units of a cycle stand, and its dates")),

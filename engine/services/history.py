@@ -15,6 +15,7 @@ from engine.execution.trail import GENESIS
 from engine.execution.transaction import Transaction
 from engine.services.chain_rows import verify_chains_of, write_history
 from engine.services.chains import Marks, Progress
+from engine.services.history_search import HistoryFilter, lines_wanted
 from engine.services.ids import number
 from engine.services.pages import bounded
 from engine.store import HistoryRow, InstanceRow
@@ -71,6 +72,10 @@ class History:
         if kinds is not None:
             chosen = chosen.where(lines.c.kind.in_(kinds))
         return [_entry(row) for row in self._tx.connection.execute(chosen)]
+
+    def search(self, wanted: HistoryFilter, *, limit: int = 100) -> list[HistoryEntry]:
+        """List lines of all instances, the latest first, a page at a time."""
+        return [_entry(row) for row in self._tx.connection.execute(lines_wanted(wanted, bounded(self._tx, limit)))]
 
     def latest_of(self, instance_ids: Collection[str], *, kinds: tuple[str, ...]) -> dict[str, HistoryEntry]:
         """Return the last line of these kinds for each of many instances; one that has none is missing."""

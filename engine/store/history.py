@@ -2,17 +2,23 @@
 
 from __future__ import annotations
 
-from sqlalchemy import ForeignKey, LargeBinary
+from sqlalchemy import ForeignKey, Index, LargeBinary, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine.store.base import BIG, Base, Json, Moment, Txt
+
+BY_PEOPLE = text("actor <> 'system'")
 
 
 class HistoryRow(Base):
     """One line; `hash` covers all columns and the line before. Triggers refuse UPDATE and DELETE."""
 
     __tablename__ = "bpm_history"
-    __table_args__ = ({"sqlite_with_rowid": False},)
+    __table_args__ = (
+        Index("ix_bpm_history_kind_at", "kind", "at"),  # the search in all histories, by act and day
+        Index("ix_bpm_history_actor_at", "actor", "at", sqlite_where=BY_PEOPLE, postgresql_where=BY_PEOPLE),
+        {"sqlite_with_rowid": False},
+    )
 
     instance_id: Mapped[int] = mapped_column(BIG, ForeignKey("bpm_process_instance.id"), primary_key=True)
     seq: Mapped[int] = mapped_column(primary_key=True)

@@ -114,14 +114,14 @@ def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: 
     assert admin.post(f"/users/{wipa.id}/link", {"way": "paper"}, follow_redirects=True).text.count("slip-code") == 0
 
     _status, present = sign_in(staffed, NUMBER)
-    assert admin.post(f"/users/{kanda.id}/closed", {"closed": "1"}).status_code == 303
+    assert admin.post(f"/users/{kanda.id}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}).status_code == 303
     assert present.get("/tasks").status_code == 303
     assert sign_in(staffed, NUMBER)[0] == 422
     assert "ปิดแล้ว" in admin.get("/users").text
-    assert admin.post(f"/users/{kanda.id}/closed", {"closed": ""}).status_code == 303
+    assert admin.post(f"/users/{kanda.id}/closed", {"closed": "", "reason": "ลาศึกษาต่อ"}).status_code == 303
     assert sign_in(staffed, NUMBER)[0] == 303
 
-    admin.post(f"/users/{own.id}/closed", {"closed": "1"})
+    admin.post(f"/users/{own.id}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"})
     assert admin.get("/users").status_code == 200, "nobody locks themselves out"
     with staffed.engine.reading() as read:
         known = any_account(read.session, login="admin")

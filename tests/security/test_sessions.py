@@ -267,9 +267,9 @@ def test_an_account_is_closed_with_the_proof_that_was_asked_for(office: Accounts
     account = office.account().id
     office.clock.advance(minutes=11)
 
-    browser.post(f"/users/{account}/closed", {"closed": "1"})
+    browser.post(f"/users/{account}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"})
     assert is_open(colleague)
-    browser.post(f"/users/{account}/closed", {"closed": "1", "proof": PASSWORD})
+    browser.post(f"/users/{account}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ", "proof": PASSWORD})
 
     assert not is_open(colleague)
 

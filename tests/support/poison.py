@@ -90,6 +90,7 @@ COLUMNS: Final = {
     "plan_observation": ("text", "proof"),
     "plan_carrying": ("reason",),
     "plan_opinion": ("speaker", "on_what", "text", "reason"),
+    "web_account_act": ("operator", "reason"),
     "web_session": ("browser",),
     "web_worker": ("name",),
 }

@@ -447,7 +447,9 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "users.show", _l("An account with its sessions"), managed_lines()),
         Route("POST", "users.end_sessions", _l("End the sessions of an account"), managed_lines()),
         Route("POST", "users.reset_second_factor", _l("Forget the second step of an account"), managed_lines()),
-        Route("POST", "users.set_closed", _l("Close an account, or open it again"), managed_lines()),
+        Route("POST", "users.set_closed", _l("Close an account, or open it again"), managed_lines(
+            answer=Answer.CHECKED,
+        )),
         Route("POST", "users.take_identity_off", _l("Take an account at a provider off an account"), managed_lines()),
         Route("POST", "users.send_link", _l("Give somebody a link for a new password"), managed_lines()),
         Route("POST", "users.clear_waiting", _l("Let an account try again at once"), managed_lines()),
@@ -471,6 +473,12 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "holidays.announced_submit", _l("Set until when days off are announced"), _MANAGED_CHECKED),
         Route("GET", "holidays.change", _l("A change of the days off, with what it moved"), managed_lines()),
         Route("POST", "holidays.go_on", _l("Let due dates follow a change of the days off"), managed_lines()),
+        Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
+        Route("GET", "audit.files", _l("Who has read the files"), page_lines(AUDITORS)),
+        Route("GET", "audit.accounts", _l("What was done with accounts"), page_lines(AUDITORS)),
+        Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
+        Route("GET", "audit.progress", _l("How far the verification is"), page_lines(AUDITORS)),
+        Route("POST", "audit.export", _l("Export the whole history"), page_lines(AUDITORS)),
         Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
     ),
 )  # fmt: skip

@@ -13,7 +13,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.access import requires_role
-from web.accounts import identities, second_factor, service, sessions, throttle
+from web.accounts import identities, owners, second_factor, service, sessions, throttle
+from web.accounts.acts import LONGEST_REASON, Deed, keep_acts
 from web.accounts.confirming import confirmed
 from web.accounts.invitations import Admission, admit
 from web.accounts.invitees import Invitee, find_invitees
@@ -21,7 +22,6 @@ from web.accounts.inviting import LONGEST_CODE, ask_about_address, slips_page
 from web.accounts.models import Account
 from web.accounts.names import address_of_person, names_of
 from web.accounts.own_sessions import ENDED_SHOWN, LARGEST_ID, REASONS
-from web.accounts.owners import tell_owners
 from web.accounts.posting import has_mail, post
 from web.accounts.security_log import note
 from web.accounts.sent_letters import letters_of, remedy_of
@@ -58,36 +58,7 @@ def index() -> str | Response:
 @requires_role(ADMINISTRATOR)
 def show(account_id: int) -> str:
     """Show an account: who it is, where it is signed in, its second step, whether it must wait."""
-    settings = composition().settings
-    with reading() as read:
-        account = _account(read, account_id)
-        capacities = directory().capacities_of(read.session, account.person_id, read.now)
-        letters = letters_of(read.session, account.person_id)
-        ended = sessions.ended_sessions_of(read.session, account.id, now=read.now, settings=settings, limit=ENDED_SHOWN)
-        return render_template(
-            "accounts/user.html",
-            account=account,
-            now=read.now,
-            name=directory().names_of(read.session, [account.person_id]).get(account.person_id, account.login),
-            capacities=capacities,
-            idle=() if capacities else (account.person_id,),
-            sessions=sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
-            if account.is_open(read.now)
-            else (),
-            ended=[(row, REASONS.get(sessions.reason_of(row, read.now, settings) or EndReason.IDLE)) for row in ended],
-            factor=second_factor.find(read.session, account.id),
-            needed=needs_second_factor(capacities, settings),
-            left=second_factor.recovery_codes_left(read.session, account.id),
-            waiting=_waiting(read, account.id),
-            identities=identities.of_account(read.session, account),
-            passwords=identities.may_use_password(account.login, settings),
-            sign_in_name=names_of(read.session, [account], now=read.now)[account.id],
-            address=address_of_person(read.session, account.person_id),
-            mail=has_mail(settings),
-            letters=letters,
-            remedy=remedy_of(letters),
-            is_administrator=is_appointed(read.session, account.person_id, read.now),
-        )
+    return _page(account_id)
 
 
 @blueprint.post("/<int:account_id>/sessions/end")
@@ -97,13 +68,18 @@ def end_sessions(account_id: int) -> Response:
     """End one session of an account, or all of them."""
     chosen = request.form.get("session", "")
 
-    def act(uow: UnitOfWork) -> int:
-        account = _account(uow, account_id)
+    def end(uow: UnitOfWork, account: Account) -> int:
         if not chosen:
             return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
         if not chosen.isdecimal() or int(chosen) > LARGEST_ID:
             return 0
         return int(sessions.end_session(uow.session, int(chosen), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now))
+
+    def act(uow: UnitOfWork) -> int:
+        account = _account(uow, account_id)
+        if ended := end(uow, account):
+            keep_acts(uow, [account.person_id], Deed.SIGNED_OUT, by=uow.actor.id)
+        return ended
 
     count = transact(act)
     note("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
@@ -135,29 +111,27 @@ def reset_second_factor(account_id: int) -> Response:
 @blueprint.post("/<int:account_id>/closed")
 @requires_role(ADMINISTRATOR)
 @confirmed
-def set_closed(account_id: int) -> Response:
-    """Close an account, which ends all its sessions, or open it again; nobody closes the own one.
-
-    That of another administrator takes two: else whoever closes it would be the only one, and need nobody.
-    """
-    closes = request.form.get("closed") == "1"
+def set_closed(account_id: int) -> Response | tuple[str, int]:
+    """Close an account, which ends all its sessions, or open it again, with a reason; nobody closes the own one."""
+    closes, reason = request.form.get("closed") == "1", request.form.get("reason", "").strip()
     with reading() as read:
         known = _account(read, account_id)
-        takes_away = closes and known.disabled_at is None and is_appointed(read.session, known.person_id, read.now)
+        takes_two = _takes_two(read, known, closes=closes)
     if closes and known.person_id == author().id:
         flash(_("This is your own account: another administrator can close it."), "due")
         return _back(account_id)
+    if not 0 < len(reason) <= LONGEST_REASON:
+        problem = _("Write the reason, in at most %(num)s characters.", num=LONGEST_REASON)
+        return _page(account_id, reason=reason, problem=problem), 422
 
     def act(uow: UnitOfWork) -> None:
-        account = _account(uow, account_id)
-        if closes:
-            service.disable_account(uow.session, account, now=uow.now)
-        else:
-            service.enable_account(account)
+        owners.set_closed(uow, _account(uow, account_id), closed=closes, by=author().id, reason=reason)
 
-    said = _("Close the account of the administrator %(name)s", name=_name(known))
+    name = _name(known)
+    said = _("Close the account of %(name)s", name=name) if closes else _("Open the account of %(name)s", name=name)
+    why = _("The reason given: “%(reason)s”", reason=reason)
     try:
-        transact_for_two("dismiss", [said], act, when=takes_away)
+        transact_for_two("dismiss" if closes else "account_access", [said, why], act, when=takes_two)
     except AdministratorNeeded:
         flash(last_administrator_words(), "due")
         return _back(account_id)
@@ -217,6 +191,7 @@ def send_link(account_id: int) -> str | Response:
         )
         if by_mail:
             post(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
+            keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
         return admitted
 
     if is_used and not by_mail:
@@ -258,6 +233,50 @@ def clear_bucket() -> Response:
     return redirect(url_for("users.index"), code=303)
 
 
+def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
+    settings = composition().settings
+    with reading() as read:
+        account = _account(read, account_id)
+        capacities = directory().capacities_of(read.session, account.person_id, read.now)
+        letters = letters_of(read.session, account.person_id)
+        ended = sessions.ended_sessions_of(read.session, account.id, now=read.now, settings=settings, limit=ENDED_SHOWN)
+        return render_template(
+            "accounts/user.html",
+            account=account,
+            now=read.now,
+            name=directory().names_of(read.session, [account.person_id]).get(account.person_id, account.login),
+            capacities=capacities,
+            idle=() if capacities else (account.person_id,),
+            sessions=sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
+            if account.is_open(read.now)
+            else (),
+            ended=[(row, REASONS.get(sessions.reason_of(row, read.now, settings) or EndReason.IDLE)) for row in ended],
+            factor=second_factor.find(read.session, account.id),
+            needed=needs_second_factor(capacities, settings),
+            left=second_factor.recovery_codes_left(read.session, account.id),
+            waiting=_waiting(read, account.id),
+            identities=identities.of_account(read.session, account),
+            passwords=identities.may_use_password(account.login, settings),
+            sign_in_name=names_of(read.session, [account], now=read.now)[account.id],
+            address=address_of_person(read.session, account.person_id),
+            mail=has_mail(settings),
+            letters=letters,
+            remedy=remedy_of(letters),
+            reason=reason,
+            problem=problem,
+            takes_two=_takes_two(read, account, closes=account.disabled_at is None),
+            is_administrator=is_appointed(read.session, account.person_id, read.now),
+        )
+
+
+def _takes_two(read: Reading, account: Account, *, closes: bool) -> bool:
+    """Tell whether it shuts somebody out of a position, or opens a way into an account that is in use."""
+    if not closes:
+        return account.disabled_at is not None and account.has_begun
+    holds = capacities_of_any(read.session, [account.person_id], read.now)
+    return account.disabled_at is None and (bool(holds) or is_appointed(read.session, account.person_id, read.now))
+
+
 def _open_way(account: Account, what: WayIn, says: Sequence[str], do: Callable[[UnitOfWork], Result]) -> Result:
     """Do what would let somebody else into an account: by two, and its owner is told.
 
@@ -267,7 +286,7 @@ def _open_way(account: Account, what: WayIn, says: Sequence[str], do: Callable[[
 
     def act(uow: UnitOfWork) -> Result:
         if done := do(uow):
-            tell_owners(uow, [account.person_id], what, by=author().id)
+            owners.tell_owners(uow, [account.person_id], what, by=author().id)
         return done
 
     return transact_for_two("account_access", says, act)

@@ -5,7 +5,20 @@ from __future__ import annotations
 import datetime as dt
 from functools import cache
 
-from sqlalchemy import BigInteger, ColumnElement, Float, ForeignKey, Index, Integer, Select, String, and_, or_, select
+from sqlalchemy import (
+    BigInteger,
+    ColumnElement,
+    Float,
+    ForeignKey,
+    Index,
+    Integer,
+    Select,
+    String,
+    Text,
+    and_,
+    or_,
+    select,
+)
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base, UtcDateTime
@@ -169,3 +182,18 @@ class Throttle(Base):
     attempts: Mapped[float] = mapped_column(Float())  # falls with time
     at: Mapped[dt.datetime] = mapped_column(UtcDateTime())  # of the last attempt
     free_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+
+
+class AccountAct(Base):
+    """What somebody has done with the account of another; triggers let it stay, and only names leave its texts."""
+
+    __tablename__ = "web_account_act"
+
+    id: Mapped[int] = mapped_column(BIG, primary_key=True)
+    person_id: Mapped[str] = mapped_column(String(64), index=True)  # whose account
+    kind: Mapped[str] = mapped_column(String(20))  # WayIn, or web.accounts.acts.Deed
+    actor: Mapped[str] = mapped_column(String(64), index=True)
+    approved_by: Mapped[str] = mapped_column(String(64), index=True)  # the actor, where one did it alone
+    operator: Mapped[str] = mapped_column(Text())  # of a command: who was signed in to the machine
+    reason: Mapped[str] = mapped_column(Text())
+    at: Mapped[dt.datetime] = mapped_column(UtcDateTime(), index=True)

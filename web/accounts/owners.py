@@ -9,6 +9,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, UnitOfWork
+from web.accounts import service
+from web.accounts.acts import keep_acts
 from web.accounts.models import Account
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.kinds import WayIn
@@ -19,12 +21,30 @@ def owners_among(session: Session, persons: Collection[str]) -> set[str]:
     return set(session.scalars(select(Account.person_id).where(Account.person_id.in_(persons), Account.has_begun)))
 
 
-def tell_owners(uow: UnitOfWork, persons: Collection[str], what: WayIn, *, by: str) -> None:
-    """Tell people at once who has opened a way into their accounts; the actor has approved it, or is that one."""
+def tell_owners(uow: UnitOfWork, persons: Collection[str], what: WayIn, *, by: str, reason: str = "") -> None:
+    """Keep who has done what with accounts, and tell their owners at once; the actor has approved it, or did it."""
+    keep_acts(uow, persons, what, by=by, reason=reason)
     who, approver = ("" if one == SYSTEM.id else one for one in (by, uow.actor.id))
-    facts = {"what": str(what), "by": who, "approved_by": approver, "as": "concerned"}
+    facts = {"what": str(what), "by": who, "approved_by": approver, "as": "concerned", "reason": reason}
     notices = [
         Notice(person_id=one, kind=MessageKind.WAY_IN, key=f"way-in:{uuid.uuid4().hex}", facts=facts, urgent=True)
         for one in sorted(set(persons) - {by})
     ]
     notify(uow.session, notices, now=uow.now)
+
+
+def note_act(uow: UnitOfWork, account: Account, what: WayIn, *, by: str, reason: str) -> None:
+    """Keep what was done with an account, and tell its owner where it has one."""
+    (tell_owners if account.has_begun else keep_acts)(uow, [account.person_id], what, by=by, reason=reason)
+
+
+def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str) -> None:
+    """Close an account, which ends its sessions, or open it again; what is so already leaves no record."""
+    uow.session.refresh(account, ["disabled_at"], with_for_update=True)
+    if closed == (account.disabled_at is not None):
+        return
+    note_act(uow, account, WayIn.CLOSED if closed else WayIn.OPENED, by=by, reason=reason)
+    if closed:
+        service.disable_account(uow.session, account, now=uow.now)
+    else:
+        service.enable_account(account)

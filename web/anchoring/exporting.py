@@ -2,12 +2,22 @@
 
 from __future__ import annotations
 
+import csv
+import io
 from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final
 
-from engine import ProcessEngine, PublicKey
+from sqlalchemy import select
+from typing_extensions import Buffer, override
 
+from engine import ProcessEngine, PublicKey
+from workflows.cells import harmless
+from workflows.organization.corrections import called
+from workflows.organization.models import Person
+
+PEOPLE: Final = "people.csv"
+_AT_ONCE: Final = 500
 _GUIDE: Final = """\
 How to verify this folder
 =========================
@@ -15,6 +25,9 @@ How to verify this folder
 anchor-*.txt   two lines each: canonical JSON in ASCII, and its Ed25519 signature in base64
 *.pub          the public keys (PEM); `key` of an anchor is the beginning of the SHA-256 of the raw key
 history.txt    one line for each line of the history, where it was exported: its hash, a blank, what was hashed
+people.csv     with it, the names of the people whom it names by id, as the register had them at the export: a row for
+               each name, earlier ones with the moment until which they held. Names are not hashed and prove nothing;
+               of whoever was anonymised only the reference stands here. Delete the file when the audit is over.
 
 1. Signature of an anchor, with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
@@ -41,8 +54,43 @@ def write_guide(folder: Path, keys: Sequence[PublicKey]) -> None:
 
 
 def write_history(engine: ProcessEngine, path: Path, tell: Callable[[int, int], None]) -> int:
-    """Write all lines of the history as they were hashed, in one state; return how many. Only the owner may read it."""
+    """Write all lines of the history as they were hashed, in one state, and beside them the names of its people.
+
+    Only the owner may read either. Returns how many lines.
+    """
+    with engine.reading() as read:
+        known = {person.encode() for person in read.session.scalars(select(Person.id))}
+    with _Naming(io.FileIO(_private(path), "w"), known) as file:
+        lines = engine.export_history(file, tell)
+    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(person.decode() for person in file.named))
+    return lines
+
+
+class _Naming(io.BufferedWriter):
+    """A file that notes which of some ids stand as texts in the lines of JSON that are written to it."""
+
+    def __init__(self, raw: io.FileIO, known: set[bytes]) -> None:
+        super().__init__(raw)
+        self._known = known
+        self.named: set[bytes] = set()
+
+    @override
+    def write(self, line: Buffer, /) -> int:
+        self.named |= self._known.intersection(bytes(line).replace(b"\\", b"").split(b'"'))
+        return super().write(line)
+
+
+def _write_people(engine: ProcessEngine, path: Path, people: Sequence[str]) -> None:
+    with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
+        rows = csv.writer(file)
+        rows.writerow(("id", "name", "until"))
+        for start in range(0, len(people), _AT_ONCE):
+            for person, one in sorted(called(read.session, people[start : start + _AT_ONCE]).items()):
+                rows.writerows((person, harmless(name), until.isoformat()) for until, name in one.earlier)
+                rows.writerow((person, harmless(one.name), ""))
+
+
+def _private(path: Path) -> Path:
     path.touch(mode=0o600)
     path.chmod(0o600)
-    with path.open("wb") as file:
-        return engine.export_history(file, tell)
+    return path

@@ -105,7 +105,8 @@ def anchor() -> None:
 def export(*, folder: Path, history: bool) -> None:
     """Write all anchors into FOLDER, a file each, with the public key and how to verify; what is there stays.
 
-    With --history also `history.txt`, all lines of the history. It holds what people have written.
+    With --history also `history.txt`, all lines of the history, and `people.csv`, the names of the people in it. They
+    hold personal data.
     """
     from web.anchoring.delivery import write_anchor
     from web.anchoring.exporting import write_guide, write_history

@@ -71,11 +71,14 @@ def invite(
 @_links
 def send_link(*, login: str, form: str | None) -> None:
     """Give LOGIN a link for a new password, by mail or written out by --links; the present one stays until then."""
+    from web.accounts.acts import Deed, keep_acts
     from web.accounts.identities import purpose_of_link
     from web.accounts.invitations import admit
     from web.accounts.names import find_account
+    from web.accounts.owners import note_act
     from web.accounts.posting import post
     from web.cli.opening import opened, read_settings
+    from workflows.notifications.kinds import WayIn
 
     settings = read_settings(signs=form is None)
     _ensure_way(settings, form)
@@ -90,6 +93,9 @@ def send_link(*, login: str, form: str | None) -> None:
                 if not admitted.email:
                     raise click.ClickException(f"Expected an e-mail address, but {login!r} has none: see --links.")
                 post(uow.session, [admitted], purpose, now=uow.now, settings=settings)
+                keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
+            else:
+                note_act(uow, account, WayIn.SLIP, by=uow.actor.id, reason="")
         _write(engine, [admitted], settings, form)
     if form is None:
         say(f"A letter leaves to {admitted.email}.")

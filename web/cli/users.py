@@ -21,6 +21,7 @@ if TYPE_CHECKING:
 _LONGEST_LIST = 1_000
 _LONGEST_HISTORY = 20
 _password = click.option("--password-stdin", "from_stdin", is_flag=True, help="Read the password from standard input.")
+_reason = click.option("--reason", default="", help="Why; the owner is told it, and auditors read it.")
 
 
 @click.group("users")
@@ -66,6 +67,7 @@ def list_accounts(after: str) -> None:
 def add(*, login: str, person_id: str, from_stdin: bool) -> None:
     """Let a person sign in under the account name LOGIN; asks for the password."""
     from web.accounts import service
+    from web.accounts.acts import Deed, keep_acts
     from web.accounts.passwords import hash_password
     from web.cli.opening import opened
     from web.directory import OrganizationDirectory
@@ -87,6 +89,7 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
             account = service.create_account(
                 uow.session, person_id=person_id, login=login, password_hash=hashed, must_choose=True, now=uow.now
             )
+            keep_acts(uow, [person_id], Deed.MADE, by=uow.actor.id)
             name = account.login
     say(f"{name} may sign in.")
     say("The first sign-in asks for another password.")
@@ -95,10 +98,11 @@ def add(*, login: str, person_id: str, from_stdin: bool) -> None:
 @command.command("set-password")
 @click.argument("login")
 @_password
-def set_password(*, login: str, from_stdin: bool) -> None:
+@_reason
+def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
     """Give LOGIN a new password; all open sessions end. A disabled account stays disabled."""
     from web.accounts import service
-    from web.accounts.owners import owners_among, tell_owners
+    from web.accounts.owners import note_act
     from web.accounts.passwords import hash_password
     from web.cli.opening import opened
     from workflows.notifications.kinds import WayIn
@@ -109,7 +113,7 @@ def set_password(*, login: str, from_stdin: bool) -> None:
         hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
         with engine.unit_of_work() as uow:
             account = _find(uow.session, login)
-            tell_owners(uow, owners_among(uow.session, [account.person_id]), WayIn.PASSWORD, by=uow.actor.id)
+            note_act(uow, account, WayIn.PASSWORD, by=uow.actor.id, reason=reason)
             service.change_password(uow.session, account, hashed, must_choose=True, now=uow.now)
     say(f"{login} has a new password; open sessions have ended.")
     say("The next sign-in asks for another password.")
@@ -117,26 +121,28 @@ def set_password(*, login: str, from_stdin: bool) -> None:
 
 @command.command()
 @click.argument("login")
-def disable(login: str) -> None:
+@_reason
+def disable(login: str, reason: str) -> None:
     """Take the right to sign in from LOGIN; all open sessions end."""
-    from web.accounts import service
+    from web.accounts.owners import set_closed
     from web.cli.opening import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
-        service.disable_account(uow.session, _find(uow.session, login), now=uow.now)
+        set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason)
     say(f"{login} may no longer sign in.")
 
 
 @command.command()
 @click.argument("login")
-def enable(login: str) -> None:
+@_reason
+def enable(login: str, reason: str) -> None:
     """Give LOGIN the right to sign in back."""
-    from web.accounts import service
+    from web.accounts.owners import set_closed
     from web.cli.opening import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
         account = _find(uow.session, login)
-        service.enable_account(account)
+        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         if not account.is_open(uow.now):
             raise click.ClickException(
                 f"Expected somebody who is in office, but the person of {login!r} has left: appoint them again first."
@@ -146,9 +152,11 @@ def enable(login: str) -> None:
 
 @command.command("make-administrator")
 @click.argument("login")
-def make_administrator(login: str) -> None:
+@_reason
+def make_administrator(login: str, reason: str) -> None:
     """Appoint the person of the account LOGIN as administrator, and open the account where it was closed."""
-    from web.accounts import service
+    from web.accounts.acts import Deed, keep_acts
+    from web.accounts.owners import set_closed
     from web.cli.opening import opened
     from workflows.organization.appointments import appoint
     from workflows.organization.directory import holders_of
@@ -160,7 +168,8 @@ def make_administrator(login: str) -> None:
         if account.person_id not in {holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}:
             start = first_today(uow.session, ADMIN, account.person_id, uow.now)
             appoint(uow.session, account.person_id, ADMIN, start=start, actor=uow.actor, now=uow.now)
-        service.enable_account(account)
+            keep_acts(uow, [account.person_id], Deed.ADMINISTRATOR, by=uow.actor.id, reason=reason)
+        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
         begun = account.has_begun
     say(f"{login} is an administrator.")
     if not begun:
@@ -200,17 +209,20 @@ def list_sessions(login: str) -> None:
 def end_sessions(login: str) -> None:
     """Sign LOGIN out on all devices."""
     from web.accounts import sessions
+    from web.accounts.acts import Deed, keep_acts
     from web.cli.opening import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
         account = _find(uow.session, login)
         count = sessions.end_all_sessions(uow.session, account.id, sessions.EndReason.BY_ADMINISTRATOR, now=uow.now)
+        keep_acts(uow, [account.person_id] if count else [], Deed.SIGNED_OUT, by=uow.actor.id)
     say(f"{login} is signed out on {count} device{'' if count == 1 else 's'}.")
 
 
 @command.command("reset-totp")
 @click.argument("login")
-def reset_totp(login: str) -> None:
+@_reason
+def reset_totp(login: str, reason: str) -> None:
     """Forget the second factor of LOGIN with its recovery codes; all open sessions end.
 
     Make sure first that it is really this person who asks.
@@ -224,7 +236,7 @@ def reset_totp(login: str) -> None:
         account = _find(uow.session, login)
         if not service.reset_second_factor(uow.session, account, now=uow.now):
             raise click.ClickException(f"Expected an account with a second factor, but {login!r} has none.")
-        tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id)
+        tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id, reason=reason)
     say(f"{login} has no second factor any more; open sessions have ended.")
 
 

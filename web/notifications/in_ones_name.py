@@ -27,6 +27,8 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.SECOND_STEP: _l("%(who)s has reset the second step of your account."),
     WayIn.ADDRESS: _l("%(who)s has changed the e-mail address to which links for your account go."),
     WayIn.OFFICE_ACCOUNT: _l("%(who)s has taken your office account off your account."),
+    WayIn.CLOSED: _l("%(who)s has closed your account."),
+    WayIn.OPENED: _l("%(who)s has opened your account again."),
     WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
 }
 
@@ -63,6 +65,8 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
 def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
     """Say who has done what with the reader's account, and who has approved it."""
     said = [str(_WAYS[str(facts["what"])]) % {"who": facts.get("by_name") or _("The operator of the system")}]
+    if facts.get("reason"):
+        said.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
     if facts.get("approved_by") != facts.get("by"):
         said.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
     return " ".join([*said, _("If you did not ask for this, tell your superior or an auditor at once.")])

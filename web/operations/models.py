@@ -1,13 +1,14 @@
-"""The workers' signs of life (web_worker): where none is fresh, nothing that falls due is done."""
+"""The workers' signs of life (web_worker), and those of verifications of the audit trail (web_audit_run)."""
 
 from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import String
+from sqlalchemy import Index, String
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base, UtcDateTime
+from workflows.columns import BIG, Key, Moment, Txt
 
 
 class WorkerSign(Base):
@@ -18,3 +19,20 @@ class WorkerSign(Base):
     name: Mapped[str] = mapped_column(String(200), primary_key=True)  # host and process
     started_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
     seen_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+
+
+class AuditRun(Base):
+    """A verification or an export of the audit trail from its page; every web process reads here how far it is."""
+
+    __tablename__ = "web_audit_run"
+    __table_args__ = (Index("ix_web_audit_run_kind_id", "kind", "id"),)  # the latest of a kind
+
+    id: Mapped[Key]
+    kind: Mapped[Txt]  # check, export
+    person_id: Mapped[Txt]
+    started_at: Mapped[Moment]
+    seen_at: Mapped[Moment]  # when it last told that it goes on
+    ended_at: Mapped[Moment | None]
+    done: Mapped[int] = mapped_column(BIG)
+    total: Mapped[int] = mapped_column(BIG)
+    result: Mapped[Txt]  # JSON; empty until it is there, and where it broke off

@@ -141,6 +141,18 @@ INVENTORY: Final = (
         "plain:kind,counts person:person_id,actor plain:capacity text:reason",
         ("proof of what was done with data of persons (s. 39)", DUTY, ADMINISTRATORS, "for good"),
     ),
+    _table(
+        "web_account_act",
+        Way.REPLACED,
+        "person:person_id,actor,approved_by plain:kind text:operator,reason",
+        ("who did what with the account of another", SAFETY, "auditors", "for good, as proof"),
+    ),
+    _table(
+        "web_audit_run",
+        Way.BY_LAW,
+        "plain:kind,result person:person_id",
+        ("who verified or exported the audit trail", DUTY, "auditors", "for good, as proof"),
+    ),
     _table("web_worker", Way.NONE, "plain:name", _NOTHING),
     _table("web_anchor_delivery", Way.NONE, "plain:channel", _NOTHING),
     # work

@@ -31,6 +31,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "web_throttle": _l("Failed attempts to sign in"),
     "web_task_draft": _l("Drafts that were not sent"),
     "web_staff_list": _l("Lists of staff that were sent"),
+    "web_account_act": _l("What was done with accounts"),
+    "web_audit_run": _l("Verifications and exports of the history"),
     "web_privacy_act": _l("Requests about these data"),
     "note_notification": _l("Messages to the person"),
     "note_delivery": _l("Messages that were sent to the person"),
@@ -99,6 +101,8 @@ _BY_ITSELF: Final = (
 )
 _PROOF: Final = (
     "web_privacy_act",
+    "web_account_act",
+    "web_audit_run",
     "cal_revision",
     "note_wording",
     "clock_ladder_revision",

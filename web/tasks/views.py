@@ -26,7 +26,7 @@ from engine import (
     TaskState,
     UnitOfWork,
 )
-from web.access import signed_in
+from web.access import opens, signed_in
 from web.approving import waiting_acts, waiting_proposals, waiting_repairs
 from web.composition import Reading, composition, directory, reading, unit_of_work
 from web.effects import MARK, NotShown, told_effects, transact_shown
@@ -79,6 +79,8 @@ LONGEST_REASON = 1_000
 @signed_in
 def home() -> AnyResponse:
     """Lead to the inbox; an administrator of an installation without any cycle to what comes first there."""
+    if opens("audit.index"):  # an auditor has no tasks
+        return redirect(url_for("audit.index"), code=303)
     if current_user.capacity is not None and current_user.capacity.role == "system_admin":
         with reading() as read:
             if not any_cycle(read.session):

@@ -98,6 +98,8 @@ class WayIn(StrEnum):
     ADDRESS = "address"  # links go to another one
     OFFICE_ACCOUNT = "office_account"  # it was taken off, and another one can be tied
     NAME = "name"  # what is done through it stands under another name
+    CLOSED = "closed"  # the owner is shut out
+    OPENED = "opened"  # whatever opened it before does so again
 
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED})

@@ -5,10 +5,12 @@ from __future__ import annotations
 import re
 
 import pytest
+from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.support.command import Command
 from web.accounts import service
+from web.accounts.models import AccountAct, SecondFactor
 from web.accounts.passwords import is_password
 from workflows.cast import people
 from workflows.install import open_engine
@@ -122,3 +124,23 @@ def test_an_installation_without_an_administrator_gets_one_back(staffed: Command
     assert "ผู้ดูแลระบบ" in next(line for line in staffed("users", "list").stdout.splitlines() if "somsri" in line)
     assert last.exit_code == 1
     assert "this would end the last one" in last.stderr
+
+
+def test_what_the_operator_does_with_an_account_stays_on_record(staffed: Command, monkeypatch) -> None:
+    monkeypatch.setattr("os.getlogin", lambda: "somsak")
+    staffed("users", "add", "gov", "--person", "demo-th52-governor", "--password-stdin", input=PASSWORD)
+    number, engine = account(staffed, "gov").id, open_engine(staffed.url)
+    with engine.unit_of_work() as uow:
+        uow.session.add(SecondFactor(account_id=number, sealed="x", last_step=0, enabled_at=uow.now))
+
+    staffed("users", "set-password", "gov", "--password-stdin", "--reason", "ลืม", input=PASSWORD)
+    staffed("users", "reset-totp", "gov", "--reason", "เครื่องหาย")
+    for verb in ("disable", "disable", "make-administrator"):
+        staffed("users", verb, "gov")
+
+    with engine.reading() as read:
+        acts = read.session.scalars(select(AccountAct).order_by(AccountAct.id)).all()
+        assert {(one.person_id, one.operator) for one in acts} == {("demo-th52-governor", "somsak")}
+        assert [one.kind for one in acts] == ["made", "password", "second_step", "closed", "administrator", "opened"]
+        assert [one.reason for one in acts if one.reason] == ["ลืม", "เครื่องหาย"]
+    engine.close()

@@ -117,7 +117,7 @@ def test_the_address_of_an_account_in_use_is_changed_by_two_also_while_it_is_clo
     assert "mine@example.go.th" in second.get("/approvals/1").text
     second.post("/approvals/1/approved")
     assert kept(two, address) == ["mine@example.go.th"]
-    second.post(f"/users/{number}/closed")
+    two.browser(FIRST).post(second.post(f"/users/{number}/closed", {"reason": "กลับมาแล้ว"}).location + "/approved")
     assert f"{name(two, who)} เปลี่ยนอีเมล" in words(two.browser(GOVERNOR).get("/notifications").text)
 
 
@@ -140,7 +140,7 @@ def test_no_page_makes_an_administrator_the_only_one_without_the_other(two, firs
     held, why = str(holding(two, SECOND, "system_admin@TH")), {"v:reason": "ย้าย"}
     person = f"/people/{SECOND}"
     ways = [
-        (f"/users/{account(two, SECOND)}/closed", {"closed": "1"}),
+        (f"/users/{account(two, SECOND)}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}),
         ("/positions/system_admin@TH", {"act": "end", "which": f"holding:{held}", **why}),
         (person, {"act": "leave", **day("end", TODAY.replace(day=13)), **why}),
         (person, {"act": "anything", **day("end", TODAY.replace(day=12)), **why}),

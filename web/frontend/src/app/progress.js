@@ -17,6 +17,7 @@ export function startProgress() {
   document.addEventListener("submit", (event) => {
     const form = event.target;
     if (event.defaultPrevented || form.matches("[hx-post]:not([data-draft]), [hx-get]") || form.method === "dialog") return;
+    if (form.matches("[data-downloads]")) return; // the page stays, and the browser shows how far the file is
     if (form.dataset.sent) {
       event.preventDefault(); // the second press of an impatient finger
       return;

@@ -1,0 +1,71 @@
+"""Finds lines in the histories of all instances, the latest first."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from sqlalchemy import ColumnElement, Select, false, or_, select, tuple_, union_all
+
+from engine.ports import SYSTEM
+from engine.store import HistoryRow, InstanceRow
+from engine.store.history import BY_PEOPLE
+
+_H: Final = HistoryRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class HistoryFilter:
+    """Which lines are wanted; `since` belongs to the time, `until` does not."""
+
+    kinds: Collection[str]
+    actor: str | None = None
+    since: dt.datetime | None = None
+    until: dt.datetime | None = None
+    business_keys: Mapping[str, str] | None = None
+    """Only of instances with these keys; where a text stands beside a key, only lines whose details hold it."""
+    before: tuple[dt.datetime, int, int] | None = None
+    """Moment, instance and number of the last line of the page before."""
+
+
+def lines_wanted(wanted: HistoryFilter, limit: int) -> Select[Any]:
+    """Return the question for a page of lines, each with the hash before it as `previous`."""
+    if wanted.business_keys is not None or wanted.actor not in {None, SYSTEM.id} or not wanted.kinds:
+        found = _page(wanted, _H.kind.in_(wanted.kinds), limit).subquery()
+    else:  # the index gives the latest of one kind at once, but not those of several
+        pages = (select(_page(wanted, _H.kind == kind, limit).subquery()) for kind in sorted(set(wanted.kinds)))
+        found = union_all(*pages).subquery()
+    before = HistoryRow.__table__.alias("before")
+    previous = select(before.c.hash).where(before.c.instance_id == found.c.instance_id, before.c.seq == found.c.seq - 1)
+    latest = select(found).order_by(found.c.at.desc(), found.c.instance_id.desc(), found.c.seq.desc()).limit(limit)
+    return latest.add_columns(previous.scalar_subquery().label("previous"))
+
+
+def _page(wanted: HistoryFilter, of_kind: ColumnElement[bool], limit: int) -> Select[Any]:
+    lines = select(HistoryRow.__table__).where(of_kind)
+    if wanted.actor is not None:
+        lines = lines.where(_H.actor == wanted.actor)
+    if wanted.actor not in {None, SYSTEM.id}:
+        lines = lines.where(BY_PEOPLE)
+    if wanted.since is not None:
+        lines = lines.where(_H.at >= wanted.since)
+    if wanted.until is not None:
+        lines = lines.where(_H.at < wanted.until)
+    if wanted.business_keys is not None:
+        lines = lines.where(*_of_keys(wanted.business_keys))
+    if wanted.before is not None:
+        at, instance, seq = wanted.before
+        lines = lines.where(_H.at <= at, or_(_H.at < at, tuple_(_H.instance_id, _H.seq) < (instance, seq)))
+    return lines.order_by(_H.at.desc(), _H.instance_id.desc(), _H.seq.desc()).limit(limit)
+
+
+def _of_keys(keys: Mapping[str, str]) -> tuple[ColumnElement[bool], ...]:
+    def runs(named: Collection[str]) -> ColumnElement[bool]:
+        return _H.instance_id.in_(select(_I.id).where(_I.business_key.in_(named)))
+
+    holding = [runs([key]) & _H.details.contains(text, autoescape=True) for key, text in keys.items() if text]
+    whole = [key for key, text in keys.items() if not text]
+    return runs(list(keys)), or_(runs(whole) if whole else false(), *holding)

@@ -1,0 +1,8 @@
+"""The auditor's own pages: all histories, who read which file, what was done with accounts; the proof of the trail."""
+
+from __future__ import annotations
+
+from web.audit import proving  # noqa: F401  # it adds its pages to the blueprint
+from web.audit.views import blueprint
+
+__all__ = ["blueprint"]

@@ -1,0 +1,95 @@
+"""The histories of all runs as one register."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import HistoryEntry, HistoryFilter
+from web.audit.asking import Asked
+from web.audit.found import Found, Register, numbers_in
+from web.composition import Reading, composition
+from web.processes.run_history import RunLine, run_history
+from web.processes.told_data import words_in
+from web.run_words import KINDS, TOLD_KINDS, element_names
+from workflows.plans.papers import DECIDED, SENT
+from workflows.plans.values import text
+
+USUAL: Final = (*TOLD_KINDS, SENT, DECIDED)
+"""What is shown until an act is chosen: all but the machine's own book-keeping."""
+_EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+_TICK: Final = dt.timedelta(microseconds=1)
+_MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
+
+
+def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
+    place = numbers_in(before, 3)
+    wanted = HistoryFilter(
+        kinds=(asked.act,) if asked.act else USUAL,
+        actor=asked.person or None,
+        since=asked.since,
+        until=asked.until,
+        business_keys=_keys(read, asked) if asked.names_plans else None,
+        before=(_EPOCH + place[0] * _TICK, place[1], min(place[2], _MOST_LINES)) if place else None,
+    )
+    return _told(read, read.history.search(wanted, limit=limit))
+
+
+def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
+    """Return the runs of the plans, and of those of their cycles the lines that name them: the national review."""
+    keys = {}
+    for _id, plan_key, cycle in read.session.execute(asked.plans()):
+        keys |= {plan_key: "", cycle: json.dumps(plan_key, ensure_ascii=False) if asked.unit else ""}
+    return keys
+
+
+def _told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
+    runs = {run: read.instances.get(run) for run in {entry.instance_id for entry in entries}}
+    of_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
+    for entry in entries:
+        of_version[runs[entry.instance_id].definition_id].append(entry)
+    lines: dict[tuple[str, int], RunLine] = {}
+    for version, own in of_version.items():
+        names, words = element_names(read.deployments.process(version)), words_in(read.deployments.bundle(version))
+        told = run_history(read, own, names, words, limit=len(own)).lines
+        lines |= {(entry.instance_id, entry.seq): line for entry, line in zip(own, told, strict=True)}
+    keys = [
+        (text(entry.details, "plan") if entry.kind in {SENT, DECIDED} else runs[entry.instance_id].business_key) or ""
+        for entry in entries
+    ]
+    subjects = composition().panels.subjects(read, sorted(set(keys) - {""}))
+    found = []
+    for entry, key in zip(entries, keys, strict=True):
+        line, subject = lines[entry.instance_id, entry.seq], subjects.get(key)
+        where = _("Chain %(chain)s, line %(line)s", chain=entry.instance_id, line=entry.seq)
+        found.append(
+            Found(
+                place=f"{(entry.at - _EPOCH) // _TICK}-{entry.instance_id}-{entry.seq}",
+                at=entry.at,
+                act=line.text,
+                who=line.who,
+                about=subject.title if subject else key or _("Run %(number)s", number=entry.instance_id),
+                url=(subject.url if subject else "") or url_for("processes.instance", instance_id=entry.instance_id),
+                outcome=line.outcome,
+                comment=line.comment,
+                more=line.more,
+                proof=f"{where} · SHA-256 {entry.hash}",
+            )
+        )
+    return found
+
+
+HISTORIES: Final = Register(
+    endpoint="audit.index",
+    title=_l("All histories"),
+    of_plans=True,
+    acts=lambda: [(kind, str(KINDS[kind])) for kind in dict.fromkeys((SENT, DECIDED, *USUAL, *KINDS))],
+    find=_find,
+)

@@ -1,0 +1,119 @@
+"""The registers beside the histories: who read which file, and what was done with accounts."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import or_, select
+
+from engine import SYSTEM
+from web.accounts.acts import Deed
+from web.accounts.models import AccountAct
+from web.audit.asking import Asked
+from web.audit.found import Found, Register, numbers_in
+from web.composition import Reading, composition, directory
+from web.names_then import NamesThen
+from workflows.notifications.kinds import WayIn
+from workflows.plans.models import Document, FileRead
+from workflows.plans.reading import ReadingWay
+
+_WAYS: Final[Mapping[str, LazyString]] = {ReadingWay.SHOWN: _l("looked at"), ReadingWay.SAVED: _l("downloaded")}
+ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
+    WayIn.CLOSED: _l("Account closed"),
+    WayIn.OPENED: _l("Account opened again"),
+    WayIn.PASSWORD: _l("Password set by somebody else"),
+    WayIn.SECOND_STEP: _l("Second step reset"),
+    WayIn.SLIP: _l("Slip with a link made"),
+    WayIn.ADDRESS: _l("E-mail address changed"),
+    WayIn.OFFICE_ACCOUNT: _l("Office account taken off"),
+    WayIn.NAME: _l("Name changed"),
+    Deed.LINK_SENT: _l("Link sent by e-mail"),
+    Deed.SIGNED_OUT: _l("Devices signed out"),
+    Deed.MADE: _l("Account made with a password"),
+    Deed.ADMINISTRATOR: _l("Made an administrator by command"),
+}
+
+
+def _readings(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
+    wanted = select(FileRead, Document.plan_key).join(Document, Document.id == FileRead.document_id)
+    wanted = wanted.where(*asked.days(FileRead.at))
+    if asked.names_plans:
+        wanted = wanted.where(FileRead.document_id.in_(asked.plans().with_only_columns(Document.id).correlate(None)))
+    if asked.person:
+        wanted = wanted.where(FileRead.person_id == asked.person)
+    if asked.act:
+        wanted = wanted.where(FileRead.way == asked.act)
+    if place := numbers_in(before, 1):
+        wanted = wanted.where(FileRead.id < place[0])
+    rows = read.session.execute(wanted.order_by(FileRead.id.desc()).limit(limit)).all()
+    names = directory().names_then(read.session, {one.person_id for one, _key in rows})
+    titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one, _key in rows}}
+    plans = composition().panels.subjects(read, sorted({key for _one, key in rows}))
+    return [
+        Found(
+            place=str(one.id),
+            at=one.at,
+            act=f"{_WAYS[one.way]}: {one.name}",
+            who=" · ".join(filter(None, (names.at(one.person_id, one.at) or one.person_id, titles[one.capacity]))),
+            about=plans[key].title,
+            url=plans[key].url,
+            proof=f"SHA-256 {one.sha256}",
+        )
+        for one, key in rows
+    ]
+
+
+def _account_acts(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
+    wanted = select(AccountAct).where(*asked.days(AccountAct.at))
+    if asked.person:
+        named = (AccountAct.person_id, AccountAct.actor, AccountAct.approved_by)
+        wanted = wanted.where(or_(*(column == asked.person for column in named)))
+    if asked.act:
+        wanted = wanted.where(AccountAct.kind == asked.act)
+    if place := numbers_in(before, 1):
+        wanted = wanted.where(AccountAct.id < place[0])
+    rows = read.session.scalars(wanted.order_by(AccountAct.id.desc()).limit(limit)).all()
+    people = {person for one in rows for person in (one.person_id, one.actor, one.approved_by)}
+    names = directory().names_then(read.session, people)
+    return [
+        Found(
+            place=str(one.id),
+            at=one.at,
+            act=str(ACCOUNT_ACTS[one.kind]),
+            who=_who(one, names),
+            about=names.at(one.person_id, one.at) or one.person_id,
+            url=url_for("staffing.person", person_id=one.person_id),
+            comment=one.reason,
+        )
+        for one in rows
+    ]
+
+
+def _who(act: AccountAct, names: NamesThen) -> str:
+    if act.actor == SYSTEM.id:
+        return str(_("The operator, by command, as “%(name)s”", name=act.operator))
+    who = names.at(act.actor, act.at) or act.actor
+    if act.approved_by == act.actor:
+        return f"{who} · {_('Done alone, without a second person')}"
+    return f"{who} · {_('%(who)s has approved it.', who=names.at(act.approved_by, act.at) or act.approved_by)}"
+
+
+READINGS: Final = Register(
+    endpoint="audit.files",
+    title=_l("Who has read the files"),
+    of_plans=True,
+    acts=lambda: [(str(way), str(words)) for way, words in _WAYS.items()],
+    find=_readings,
+)
+ACCOUNTS: Final = Register(
+    endpoint="audit.accounts",
+    title=_l("What was done with accounts"),
+    of_plans=False,
+    acts=lambda: [(str(kind), str(words)) for kind, words in ACCOUNT_ACTS.items()],
+    find=_account_acts,
+)

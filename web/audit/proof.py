@@ -1,0 +1,46 @@
+"""How the proof of the trail stands, for the top of the auditor's page."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from engine import InstanceNotFound
+from web.audit import checking
+from web.composition import Reading, composition, directory
+from web.operations.models import AuditRun
+
+
+@dataclass(frozen=True, slots=True)
+class Proof:
+    """The last verification and the last export, with the names that they need."""
+
+    check: AuditRun | None
+    is_running: bool
+    result: checking.Result | None
+    export: AuditRun | None
+    names: Mapping[str, str]
+    titles: Mapping[str, str]  # by instance, of those with findings; empty of one that is gone or about nothing
+
+
+def proof_of(read: Reading) -> Proof:
+    """Return how it stands."""
+    check, export = (checking.latest(read.session, kind) for kind in (checking.CHECK, checking.EXPORT))
+    result = checking.result_of(check) if check is not None else None
+    keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
+    subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
+    return Proof(
+        check=check,
+        is_running=check is not None and checking.is_running(check, read.now),
+        result=result,
+        export=export,
+        names=directory().names_of(read.session, [run.person_id for run in (check, export) if run is not None]),
+        titles={run: subjects[key].title if key in subjects else key for run, key in keys.items()},
+    )
+
+
+def _key(read: Reading, instance_id: str) -> str:
+    try:
+        return read.instances.get(instance_id).business_key or ""
+    except InstanceNotFound:
+        return ""

@@ -1,0 +1,96 @@
+"""The auditor's page: one search in three registers, a page at a time or as a spreadsheet."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import astuple
+from itertools import islice
+from typing import Final
+from urllib.parse import urlencode
+
+from flask import Blueprint, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+
+from web.access import requires_role
+from web.audit.asking import Asked, search_form
+from web.audit.found import Found, Register
+from web.audit.histories import HISTORIES
+from web.audit.ledgers import ACCOUNTS, READINGS
+from web.audit.proof import proof_of
+from web.composition import Reading, reading
+from web.deadlines.sheets import Sheet, as_file
+from web.formatting import bangkok_date, clock_time
+from web.page_forms import add_error
+from workflows.organization.authority import AUDITOR
+
+ON_A_PAGE: Final = 50
+IN_A_SHEET: Final = 10_000
+_AT_ONCE: Final = 500
+REGISTERS: Final = (HISTORIES, READINGS, ACCOUNTS)
+blueprint = Blueprint("audit", __name__, url_prefix="/audit")
+
+
+@blueprint.get("")
+@requires_role(AUDITOR)
+def index() -> ResponseReturnValue:
+    """Search the histories of all runs."""
+    return _search(HISTORIES)
+
+
+@blueprint.get("/files")
+@requires_role(AUDITOR)
+def files() -> ResponseReturnValue:
+    """Search who read which file."""
+    return _search(READINGS)
+
+
+@blueprint.get("/accounts")
+@requires_role(AUDITOR)
+def accounts() -> ResponseReturnValue:
+    """Search what was done with accounts."""
+    return _search(ACCOUNTS)
+
+
+def _search(register: Register) -> ResponseReturnValue:
+    typed = {name: values for name, values in request.args.to_dict(flat=False).items() if name.startswith("v:")}
+    before = request.args.get("before", "")
+    with reading() as read:
+        form, asked = search_form(read, typed, register.acts(), of_plans=register.of_plans)
+        if "sheet" in request.args and not form.errors:
+            whole = list(islice(_all(read, register, asked), IN_A_SHEET + 1))
+            if len(whole) <= IN_A_SHEET:
+                return as_file(_sheet(register, whole), "xlsx")
+            told = _("A spreadsheet takes %(num)s lines, and there are more. Choose fewer days.", num=IN_A_SHEET)
+            add_error(form, "first", told)
+        found = () if form.errors else register.find(read, asked, before, ON_A_PAGE + 1)
+        here = f"{url_for(register.endpoint)}?{urlencode(typed, doseq=True)}"
+        page = render_template(
+            "audit/index.html",
+            registers=REGISTERS,
+            register=register,
+            proof=proof_of(read),
+            form=form,
+            is_narrowed=any(astuple(asked)),
+            found=found[:ON_A_PAGE],
+            here=here,
+            before=before,
+            next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
+        )
+    return page, 422 if form.errors else 200
+
+
+def _all(read: Reading, register: Register, asked: Asked) -> Iterator[Found]:
+    before = ""
+    while found := register.find(read, asked, before, _AT_ONCE):
+        yield from found
+        before = found[-1].place
+
+
+def _sheet(register: Register, found: list[Found]) -> Sheet:
+    headings = (_("Day"), _("Time"), _("About"), _("Kind of act"), _("Outcome"), _("Reason"), _("Person"), _("Proof"))
+    rows = (
+        (bangkok_date(one.at), clock_time(one.at), one.about, one.act, one.outcome, one.comment, one.who, one.proof)
+        for one in found
+    )
+    return Sheet(str(register.title), headings, rows)
