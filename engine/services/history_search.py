@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Select, false, or_, select, tuple_, union_all
+from sqlalchemy import ColumnElement, Select, or_, select, tuple_, union_all
 
 from engine.ports import SYSTEM
 from engine.store import HistoryRow, InstanceRow
@@ -26,7 +26,7 @@ class HistoryFilter:
     since: dt.datetime | None = None
     until: dt.datetime | None = None
     business_keys: Mapping[str, str] | None = None
-    """Only of instances with these keys; where a text stands beside a key, only lines whose details hold it."""
+    """Only of instances with these keys; beside a key may stand a text that one line of an act must hold in its details."""
     before: tuple[dt.datetime, int, int] | None = None
     """Moment, instance and number of the last line of the page before."""
 
@@ -63,9 +63,14 @@ def _page(wanted: HistoryFilter, of_kind: ColumnElement[bool], limit: int) -> Se
 
 
 def _of_keys(keys: Mapping[str, str]) -> tuple[ColumnElement[bool], ...]:
-    def runs(named: Collection[str]) -> ColumnElement[bool]:
-        return _H.instance_id.in_(select(_I.id).where(_I.business_key.in_(named)))
+    def runs(named: Collection[str]) -> Select[Any]:
+        return select(_I.id).where(_I.business_key.in_(named))
 
-    holding = [runs([key]) & _H.details.contains(text, autoescape=True) for key, text in keys.items() if text]
-    whole = [key for key, text in keys.items() if not text]
-    return runs(list(keys)), or_(runs(whole) if whole else false(), *holding)
+    def acts(key: str, text: str) -> ColumnElement[bool]:
+        naming = HistoryRow.__table__.alias().c
+        holds = (naming.instance_id.in_(runs([key])), naming.details.contains(text, autoescape=True))
+        found = select(naming.instance_id, naming.at, naming.actor).where(*holds)
+        return tuple_(_H.instance_id, _H.at, _H.actor).in_(found)
+
+    whole = _H.instance_id.in_(runs([key for key, text in keys.items() if not text]))
+    return _H.instance_id.in_(runs(list(keys))), or_(whole, *(acts(key, text) for key, text in keys.items() if text))

@@ -13,7 +13,7 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy import select, text, update
 
-from engine import Actor, InboxFilter, TaskList
+from engine import Actor, HistoryFilter, InboxFilter, TaskList
 from tests.support.explained_country import ADMIN, MINISTRY, NOW, PLANNER, Country
 from web.bench.throwaway_postgres import Postgres
 from workflows import install, notifications
@@ -377,3 +377,26 @@ def test_people_are_found_through_the_index_of_their_words(country: Country) -> 
     index = INDEX_OF_POSTGRESQL if country.is_postgresql else f"{INDEX} VIRTUAL TABLE INDEX"
     assert any(index in plan for plan in plans), plans
     assert not any(re.search(r"\b(Seq Scan on|SCAN) org_(words|person|holding)\b(?!_)", plan) for plan in plans), plans
+
+
+MOMENT = dt.datetime.fromisoformat(NOW)
+
+
+@pytest.mark.parametrize(
+    "asked",
+    [
+        {},
+        {"since": MOMENT},
+        {"actor": "somebody", "before": (MOMENT, 7, 3)},
+        {"business_keys": {"a/b": "", "a": '"a/b"'}},
+    ],
+)
+def test_no_search_in_all_histories_reads_them_whole(country: Country, asked) -> None:
+    def search() -> None:
+        with country.engine.reading() as read:
+            read.history.search(HistoryFilter(kinds=("instance_repaired", "edition_sent"), **asked), limit=51)
+
+    plans = country.plans_of(search)
+
+    assert any("bpm_history" in plan for plan in plans)
+    assert country.whole_tables(plans) == []

@@ -201,7 +201,7 @@ def test_the_account_of_a_governor_is_closed_and_opened_by_two_with_a_reason_and
         assert is_closed() == closed
 
     told = words(drafting.browser(GOVERNOR).get("/notifications"), "//main")
-    assert f"{name(drafting, FIRST)} ปิดบัญชีของท่านแล้ว เหตุผล: “โทรศัพท์หาย” {name(drafting, SECOND)}" in told
+    assert f"{name(drafting, FIRST)} ปิดบัญชีของท่านแล้ว เหตุผล: “โทรศัพท์หาย” โดย {name(drafting, SECOND)}" in told
     assert "เปิดบัญชีของท่านอีกครั้งแล้ว เหตุผล: “ได้คืนแล้ว”" in told
     assert len(search(auditor, "/accounts", person=SECOND)) == 2
     (line,) = search(auditor, "/accounts", person=GOVERNOR, act="closed")

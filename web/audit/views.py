@@ -73,7 +73,7 @@ def _search(register: Register) -> ResponseReturnValue:
             form=form,
             is_narrowed=any(astuple(asked)),
             found=found[:ON_A_PAGE],
-            here=here,
+            searched=here,
             before=before,
             next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
         )
