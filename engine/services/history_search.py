@@ -26,7 +26,7 @@ class HistoryFilter:
     since: dt.datetime | None = None
     until: dt.datetime | None = None
     business_keys: Mapping[str, str] | None = None
-    """Only of instances with these keys; beside a key may stand a text that one line of an act must hold in its details."""
+    """Only of instances with these keys; a text beside a key must stand in the details of a line of the same act."""
     before: tuple[dt.datetime, int, int] | None = None
     """Moment, instance and number of the last line of the page before."""
 

@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261226_0120"
-down_revision = "20261226_0200"
+down_revision = "20261226_0520"
 branch_labels = None
 depends_on = None
 

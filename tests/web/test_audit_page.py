@@ -63,7 +63,7 @@ def proof(auditor: Browser) -> str:
 
 
 def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, tmp_path: Path, monkeypatch) -> None:
-    product = Product(sqlite_url, tmp_path / "files")
+    product = Product(sqlite_url, tmp_path)
     story = Bodies(product, tmp_path / "files")
     story.open_cycle(LAMPANG, "TH-50")
     story.to_committee(LAMPANG)
