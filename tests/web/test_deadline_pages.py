@@ -116,7 +116,7 @@ def test_a_cause_is_kept_with_its_note_and_counted(product: Product) -> None:
     assert taken.status_code == 303
     assert "รอสำนักงานเกษตร" in planner.get(path).text  # what was said before stays in the history
     said = words(planner.get("/deadlines/causes?cause=quorum").text)
-    assert "ระบุสาเหตุแล้ว 1 งาน จากงานที่เกินกำหนด 1 งาน" in said
+    assert "ทราบสาเหตุแล้ว 1 งาน จากงานที่เกินกำหนด 1 งาน" in said
     assert "ประชุม 30 มี.ค." in said
 
 

@@ -19,7 +19,7 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
     page = office.browser("somchai").get("/tasks").text
 
     assert page.index("เกินกำหนด") < page.index("group-today") < page.index("group-later")
-    assert "เกินกำหนด 2 วันทำการ" in page
+    assert "พ้นกำหนดก่อนงานมาถึง" in page
     assert "group-this_week" not in page
     assert "<title>งานของฉัน (เกินกำหนด 1)" in page
 
