@@ -140,6 +140,7 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
         "//*[@data-dossier or contains(@class, 'edition-before')]//*[self::li or self::p][not(ancestor::li)]",
     )
     assert before.count("ผู้ว่าราชการจังหวัด ลงนาม") + before.count("ผู้ว่าราชการจังหวัด: ลงนาม") == 2  # one for each edition
+    assert before.count("ส่งตามที่มี") == 2  # beside the files, and with the signature
 
 
 def test_a_rejected_plan_is_called_so_and_a_draft_that_was_left_stands_last(bodies: Bodies) -> None:

@@ -28,6 +28,7 @@ from workflows.plans.queries import (
     Board,
     CyclePage,
     CycleSummary,
+    DueView,
     NextDue,
     Standing,
     StepView,
@@ -144,7 +145,7 @@ def calendar(code: str) -> str:
         return render_template(
             "cycles/calendar.html",
             **frame,
-            dues=dues,
+            dues=_alike_together(dues),
             reissues=sum(len(due.reissues) for due in dues),
             may_reissue=may_run() and page.summary.state == CycleState.ISSUED,
             titles={unit.unit: unit.title for unit in page.units},
@@ -152,6 +153,15 @@ def calendar(code: str) -> str:
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
             until=directory().day_counter(read.session, read.now),
         )
+
+
+def _alike_together(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]]:
+    """Return dates with their units; those that joined with one date, and still have it, stand in one row."""
+    found: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
+    for due in dues:
+        alike = (due.step, due.due) if due.unit and not due.reissues else (due.step, due.unit)
+        found.setdefault(alike, (due, []))[1].append(due.unit)
+    return list(found.values())
 
 
 def read_board(read: Reading, code: str) -> Board:

@@ -102,6 +102,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
+        with_decisions = {one.comment for one in decisions[document.id] if one.edition == number}  # as a signer's words
         found.append(
             Dossier(
                 plan_key=document.plan_key,
@@ -111,7 +112,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 files=tuple(_named(file, document) for file in (*own[number], *own[None])),
                 decisions=decisions[document.id],
                 changes=_changes(own, number, decisions[document.id], body),
-                said=tuple(dict.fromkeys(said[document.id, number])),
+                said=tuple(one for one in dict.fromkeys(said[document.id, number]) if one not in with_decisions),
                 heard=tuple(heard[document.id]),
             )
         )
