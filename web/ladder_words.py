@@ -6,13 +6,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
+from flask import g, has_app_context
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
 
 from web.texts import language
 from workflows.clocks.ladder import POSITION, ROLE, Act, Audience, Deed, Rung, Until
-from workflows.organization.roles import ROLES
+from workflows.organization.role_names import SHIPPED, RoleNames, role_names
 
 AUDIENCES: Final[dict[str, LazyString]] = {
     Audience.OWNER: _l("who has the task, else all who may take it"),
@@ -69,9 +71,20 @@ def audience_words(code: str) -> str:
     return str(AUDIENCES.get(code, code))
 
 
+def note_role_names(session: Session) -> None:
+    """Keep for this request what the roles are called."""
+    g.role_names = role_names(session)
+
+
+def present_names() -> RoleNames:
+    """Return what the roles are called; as shipped where nobody is signed in."""
+    names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
+    return names
+
+
 def role_words(code: str) -> str:
     """Return the name of a role."""
-    role = ROLES.get(code)
+    role = present_names().roles.get(code)
     if role is None:
         return code
     return role.name_en if language() == "en" else role.name_th

@@ -109,6 +109,7 @@ PLACES: Final = (
         _l("Who may be named in acting orders and for absences"),
         PEOPLE,
     ),
+    Place("processes.roles", _l("Names of roles"), "pencil", "KeyN", _l("What uses a role, and its name"), PEOPLE),
     Place("users.index", _l("Accounts"), "people", "KeyU", _l("Accounts, their sessions and second steps"), PEOPLE),
     Place(
         "rights.index", _l("Access rights"), "shield-lock", "KeyR", _l("Who is answered what at which address"), PEOPLE

@@ -119,6 +119,7 @@ FIELD_TYPES = frozenset(
 )
 MAX_FORM_DEPTH = 8
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
+_NOBODY = re.compile(r" (then null else|else null$)")
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
@@ -143,7 +144,7 @@ class KnownRoles:
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=role) for role in sorted(unknown)]
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
             settings = element.user_task
-            if settings is not None and settings.candidate_groups is None and settings.assignee is None:
+            if settings is not None and _names_nobody(settings.candidate_groups) and settings.assignee is None:
                 problems.append(_problem(definitions, element, NOBODY_MAY_TAKE_IT))
         return problems
 
@@ -265,6 +266,11 @@ def _without_unit(element: Element) -> list[str]:
     else:
         names = [name.strip() for name in groups.text.split(",")]
     return [name for name in names if name and not name.partition("@")[2]]
+
+
+def _names_nobody(groups: Expression | None) -> bool:
+    """Tell whether a task has no role, or none for one of the answers by which it is chosen."""
+    return groups is None or _NOBODY.search(_feel(groups)) is not None
 
 
 def _feel(expression: Expression) -> str:

@@ -67,6 +67,8 @@ COLUMNS: Final = {
     "clock_ladder": ("title",),
     "clock_ladder_revision": ("reason",),
     "org_second_person_rule": ("reason",),
+    "org_role_name": ("name_th", "name_en", "title_th", "title_en", "reason"),
+    "web_draft_comment": ("step", "text", "answer"),
     "org_substitute_rule": ("reason",),
     "second_person_request": ("says", "note"),
     "repair_request": ("reason", "note"),

@@ -243,6 +243,8 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
             "files": (io.BytesIO(A_PROCESS), "wall.bpmn"),
             "before": (io.BytesIO(A_PROCESS), "wall.bpmn"),
         },
+        "processes.name_role": {"v:name_th": "x", "v:name_en": "x", "v:reason": "x"},
+        "processes.comment_on_draft": {"step": "work", "text": "x"},
         "processes.copy_draft": {"revision": "1", "files": (io.BytesIO(A_PROCESS), "wall.bpmn")},
         "processes.save_draft": {"revision": "1", "files": (io.BytesIO(A_PROCESS), "wall.bpmn")},
         "processes.present_at_draft": {},

@@ -35,6 +35,7 @@ from web.composition import EXTENSION, Composition, Reading, composition, direct
 from web.extensions import login_manager
 from web.first_day import coming_of
 from web.identity import Capacity, SignedIn
+from web.ladder_words import note_role_names
 from workflows.notifications import ask_unread_ahead, unread_count
 from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.successions import has_moved, written_since
@@ -75,6 +76,7 @@ def _load(token: str) -> SignedIn | None:
             return None
         ask_unread_ahead(read.session, opened.person_id)
         capacities = tuple(directory().capacities_of(read.session, opened.person_id, read.now))
+        note_role_names(read.session)
         stamp = stamp_of(capacities, settings)
         goes_on = stamp == opened.authority or _has_moved(read, opened, capacities)
         user = SignedIn(

@@ -15,6 +15,7 @@ from web.accounts.sessions import EndReason, end_all_sessions
 from workflows.organization.finding import kept_with
 from workflows.organization.last_administrator import shut_out
 from workflows.organization.models import Person, Words
+from workflows.organization.role_names import role_names
 from workflows.organization.words import typed_words
 
 _LONGEST_LOGIN = 100
@@ -103,7 +104,8 @@ def list_accounts(session: Session, *, after: str, limit: int, text: str = "") -
         query = query.where(tuple_(*place) > tuple_(*before))
     if login := clean_login(text):
         words = typed_words(text)
-        has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), kept_with(words)))
+        kept = kept_with(words, tuple(role_names(session).roles.values()))
+        has_words = Account.person_id.in_(select(Words.person_id).where(Words.person_id.is_not(None), kept))
         begins = (login, login.translate(AS_NUMBER))
         named = or_(*(and_(Account.login >= each, Account.login < each + "\U0010ffff") for each in sorted(set(begins))))
         query = query.where(or_(named, has_words) if words else named)

@@ -7,9 +7,11 @@ from flask_login import current_user
 
 from web.access import signed_in
 from web.composition import reading
+from web.ladder_words import present_names
 from web.plans.listing import LATE, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
+from workflows.organization.lanes import with_present_names
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import DocumentState
@@ -50,6 +52,6 @@ def diagram(cycle: str, unit: str) -> Response:
         chosen = chosen_run(runs_of(read, document), request.args.get("run", ""))
         if chosen is None:
             raise PlanNotFound(f"Expected a running process of {document.plan_key}, but there is none.")
-        answer = make_response(read.deployments.drawing(chosen.definition_id))
+        answer = make_response(with_present_names(read.deployments.drawing(chosen.definition_id), present_names()))
     answer.mimetype = "application/xml"
     return answer

@@ -69,6 +69,12 @@ INVENTORY: Final = (
         ("who said for which acts a second person is asked", DUTY, ADMINISTRATORS, "for good, as proof"),
     ),
     _table(
+        "org_role_name",
+        Way.REPLACED,
+        "plain:role,name_th,name_en,title_th,title_en,capacity person:saved_by text:reason",
+        ("who renamed a role", DUTY, ADMINISTRATORS, "for good, as proof"),
+    ),
+    _table(
         "org_substitute_rule",
         Way.REPLACED,
         "plain:role,office,above,capacity person:saved_by text:reason",
@@ -460,6 +466,12 @@ INVENTORY: Final = (
         Way.REPLACED,
         "plain:played_with person:saved_by text:name data:script,expected,found",
         ("what a change of a process must come through", DUTY, ADMINISTRATORS, "as long as the process"),
+    ),
+    _table(
+        "web_draft_comment",
+        Way.REPLACED,
+        "plain:element_id,step person:asked_by,answered_by text:text,answer",
+        ("what was asked and answered about a change", DUTY, ADMINISTRATORS, "as long as the process"),
     ),
     _table(
         "web_draft_presence",

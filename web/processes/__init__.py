@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from web.processes import (
     choosing,
+    comments,
     comparing,
     deploying,
     drafts,
@@ -17,6 +18,7 @@ from web.processes import (
     putting_back,
     repair_requests,
     repairing,
+    roles,
     runs,
     scenarios,
     standings,
@@ -31,6 +33,7 @@ from web.processes.blueprint import blueprint
 __all__ = [
     "blueprint",
     "choosing",
+    "comments",
     "comparing",
     "deploying",
     "drafts",
@@ -44,6 +47,7 @@ __all__ = [
     "putting_back",
     "repair_requests",
     "repairing",
+    "roles",
     "runs",
     "scenarios",
     "standings",

@@ -12,8 +12,8 @@ from engine import Limits, ProcessDefinition, form_ids, read_decisions
 from web.areas import area_choices
 from web.composition import Reading
 from web.labels import PROCESS_MESSAGES, label
+from web.ladder_words import role_words
 from web.processes.diagrams import used_at
-from web.texts import language
 from workflows.clocks.keeper import BASIS
 from workflows.clocks.ladders import read_ladders
 from workflows.definitions import legal_bases, messages
@@ -83,10 +83,9 @@ Choices = dict[str, list[Choice]]
 
 def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
     """Return what every picker offers for a draft with these files."""
-    thai = language() == "th"
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
     return {
-        "roles": [_choice(role.code, role.name_th if thai else role.name_en) for role in ROLES.values()],
+        "roles": [_choice(code, role_words(code)) for code in ROLES],
         **_units(),
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],

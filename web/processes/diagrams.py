@@ -25,6 +25,22 @@ def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
     return found
 
 
+def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
+    """Return the steps of all diagrams that can be read by their ids, each with its file and what people call it."""
+    found: dict[str, tuple[str, str]] = {}
+    for file in diagrams_in(files):
+        for diagram in _readable({file: files[file]}):
+            steps = diagram.steps()
+            names = names_of(steps)
+            found |= {step.id: (file, names[step.id]) for step in steps}
+    return found
+
+
+def lane_names(files: Mapping[str, bytes]) -> list[str]:
+    """Return what the lanes of all diagrams that can be read are called."""
+    return [name for diagram in _readable(files) for name in diagram.lanes().values()]
+
+
 def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
     """Return the names of the steps that use each form (`form`) or decision (`decision`) of a draft."""
     found: dict[str, list[str]] = {}

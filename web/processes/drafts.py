@@ -35,10 +35,12 @@ from web.approving import approve_draft, may_approve
 from web.composition import Reading, composition, directory, reading, transact
 from web.intake import takes_files
 from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.comments import CommentsOpen, comments_of, require_answers
 from web.processes.diagrams import diagrams_in
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.handing_in import APPROVED, PROPOSED
 from web.processes.impact import Touched, touched_by
+from web.processes.lanes import lanes_of
 from web.processes.new_diagram import new_diagram
 from web.processes.presence import editors_of
 from web.processes.proposal_form import proposal_form, said_in
@@ -251,13 +253,19 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Move a draft on, or say why it cannot be."""
     revision = request.form.get("revision", 0, type=int)
     note = request.form.get("note", "")
+
+    def do(uow: UnitOfWork) -> None:
+        ACTS[act].do(uow, draft_id, revision, note)
+        if act == "approve":
+            require_answers(uow, draft_id)
+
     try:
         if act == "approve":
             require_scenarios(draft_id)
-        transact(lambda uow: ACTS[act].do(uow, draft_id, revision, note))
+        transact(do)
     except (DraftChanged, DraftNotEditable):
         return _look_again(draft_id)
-    except (InvalidArgument, DeploymentRejected, NotAuthorized, ScenariosChanged) as refused:
+    except (InvalidArgument, DeploymentRejected, NotAuthorized, CommentsOpen, ScenariosChanged) as refused:
         with reading() as read:
             return _show(read, draft_id, refused=_reason(refused), note=note), 422
     flash(str(ACTS[act].done), "done")
@@ -318,7 +326,15 @@ def _show(read: Reading, draft_id: int, *, refused: str = "", note: str = "", fo
         goes_back_to=read.proposals.goes_back_to(draft_id),
     )
     return render_template(
-        "processes/draft.html", page=page, states=STATES, events=EVENTS, form=page.form, refused=refused, note=note
+        "processes/draft.html",
+        comments=comments_of(read, draft_id),
+        strays=lanes_of(bundle.process for bundle in read.drafts.bundles(draft_id))["strays"],
+        page=page,
+        states=STATES,
+        events=EVENTS,
+        form=page.form,
+        refused=refused,
+        note=note,
     )
 
 
@@ -327,6 +343,8 @@ def _reason(refused: Exception) -> str:
         if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
             return str(_("Nothing is approved yet: confirm the change of the law for each step that it concerns."))
         return str(_("The check found something that must be mended first; it is listed below."))
+    if isinstance(refused, CommentsOpen):
+        return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
     if isinstance(refused, ScenariosChanged):
         return str(_("A scenario comes to something else than before: mend the draft, or accept what has changed."))
     if isinstance(refused, NotAuthorized):

@@ -26,18 +26,22 @@ from web.access import requires_role
 from web.composition import Reading, directory, reading, transact
 from web.formatting import date_time
 from web.intake import takes_files
+from web.ladder_words import present_names
 from web.processes.archives import packed
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.choices import choices_of
-from web.processes.diagrams import diagrams_in
+from web.processes.comments import comments_of, copy_comments
+from web.processes.diagrams import diagrams_in, lane_names
 from web.processes.editor_words import editor_words
 from web.processes.function_words import told_functions
 from web.processes.gate_texts import told_all
 from web.processes.known_values import ToldValues, known_in
+from web.processes.lanes import Lanes, lanes_of
 from web.processes.merging import SameSteps, save_merged
 from web.processes.pieces import READY, drawn_pieces
 from web.processes.remedies import with_remedies
 from web.processes.versions import answer_file
+from workflows.organization.lanes import with_present_names
 from workflows.organization.roles import ROLES
 from workflows.trials.scenarios import copy_scenarios
 
@@ -68,7 +72,8 @@ def edit_draft(draft_id: int) -> str:
             "finding": request.args.get("finding", ""),  # which somebody wants to mend
             "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
             "problems": with_remedies(told_all(read.deployments.check_proposed(files), files)),
-            "xml": files[file].decode("utf-8", "replace"),
+            "lanes": _lanes(read, draft_id, files),
+            "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
         }
         return render_template(
             "processes/edit.html",
@@ -77,6 +82,7 @@ def edit_draft(draft_id: int) -> str:
             file=file,
             settings=settings,
             pieces=READY,
+            comments=comments_of(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,
         )
 
@@ -90,17 +96,18 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     file, sent = request.form.get("file", ""), request.files.get("before")
     before = sent.stream.read() if sent is not None else None
 
-    def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues]:
+    def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues, Lanes]:
         if before is None or uow.drafts.get(draft_id).revision == revision:
             draft = uow.drafts.save(draft_id, files, revision=revision)
         else:  # an answer counts for what was seen when it was asked for
             seen = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
             winner = request.form.get("winner", "") if seen else ""
             draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
-        return draft, uow.drafts.problems(draft_id), uow.drafts.files(draft_id), known_in(uow, draft_id).told()
+        kept = uow.drafts.files(draft_id)
+        return draft, uow.drafts.problems(draft_id), kept, known_in(uow, draft_id).told(), _lanes(uow, draft_id, kept)
 
     try:
-        draft, problems, present, known = transact(save)
+        draft, problems, present, known, lanes = transact(save)
     except (DraftChanged, DraftNotEditable, SameSteps) as refused:
         with reading() as read:
             standing = _standing(read, read.drafts.get(draft_id))
@@ -112,7 +119,7 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
         return jsonify(message=_("This cannot be kept: the file is too large or holds no diagram.")), 422
     merged = present[file].decode() if file in files and present[file] != files[file] else None
     told = with_remedies(told_all(problems, present))
-    return jsonify(revision=draft.revision, problems=told, known=known, merged=merged), 200
+    return jsonify(revision=draft.revision, problems=told, known=known, lanes=lanes, merged=merged), 200
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/copy")
@@ -130,6 +137,7 @@ def copy_draft(draft_id: int) -> tuple[Response, int]:
             files, title=title, base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
         )
         copy_scenarios(uow.session, draft_id, kept.id)
+        copy_comments(uow, draft_id, kept.id)
         return kept
 
     return jsonify(id=transact(copy).id), 200
@@ -142,7 +150,7 @@ def draft_diagram(draft_id: int) -> Response:
     with reading() as read:
         files = read.drafts.files(draft_id)
         name = chosen_diagram(files, request.args.get("file", ""))
-        return answer_file(files[name], name)
+        return answer_file(with_present_names(files[name], present_names()), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
@@ -159,6 +167,11 @@ def chosen_diagram(files: Iterable[str], wanted: str = "") -> str:
     if not diagrams or (wanted and wanted not in diagrams):
         abort(404)
     return wanted or diagrams[0]
+
+
+def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
+    shown = {name: with_present_names(files[name], present_names()) for name in diagrams_in(files)}
+    return lanes_of((bundle.process for bundle in read.drafts.bundles(draft_id, instead=shown)), lane_names(shown))
 
 
 def _standing(read: Reading, draft: Draft) -> dict[str, object]:

@@ -25,7 +25,9 @@ OURS: Final = (
     "Make a new table", "Open the field", "Choose another kind", "Take it out",
     "Urgency, from 0 to 100", "Draw a way", "Put it in", "Mend it", "To the files",
     "nothing to mend", "Not given", "Another one (write it yourself)", "Write it here",
-    "No step has this name",
+    "No step has this name", "From a result", "If it is “{answer}”", "For any other answer, or none",
+    "Whose lane it is", "Let {role} do it", "See it in the diagram",
+    "“{step}” stands in the lane “{lane}” now. Shall {role} do it?",
 )  # fmt: skip
 """Of our own panel (web/frontend/src/modeler)."""
 DRAWING: Final = (

@@ -76,6 +76,7 @@ class ToldValues(TypedDict):
 
     values: list[ToldValue]
     places: dict[str, list[int]]
+    before: dict[str, list[int]]  # of tasks: what earlier steps have given
 
 
 class KnownValues:
@@ -97,6 +98,15 @@ class KnownValues:
         given = (value for name in steps_before(process, element_id) for value in self._given(process.elements[name]))
         own = process.elements[element_id]
         return _merged([*given, *(self._results(own) if own.multi_instance else ()), *_beginning()])
+
+    def before(self, element_id: str) -> tuple[KnownValue, ...]:
+        """Return what other steps have given when a run comes to a step; what any gives where the step is new."""
+        process = self._process_of.get(element_id)
+        if process is None:
+            given = (self._given(process.elements[name]) for name, process in self._process_of.items())
+            return _merged(value for values in given for value in values)
+        earlier = (process.elements[name] for name in steps_before(process, element_id) if name != element_id)
+        return _merged(value for element in earlier for value in self._given(element))
 
     def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
         """Return what a step asks for, by the names that its form gives it; all values where it asks for nothing."""
@@ -138,7 +148,12 @@ class KnownValues:
         for name, process in self._process_of.items():
             if len(places) < _MOST_PLACES and _asks(process.elements[name]):
                 places[name] = [numbers.setdefault(value, len(numbers)) for value in self.at(name)]
-        return {"values": [_told(value) for value in numbers], "places": places}
+        tasks = [name for name, process in self._process_of.items() if process.elements[name].user_task is not None]
+        before = {
+            name: [numbers.setdefault(value, len(numbers)) for value in self.before(name)]
+            for name in ("", *tasks[:_MOST_PLACES])
+        }
+        return {"values": [_told(value) for value in numbers], "places": places, "before": before}
 
     def _given(self, element: Element) -> Iterator[KnownValue]:
         """Yield what is known behind a step: its results, or what its output mappings make of them."""

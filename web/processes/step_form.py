@@ -12,6 +12,9 @@ from web.composition import Reading
 from web.page_forms import add_error, choice_field, page_form, schema, text_field
 from web.processes.choices import Choice, Choices, level_of
 from web.processes.due_fields import days_field, due_from, due_known, due_part, only_if, with_due, with_present
+from web.processes.known_values import KnownValue
+from web.processes.result_fields import by_result_from, result_choices, result_fields
+from web.processes.result_roles import RESULT
 from web.processes.step_lines import TAKES_TIME
 from web.processes.written import read_wait, read_who, write_wait, write_who
 from web.task_forms import BoundForm
@@ -25,7 +28,7 @@ _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.CALL_ACTIVITY: ("process",),
     ElementKind.BUSINESS_RULE_TASK: ("decision",),
 }
-_LISTS: Final = {"role": "roles", "form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
+_LISTS: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
 _AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
 AT_DUE: Final = "due"
 """What a timer at the edge of a task says where it stands for the task's due date."""
@@ -36,15 +39,17 @@ LONGEST_NAME: Final = 255
 LONGEST_TEXT: Final = 5000
 
 
-def open_form(read: Reading, step: Step, choices: Choices) -> BoundForm:
+def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return the form with what the diagram says."""
-    known, fields = _asked(step, choices)
+    known, fields = _asked(step, choices, results)
     return page_form(read, schema("step", *fields)).open(known)
 
 
-def submit_form(read: Reading, step: Step, choices: Choices, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+def submit_form(
+    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
+) -> BoundForm:
     """Return the form with what was typed, and what is wrong with it."""
-    known, fields = _asked(step, choices)
+    known, fields = _asked(step, choices, results)
     bound = page_form(read, schema("step", *fields)).submit(known, typed)
     if step.kind is not ElementKind.USER_TASK:
         return bound
@@ -58,7 +63,7 @@ def submit_form(read: Reading, step: Step, choices: Choices, typed: Mapping[str,
     return bound
 
 
-def settings_from(step: Step, values: Mapping[str, object]) -> dict[str, str]:
+def settings_from(step: Step, values: Mapping[str, object], results: Sequence[KnownValue]) -> dict[str, str]:
     """Return the settings that a filled form gives a step, by name."""
     found = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
@@ -67,6 +72,7 @@ def settings_from(step: Step, values: Mapping[str, object]) -> dict[str, str]:
         role, unit = found["role"], str(values.get("unit") or "")
         if level_of(role):
             found["role"] = write_who(role, NATION if level_of(role) == UnitKind.NATION else unit)
+        found["role"] = by_result_from(values, step.settings.get("role", ""), results) or found["role"]
         found["due"] = due_from(values)
         found["ladder"] = str(values.get("ladder") or "")
     if step.event is EventKind.MESSAGE:
@@ -82,7 +88,9 @@ def settings_from(step: Step, values: Mapping[str, object]) -> dict[str, str]:
     return found
 
 
-def _asked(step: Step, choices: Choices) -> tuple[dict[str, object], list[Mapping[str, object]]]:
+def _asked(
+    step: Step, choices: Choices, results: Sequence[KnownValue]
+) -> tuple[dict[str, object], list[Mapping[str, object]]]:
     """Return what is known of a step, with the options of its pickers, and the fields."""
     known: dict[str, object] = {"name": step.name, **step.settings}
     fields: list[Mapping[str, object]] = [
@@ -98,11 +106,16 @@ def _asked(step: Step, choices: Choices) -> tuple[dict[str, object], list[Mappin
     if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
         known |= {"role": who[0], "unit": who[1]}
     for name in _PICKED.get(step.kind, ()):
-        fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
-        if name == "role":
+        if name != "role":
+            fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
+        else:
+            by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], known)
+            fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
             areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
             hint = _("Leave it empty for the unit whose plan it is.")
-            fields.append(_picker("unit", _("Of which unit"), areas, known, hint=hint))
+            plain = {"hide": f'=role != null and starts with(role, "{RESULT}")'}
+            unit = _picker("unit", _("Of which unit"), areas, known, hint=hint)
+            fields.append({**unit, "conditional": plain} if results else unit)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         fields.append(text_field("result", _("The result is called"), required=False, longest=100))
     if step.kind is ElementKind.USER_TASK:

@@ -14,8 +14,9 @@ from web.processes.choices import Choice, Choices
 from web.processes.condition_form import condition_words
 from web.processes.gate_texts import ToldProblem
 from web.processes.known_values import KnownValues
+from web.processes.result_roles import read_by_result
 from web.processes.step_names import KINDS, kind_of, name_of
-from web.processes.version_words import value_words
+from web.processes.version_words import by_result_words, value_words
 
 _FACTS: Final = {
     "role": "Who does it",
@@ -137,6 +138,8 @@ def _fact(name: str, value: str, choices: Choices, known: KnownValues) -> str:
         more = len(asked) - _MOST_FIELDS
         rest = ngettext("and %(num)d more field", "and %(num)d more fields", more) if more > 0 else ""
         return f"{', '.join(asked[:_MOST_FIELDS])} {rest}".strip()
+    if name == "role" and (chosen := read_by_result(value)) is not None:
+        return by_result_words(chosen, known.everywhere())
     lists: Mapping[str, str] = {"process": "processes", "decision": "decisions", "message": "messages"}
     labels = {choice["value"]: choice["label"] for choice in choices.get(lists.get(name, ""), ())}
     return labels.get(value) or value_words(value)

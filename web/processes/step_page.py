@@ -17,8 +17,9 @@ from web.processes.condition_form import ConditionForm
 from web.processes.diagrams import diagrams_in
 from web.processes.editing import changed_by, chosen_diagram
 from web.processes.gate_texts import ToldProblem, told_all
-from web.processes.known_values import KnownValues, known_in
+from web.processes.known_values import KnownValue, KnownValues, known_in
 from web.processes.pieces import EVENTS, READY, STEPS
+from web.processes.result_roles import results_in
 from web.processes.step_form import open_form, submit_form
 from web.processes.step_lines import CHOOSING, TAKES_TIME, WAITING, StepLine, places_after, places_for, step_lines
 from web.task_forms import BoundForm
@@ -62,9 +63,13 @@ class StepsPage:
         )
         return str(text)
 
+    def results(self, line: StepLine) -> list[KnownValue]:
+        """Return the results of earlier steps by which it can be said who does a step."""
+        return results_in(self.known.before(line.step.id))
+
     def submitted(self, line: StepLine, typed: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return the form of a step with what was typed."""
-        return submit_form(self.read, line.step, self.choices, typed)
+        return submit_form(self.read, line.step, self.choices, self.results(line), typed)
 
     def listed(self, refused: str = "") -> str:
         """Return the list."""
@@ -79,7 +84,7 @@ class StepsPage:
             "processes/step.html",
             page=self,
             line=line,
-            form=form or open_form(self.read, line.step, self.choices),
+            form=form or open_form(self.read, line.step, self.choices, self.results(line)),
             refused=refused,
             sent=sent or {},
             kinds={_("Single steps"): STEPS, _("Ready to run"): READY},

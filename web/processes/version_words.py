@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from flask_babel import LazyString, ngettext
@@ -19,7 +19,8 @@ from web.processes.choices import KEYS, WORK
 from web.processes.condition_form import condition_words, quoted_expression
 from web.processes.decisions import decisions_in
 from web.processes.diagrams import names_in
-from web.processes.known_values import Known, KnownValues, steps_before
+from web.processes.known_values import Known, KnownValue, KnownValues, steps_before
+from web.processes.result_roles import ByResult, answers_of, read_by_result
 from web.processes.step_names import kind_words
 from web.processes.written import CYCLE, OTHER, Due, read_due, read_wait, read_who
 from workflows.organization.roles import ROLES, UnitKind
@@ -131,6 +132,8 @@ class VersionWords:
             return str(_("nothing"))
         if _CONDITIONS.fullmatch(fact):
             return condition_words(text, self._known.at(element_id))
+        if (chosen := read_by_result(text)) is not None:
+            return by_result_words(chosen, self._known.everywhere())
         return self._named(fact, text) or value_words(text)
 
     def _named(self, fact: str, text: str) -> str:
@@ -164,6 +167,15 @@ def value_words(text: str) -> str:
         return str(known[text])
     short = text if len(text) <= _LONGEST else f"{text[:_LONGEST]}…"
     return quoted_expression(short) if text.startswith("=") else short
+
+
+def by_result_words(chosen: ByResult, known: Iterable[KnownValue]) -> str:
+    """Return who does a step by which answer, in words."""
+    value = next((one for one in known if one.name == chosen.value), KnownValue(chosen.value, chosen.value))
+    answers, nobody = answers_of(value), _("nothing")
+    cases = [f"{answers.get(answer, answer)} → {_who(who) or nobody}" for answer, who in chosen.cases.items()]
+    cases.append(f"{_('For any other answer, or none')} → {_who(chosen.otherwise) or nobody}")
+    return f"{_('From a result: %(value)s', value=value.label)} ({'; '.join(cases)})"
 
 
 def _wait(text: str) -> str:

@@ -23,6 +23,7 @@ from web.access import oversees
 from web.approving import waiting_proposals
 from web.composition import Reading, directory, reading
 from web.diagrams import Step, steps_of
+from web.ladder_words import present_names
 from web.processes.archives import packed
 from web.processes.blueprint import blueprint
 from web.processes.form_changes import form_fields
@@ -31,6 +32,7 @@ from web.processes.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.processes.second_people import second_people
 from web.processes.standings import StandingPlans, standing_plans
 from web.processes.told_decisions import told_decisions
+from workflows.organization.lanes import with_present_names
 from workflows.trials.scenarios import scenarios_of
 
 PROCESSES_OF_PAGE = 50
@@ -159,7 +161,8 @@ def show_version(read: Reading, definition_id: int, *, problem: str = "", reason
 def diagram(definition_id: int) -> Response:
     """Answer the diagram of a version to be looked at: laid out, where its file brings no layout."""
     with reading() as read:
-        return answer_file(read.deployments.drawing(definition_id), read.deployments.get(definition_id).file)
+        drawing = with_present_names(read.deployments.drawing(definition_id), present_names())
+        return answer_file(drawing, read.deployments.get(definition_id).file)
 
 
 @blueprint.get("/processes/<int:definition_id>/files/<path:name>")

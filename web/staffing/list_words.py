@@ -11,8 +11,9 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.formatting import long_date
+from web.ladder_words import present_names
 from web.list_words import FIELDS
-from workflows.organization.roles import ROLES, UnitKind, split_group
+from workflows.organization.roles import UnitKind, split_group
 from workflows.organization.staff_lists.missing import PART, WHOLE
 from workflows.organization.staff_lists.people import OTHER, written_name
 from workflows.organization.staff_lists.places import OWN
@@ -125,7 +126,8 @@ def question_words(asked: Question, proposal: Proposal) -> str:
 def position_words(position: str, proposal: Proposal) -> str:
     """Return a position in words, also at an office that is still to be made."""
     role, office = split_group(position)
-    return (ROLES[role].title_th or ROLES[role].name_th).replace("{unit}", proposal.names.get(office, office))
+    called = present_names().roles[role]
+    return (called.title_th or called.name_th).replace("{unit}", proposal.names.get(office, office))
 
 
 def _as_day(text: str) -> str:
@@ -147,7 +149,7 @@ def option_words(option: str, proposal: Proposal, asked: Asked) -> str:
         place = position_words(what.removeprefix(PLACE), proposal) if what.startswith(PLACE) else ""
         return str(_QUOTING[way]) % {"text": place or _as_day(what) or what or "–"}
     if way == "role":
-        return ROLES[what].name_th
+        return present_names().roles[what].name_th
     if way == "person":
         post = position_words(proposal.posts[what], proposal) if what in proposal.posts else ""
         return " · ".join(filter(None, (_("Yes, it is %(name)s", name=proposal.known[what]), post)))

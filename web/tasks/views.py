@@ -34,6 +34,7 @@ from web.errors import status_of
 from web.formatting import Urgency
 from web.holders import NAMED, holders_of, with_the_rest
 from web.intake import takes_long_form
+from web.ladder_words import present_names
 from web.repeats import was_done
 from web.sight import task_filter, visible_task
 from web.task_forms import BoundForm
@@ -52,6 +53,7 @@ from web.tasks.refusals import UNFIT, mark_refusal
 from web.tasks.rows import row_writer
 from workflows.effects import Effects
 from workflows.errors import DomainError
+from workflows.organization.lanes import with_present_names
 from workflows.plans.queries import any_cycle
 from workflows.plans.showing import ensure_shown, read_shown, shown_by
 
@@ -220,7 +222,7 @@ def diagram(task_id: str) -> Response:
     """Answer the diagram of the task's process version."""
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        answer = make_response(read.deployments.drawing(task.definition_id))
+        answer = make_response(with_present_names(read.deployments.drawing(task.definition_id), present_names()))
     answer.mimetype = "application/xml"
     return answer
 

@@ -35,7 +35,8 @@ from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
 from workflows.organization.acting import ActingKind
 from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words, comes_later, covers
-from workflows.organization.roles import ROLES, split_group
+from workflows.organization.role_names import names_at_hand
+from workflows.organization.roles import Role, split_group
 from workflows.organization.titles import position_titles
 from workflows.organization.units import unit_names
 from workflows.organization.words import PART, START, Word, as_kept, has_words, name_words, spaced, typed_words
@@ -298,10 +299,11 @@ def _having(
     connection: Connection, words: Sequence[Word], near: Near | None = None, values: Mapping[str, object] | None = None
 ) -> list[str]:
     """Return some who have the words, among those who are near or wherever they are."""
+    roles = tuple(names_at_hand(connection.engine).roles.values())
     if near is None and connection.dialect.name == "sqlite" and _is_indexed(connection):
-        return _INDEXED.column(connection, {"words": _phrases(words)})
+        return _INDEXED.column(connection, {"words": _phrases(words, roles)})
     is_there = Words.person_id.in_(near) if near is not None else Words.person_id.is_not(None)
-    wanted = select(Words.person_id).where(is_there, kept_with(words)).limit(_LOOKED_AT)
+    wanted = select(Words.person_id).where(is_there, kept_with(words, roles)).limit(_LOOKED_AT)
     return [each for (each,) in connection.execute(wanted, values or {}) if each is not None]
 
 
@@ -310,10 +312,10 @@ Ways = tuple[tuple[str, ...], ...]
 
 
 @lru_cache(maxsize=64)  # each is asked for in several statements
-def _ways(word: Word) -> Ways:
+def _ways(word: Word, roles: tuple[Role, ...]) -> Ways:
     """Return how a word may be kept: as it is, or in the title of a position, of which only the code is kept."""
     found: list[tuple[str, ...]] = [(as_kept(form),) for form in word]
-    for code, before, said in _titles():
+    for code, before, said in _titles(roles):
         if has_words([word], said):
             found.append((code,))
         found += [
@@ -324,30 +326,31 @@ def _ways(word: Word) -> Ways:
     return tuple(dict.fromkeys(found))
 
 
-@cache
-def _titles() -> tuple[tuple[str, str, str], ...]:
+@lru_cache(maxsize=4)
+def _titles(roles: tuple[Role, ...]) -> tuple[tuple[str, str, str], ...]:
     """Return of each title of a role how its code is kept, what stands before the unit, and all but the unit."""
     found = []
-    for role in ROLES.values():
+    for role in roles:
         for title in {role.title_th or role.name_th, role.title_en or role.name_en}:
             before, _unit, after = fold(title).partition("{unit}")
             found.append((f"{START}{role.code}@", before, spaced(before, after)))
     return tuple(found)
 
 
-def kept_with(words: Iterable[Word]) -> ColumnElement[bool]:
+def kept_with(words: Iterable[Word], roles: tuple[Role, ...]) -> ColumnElement[bool]:
     """Return the condition of `Words` that all these words stand there, in whatever way each is kept."""
 
     def has(part: str) -> ColumnElement[bool]:
         return Words.words.contains(part, autoescape=True)
 
-    return and_(true(), *(or_(*(and_(*map(has, way)) for way in _ways(word))) for word in words))
+    return and_(true(), *(or_(*(and_(*map(has, way)) for way in _ways(word, roles))) for word in words))
 
 
-def _phrases(words: Iterable[Word]) -> str:
+def _phrases(words: Iterable[Word], roles: tuple[Role, ...]) -> str:
     """Return the words as FTS5 is asked for them; no sign in them is an operator."""
     ways = (
-        [" AND ".join('"' + part.replace('"', '""') + '"' for part in way) for way in _ways(word)] for word in words
+        [" AND ".join('"' + part.replace('"', '""') + '"' for part in way) for way in _ways(word, roles)]
+        for word in words
     )
     return " AND ".join("(" + " OR ".join(f"({way})" for way in each) + ")" for each in ways)
 

@@ -244,6 +244,24 @@ class SubstituteRule(Base):
     reason: Mapped[Txt]
 
 
+class RoleName(Base):
+    """A name that a role was given; rows are never changed, and the last counts."""
+
+    __tablename__ = "org_role_name"
+    __table_args__ = (Index("ix_org_role_name_role", "role", "id"),)  # the renamings of one
+
+    id: Mapped[Key]
+    role: Mapped[Txt]
+    name_th: Mapped[Txt]
+    name_en: Mapped[Txt]
+    title_th: Mapped[Txt]  # what stands before the unit; empty: the name
+    title_en: Mapped[Txt]
+    saved_at: Mapped[Moment]
+    saved_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    reason: Mapped[Txt]
+
+
 class Words(Base):
     """By what a person or a unit is found: names, addresses and offices, folded as they are searched.
 

@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.acting import KIND_NAMES, KIND_NAMES_EN, ActingKind
 from workflows.organization.models import Unit
-from workflows.organization.roles import ROLES, split_group
+from workflows.organization.role_names import role_names
+from workflows.organization.roles import split_group
 from workflows.organization.units import UnitNames, unit_names
 
 THAI: Final = "th"
@@ -24,9 +25,9 @@ def position_titles(session: Session, positions: Iterable[str], *, language: str
     """Return positions in words; what is no position of ours comes back as it is."""
     split = {position: split_group(position) for position in positions}
     units = unit_names(session, {unit for _, unit in split.values()})
-    titles = {}
+    roles, titles = role_names(session).roles if units else {}, {}
     for position, (role_code, unit_code) in split.items():
-        role, unit = ROLES.get(role_code), units.get(unit_code)
+        role, unit = roles.get(role_code), units.get(unit_code)
         if role is None or unit is None:
             titles[position] = position
             continue

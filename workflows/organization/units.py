@@ -124,14 +124,14 @@ def unit_names(session: Session, codes: Collection[str]) -> Mapping[str, UnitNam
     known: dict[str, UnitNames | None] = session.info.setdefault(_NAMED, {})
     missing = set(codes) - known.keys()
     if missing:
-        shared = _shared_names(session)
+        shared = shared_names(session)
         known.update({code: shared.get(code) for code in missing})
         if unread := {code for code in missing if known[code] is None}:
             session.flush()
             for row in _NAMES.rows(session.connection(), unread):
                 known[row["code"]] = UnitNames(row["name_th"], row["name_en"])
                 hear_of_names(session, row["renamed"] or 0)
-            _shared_names(session).update({code: names for code in unread if (names := known[code]) is not None})
+            shared_names(session).update({code: names for code in unread if (names := known[code]) is not None})
     return {code: names for code in codes if (names := known[code]) is not None}
 
 
@@ -147,7 +147,7 @@ def hear_of_names(session: Session, renamed: int) -> None:
     session.info[_SHARED] = known.names if known.renamed == renamed else {}
 
 
-def _shared_names(session: Session) -> dict[str, UnitNames]:
+def shared_names(session: Session) -> dict[str, UnitNames]:
     """Return the names that this process knows of a database; a session that has written units may take them back."""
     if session.info.get(_WRITTEN):
         return {}

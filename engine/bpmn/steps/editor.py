@@ -23,6 +23,7 @@ from engine.bpmn.vocabulary import (
     BPMN,
     CONDITION_EXPRESSION,
     FLOW_NODE_REF,
+    LANE,
     NODE_KINDS,
     PROCESS,
     bpmn,
@@ -64,6 +65,11 @@ class DiagramSteps:
         """Return the names of the processes by their ids; those that have none are left out."""
         found = self._document.root.iterchildren(PROCESS)
         return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("name")}
+
+    def lanes(self) -> dict[str, str]:
+        """Return the names of the lanes by their ids; those that have none are left out."""
+        found = self._document.root.iter(LANE)
+        return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("id") and xml.get("name")}
 
     def insert(self, piece: bytes, place: str, *, name: str = "") -> str:
         """Put a piece on a way between two steps, or behind a step by a new way.
@@ -199,8 +205,9 @@ class DiagramSteps:
         self._document.purge({way})
 
     def rename(self, element: str, name: str) -> None:
-        """Give a step or a way another name, or none."""
-        step = self._document.node(element)
+        """Give a step, a lane or a way another name, or none."""
+        lanes = (xml for xml in self._document.root.iter(LANE) if xml.get("id") == element)
+        step = next(lanes, self._document.node(element))
         xml = self._way(element) if step is None else step
         if name:
             xml.set("name", name)

@@ -11,11 +11,11 @@ function Field({ id, element, field }) {
   const debounce = useService("debounceInput");
   const translate = useService("translate");
   const services = { modeling: useService("modeling"), bpmnFactory: useService("bpmnFactory"), replace: useService("bpmnReplace") };
-  const { kind, label, description, get, set, options, ...more } = field;
+  const { kind, label, said, description, get, set, options, ...more } = field;
   const shown = {
     element,
     id,
-    label: translate(label),
+    label: said ?? translate(label),
     description: description ? translate(description) : undefined,
     getValue: () => get(element),
     setValue: (value) => set(services, element, value),

@@ -1,6 +1,7 @@
 // Finding steps by a part of their name: with the button, or with Ctrl+F wherever on the page one is.
 import { getLabel, isLabel } from "bpmn-js/lib/util/LabelUtil";
-import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
+import { is } from "bpmn-js/lib/util/ModelUtil";
+import { laneOf } from "./lanes.js";
 
 const plain = (text) => text.toLowerCase().replace(/[๐-๙]/g, (digit) => digit.charCodeAt(0) - 0x0e50);
 
@@ -14,7 +15,7 @@ export function findSteps(modeler) {
       const found = shapes.filter((shape) => named(shape) && words.every((word) => plain(getLabel(shape)).replace(/\s/g, "").includes(word)));
       found.sort((one, other) => is(other, "bpmn:Activity") - is(one, "bpmn:Activity"));
       none.hidden = found.length > 0;
-      return found.map((element) => ({ element, primaryTokens: [{ value: getLabel(element) }], secondaryTokens: [{ value: laneOf(element) || " " }] }));
+      return found.map((element) => ({ element, primaryTokens: [{ value: getLabel(element) }], secondaryTokens: [{ value: laneOf(element)?.name || " " }] }));
     },
   });
   const box = modeler.get("canvas").getContainer().querySelector(".djs-search-container");
@@ -33,5 +34,3 @@ export function findSteps(modeler) {
   document.addEventListener("keydown", onKey, true);
   return () => setTimeout(open); // the click that asks for it would close it again
 }
-
-const laneOf = (shape) => getBusinessObject(shape).lanes?.at(-1)?.name;

@@ -6,7 +6,9 @@ import minimap from "diagram-js-minimap";
 import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
+import { startComments } from "./comments.js";
 import { startFindings } from "./findings.js";
+import { startLanes } from "./lanes.js";
 import { mender } from "./mending.js";
 import { paletteModule } from "./palette.js";
 import { panelModule } from "./panel.js";
@@ -50,14 +52,18 @@ async function start() {
 
   const { save, copy, meanwhile, edit, files } = place.dataset;
   let mend;
+  let saved = () => {};
+  const showLanes = startLanes({ modeler, place, roles: settings.choices.roles, editable: settings.editable });
+  showLanes(settings.lanes);
   if (settings.editable) {
-    const { bring, again } = startSaving({
+    const { bring, again, ...saving } = startSaving({
       modeler,
       settings,
       addresses: { save, copy, meanwhile, edit },
       state: place.querySelector("[data-save-state]"),
       conflict: document.querySelector("#draft-conflict"),
-      onChecked: ({ problems, known }) => {
+      onChecked: ({ problems, known, lanes }) => {
+        showLanes(lanes);
         show(problems, settings.file);
         place.querySelector("[data-step-list][open]")?.dispatchEvent(new Event("diagram-kept")); // the list beside it follows
         if (JSON.stringify(known) === JSON.stringify(settings.known)) return;
@@ -65,12 +71,14 @@ async function start() {
         modeler.get("eventBus").fire("propertiesPanel.providersChanged");
       },
     });
+    ({ saved } = saving);
     startPieces(modeler, place, settings.pieces, bring);
     mend = mender(modeler, again);
   }
   const show = startFindings({ modeler, place, mend, files });
   show(settings.problems, settings.file);
   startTools(modeler, place, settings.file);
+  startComments({ modeler, place, dialog: document.querySelector("#draft-comments"), saved });
   tellUndone(modeler, place.querySelector("[data-undone]"), settings.file);
   const rest = () => void place.toggleAttribute("data-idle", !modeler.get("selection").get().length); // the findings have the panel's room
   modeler.on("selection.changed", rest);

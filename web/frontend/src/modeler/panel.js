@@ -5,6 +5,7 @@ import { readCondition, writeCondition } from "./conditions.js";
 import { dueFields } from "./due-fields.js";
 import { messageFields, messageHolder, waitFields, waitKind } from "./event-fields.js";
 import { entry } from "./fields.js";
+import { laneField } from "./lanes.js";
 import { attribute, inWords, pick, setting, withPresent } from "./pickers.js";
 import { whoFields } from "./who-fields.js";
 
@@ -92,13 +93,14 @@ export function panelModule({ choices, levels, known, pages, file }) {
     const general = [attribute("name", "name", "Name", { kind: isAny(element, ["bpmn:Activity", "bpmn:Gateway", "bpmn:Event"]) ? "long" : "text" })];
     const groups = [{ id: "what", label: "What it is", fields: general }];
     if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) general.push(documentation);
+    if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
     if (is(element, "bpmn:Activity")) general.push(lawField);
     if (is(element, "bpmn:UserTask")) {
       const ladder = pick(attribute("ladder", "saanphaen:ladder", "Reminders"), choices.ladders);
       const priority = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
-        { id: "who", label: "Who does it", fields: whoFields(element, translate, choices, levels) },
+        { id: "who", label: "Who does it", fields: whoFields(element, translate, choices, levels, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
         { id: "form-of-task", label: "What is filled in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
         { id: "until-when", label: "Until when", fields: [...dueFields(element, translate, choices), ladder, priority] },
       );

@@ -138,5 +138,5 @@ export function startSaving({ modeler, settings, addresses, state, conflict, onC
     unsaved = true;
     return queue();
   };
-  return { bring, again };
+  return { bring, again, saved: queue };
 }

@@ -1,37 +1,80 @@
-// The fields of who does a task: a role, and of which unit where there are several.
+// The fields of who does a task: a role and its unit, or a result of an earlier step with a role for each of its answers.
 import { extensionOf, writeExtension } from "./extensions.js";
 import { NOTHING, withPresent } from "./pickers.js";
-import { readWho, writeWho } from "./who.js";
+import { readByResult, readWho, writeByResult, writeWho } from "./who.js";
 
-export function whoFields(element, translate, choices, levels) {
-  const text = (target) => extensionOf(target, "zeebe:AssignmentDefinition")?.get("candidateGroups") ?? "";
-  const read = (target) => {
-    const who = readWho(text(target));
-    return who && levels[who.role] ? who : null;
-  };
-  const write = (services, target, groups) => writeExtension(services, target, "zeebe:AssignmentDefinition", { candidateGroups: groups || undefined });
-  const unitOf = (role) => (levels[role] === "nation" ? choices["unit-nation"][0].value : "");
-  const who = read(element);
-  const fields = [
-    {
-      id: "role",
-      label: "Role",
-      kind: "select",
-      get: (target) => read(target)?.role ?? text(target),
-      set: (services, target, role) => write(services, target, levels[role] ? writeWho({ role, unit: unitOf(role) }) : role),
-      options: (target) => [NOTHING, ...withPresent(choices.roles, read(target)?.role ?? text(target))],
-    },
-  ];
-  const units = choices[`unit-${levels[who?.role]}`] ?? [];
-  if (units.length > 1) {
-    fields.push({
-      id: "unit",
+const RESULT = "result:";
+
+export const whoText = (element) => extensionOf(element, "zeebe:AssignmentDefinition")?.get("candidateGroups") ?? "";
+export const writeGroups = (services, element, groups) => writeExtension(services, element, "zeebe:AssignmentDefinition", { candidateGroups: groups || undefined });
+
+/** Describe the fields; `values` are those that earlier steps have given. */
+export function whoFields(element, translate, choices, levels, values) {
+  const results = values.filter((value) => answersOf(value, translate).length);
+  const whoOf = (role) => (levels[role] ? writeWho({ role, unit: levels[role] === "nation" ? choices["unit-nation"][0].value : "" }) : role);
+  const read = (text) => (levels[readWho(text)?.role] ? readWho(text) : null);
+
+  // A role and, where there are several, its unit; `get` and `set` have them as diagrams write them.
+  function roleFields(id, label, get, set) {
+    const role = { id: `role${id}`, label: "Role", kind: "select", ...(label && { said: label }) };
+    role.get = (target) => read(get(target))?.role ?? get(target);
+    role.set = (services, target, chosen) => set(services, target, whoOf(chosen));
+    role.options = (target) => [NOTHING, ...withPresent(choices.roles, role.get(target))];
+    const who = read(get(element));
+    const units = choices[`unit-${levels[who?.role]}`] ?? [];
+    const unit = {
+      id: `unit${id}`,
       label: "Of which unit",
       kind: "select",
-      get: (target) => read(target)?.unit ?? "",
-      set: (services, target, unit) => write(services, target, writeWho({ role: read(target).role, unit })),
+      get: (target) => read(get(target))?.unit ?? "",
+      set: (services, target, chosen) => set(services, target, writeWho({ role: read(get(target)).role, unit: chosen })),
       options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withPresent(units, who.unit)],
-    });
+    };
+    return units.length > 1 ? [role, unit] : [role];
   }
-  return fields;
+
+  // An answer that names a role is for that one, all others are for who did it before.
+  function proposed(value, before) {
+    const named = answersOf(value, translate).map(([answer, words]) => [answer, whoOf(choices.roles.find(({ label }) => label === words.trim())?.value ?? "")]);
+    const otherwise = read(before) ? writeWho(read(before)) : (named.find(([, who]) => who)?.[1] ?? "");
+    return writeByResult({ value: value.value, cases: named.map(([answer, who]) => [answer, who || otherwise]), otherwise });
+  }
+
+  function caseFields(chosen) {
+    const value = results.find((one) => one.value === chosen.value);
+    const answers = new Map([...[...chosen.cases.keys()].map((answer) => [answer, answer.replace(/^"|"$/g, "")]), ...(value ? answersOf(value, translate) : [])]);
+    const now = (target) => readByResult(whoText(target)) ?? chosen;
+    const write = (change) => (services, target, who) => writeGroups(services, target, writeByResult({ ...now(target), ...change(now(target), who) }));
+    const cases = [...answers].flatMap(([answer, words], number) =>
+      roleFields(
+        `-${number}`,
+        translate("If it is “{answer}”", { answer: words }),
+        (target) => now(target).cases.get(answer) ?? now(target).otherwise,
+        write((before, who) => ({ cases: new Map(before.cases).set(answer, who) })),
+      ),
+    );
+    return [...cases, ...roleFields("-else", translate("For any other answer, or none"), (target) => now(target).otherwise, write((_before, otherwise) => ({ otherwise })))];
+  }
+
+  const chosen = readByResult(whoText(element));
+  const [role, ...unit] = roleFields("", "", whoText, writeGroups);
+  const offered = results.map(({ value, label }) => ({ value: RESULT + value, label }));
+  if (chosen && !results.some(({ value }) => value === chosen.value)) offered.push({ value: RESULT + chosen.value, label: chosen.value });
+  const first = {
+    ...role,
+    get: (target) => (readByResult(whoText(target)) ? RESULT + readByResult(whoText(target)).value : role.get(target)),
+    set: (services, target, picked) => {
+      const value = results.find((one) => RESULT + one.value === picked);
+      if (value) writeGroups(services, target, proposed(value, readByResult(whoText(target))?.otherwise ?? whoText(target)));
+      else if (!picked.startsWith(RESULT)) role.set(services, target, picked);
+    },
+    options: (target) => [...(chosen ? [NOTHING, ...choices.roles] : role.options(target)), ...(offered.length ? [{ label: translate("From a result"), children: offered }] : [])],
+  };
+  return [first, ...(chosen ? caseFields(chosen) : unit)];
+}
+
+// The answers that a value can have, each as expressions write it and in words.
+function answersOf({ kind, choices }, translate) {
+  if (kind === "yes-no") return [["true", translate("yes")], ["false", translate("no")]];
+  return kind === "choice" ? choices.map(({ value, label }) => [JSON.stringify(value), label]) : [];
 }

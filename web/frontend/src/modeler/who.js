@@ -15,3 +15,23 @@ export function writeWho({ role, unit }) {
   if (!role) return "";
   return unit ? `="${role}@${unit}"` : `="${role}@" + unit`;
 }
+
+const WHO = String.raw`null|"\w+@" \+ unit|"\w+@[\w-]+"`;
+const CASE = new RegExp(String.raw`^if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then (${WHO}) else `);
+const said = (who) => (who === "null" ? "" : `=${who}`);
+
+/** Read `{ value, cases, otherwise }`: who does it by each answer to a value, as result_roles.py does. Null where it says another thing. */
+export function readByResult(text) {
+  let rest = (text ?? "").trim().replace(/^=/, "");
+  const [values, cases] = [new Set(), new Map()];
+  for (let found = CASE.exec(rest); found; found = CASE.exec(rest)) {
+    values.add(found[1]);
+    if (!cases.has(found[2])) cases.set(found[2], said(found[3]));
+    rest = rest.slice(found[0].length);
+  }
+  return values.size === 1 && new RegExp(`^(?:${WHO})$`).test(rest) ? { value: [...values][0], cases, otherwise: said(rest) } : null;
+}
+
+export function writeByResult({ value, cases, otherwise }) {
+  return `=${[...cases].map(([answer, who]) => `if ${value} = ${answer} then ${who.slice(1) || "null"} else `).join("")}${otherwise.slice(1) || "null"}`;
+}

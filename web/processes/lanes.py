@@ -1,0 +1,81 @@
+"""Lanes show who does the steps: whose a lane is, and which steps stand in the lane of somebody else."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterable, Iterator
+from typing import TypedDict
+
+from flask_babel import gettext as _
+
+from engine import Element, Process
+from web.ladder_words import present_names, role_words
+from web.processes.written import read_who, write_who
+from workflows.organization.geography import NATION
+from workflows.organization.lanes import role_named
+from workflows.organization.roles import ROLES, UnitKind
+
+
+class Owner(TypedDict):
+    """Whose a lane is: the role, and how a step of it is written."""
+
+    role: str
+    who: str
+
+
+class Stray(TypedDict):
+    """A step in the lane of another role than its own."""
+
+    id: str
+    lane: str
+    text: str
+
+
+class Lanes(TypedDict):
+    """The lanes that are somebody's, by name, and the steps that stand elsewhere than they belong."""
+
+    owners: dict[str, Owner]
+    strays: list[Stray]
+
+
+def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
+    """Return whose the lanes are: of the role that they are called by, else of the one that does most of their steps.
+
+    `names` are those of lanes that may be empty.
+    """
+    tasks: dict[str, list[tuple[Element, tuple[str, str]]]] = {name: [] for name in names}
+    for element, who in _tasks(processes):
+        tasks.setdefault(element.lane or "", []).append((element, who))
+    owners = {lane: owner for lane, own in tasks.items() if lane and (owner := _owner(lane, [who for _e, who in own]))}
+    strays = [
+        Stray(id=element.id, lane=lane, text=_told(element, lane, role))
+        for lane, owner in owners.items()
+        for element, (role, _unit) in tasks[lane]
+        if role != owner["role"]
+    ]
+    return {"owners": owners, "strays": strays}
+
+
+def _tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, tuple[str, str]]]:
+    """Yield the tasks of one known role each, with role and unit."""
+    for process in processes:
+        for element in process.elements.values():
+            groups = element.user_task.candidate_groups if element.user_task is not None else None
+            who = read_who(f"={groups.text}" if groups.is_feel else groups.text) if groups is not None else None
+            if who is not None and who[0] in ROLES:
+                yield element, who
+
+
+def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
+    counts = Counter(role for role, _unit in doers)
+    role = role_named(lane, present_names()) or next((one for one in counts if 2 * counts[one] > len(doers)), "")
+    if not role:
+        return None
+    usual = NATION if ROLES[role].level is UnitKind.NATION else ""
+    unit = next((unit for (one, unit), _count in Counter(doers).most_common() if one == role), usual)
+    return {"role": role, "who": write_who(role, unit)}
+
+
+def _told(element: Element, lane: str, role: str) -> str:
+    facts = {"step": element.name or _("Task"), "lane": lane, "role": role_words(role)}
+    return str(_("“%(step)s” stands in the lane “%(lane)s”, but is done by %(role)s.", **facts))

@@ -1,0 +1,164 @@
+"""The roles by name: where each is used, and giving one another name, which all that uses it shows from then on."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import DraftState, Process
+from web.access import requires_role
+from web.composition import Reading, directory, reading, transact
+from web.ladder_words import present_names, role_words
+from web.page_forms import add_error, page_form, reason_field, schema, text_field
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.choices import MOST_CHOICES
+from web.task_forms import BoundForm, TaskForm
+from workflows.clocks.ladder import ROLE
+from workflows.clocks.ladders import read_ladders
+from workflows.organization.lanes import role_named
+from workflows.organization.role_names import (
+    UNIT,
+    RoleNameTaken,
+    RoleRenamed,
+    names_its_unit,
+    rename_role,
+    renamings_of,
+)
+from workflows.organization.roles import ROLES
+from workflows.organization.substitute_rules import substitutes_at
+
+MOST_SHOWN: Final = 50
+_NAMES: Final = ("name_th", "name_en", "title_th", "title_en")
+
+
+@dataclass(frozen=True, slots=True)
+class Use:
+    """Something that uses a role, the way there, and what in it does."""
+
+    name: str
+    url: str
+    parts: Sequence[str] = ()
+
+
+@blueprint.get("/processes/roles")
+@requires_role(ADMINISTRATOR)
+def roles() -> str:
+    """List the roles as they are called now."""
+    return render_template("processes/roles.html", names=present_names(), role_words=role_words)
+
+
+@blueprint.get("/processes/roles/<role>")
+@requires_role(ADMINISTRATOR)
+def role(role: str) -> str:
+    """Show a role with all that uses it, to be renamed."""
+    with reading() as read:
+        form = _form(read, role)
+        latest = next(iter(renamings_of(read.session, role, limit=1)), None)
+        said = {key: getattr(latest or ROLES[role], key) for key in _NAMES if latest or key.startswith("name")}
+        return _page(read, role, form.open(said))
+
+
+@blueprint.post("/processes/roles/<role>")
+@requires_role(ADMINISTRATOR)
+def name_role(role: str) -> Response | tuple[str, int]:
+    """Give a role another name."""
+    with reading() as read:
+        bound = _form(read, role).submit({}, request.form.to_dict(flat=False))
+    status, seen = 422, request.form.get("seen", 0, type=int)
+    if not bound.errors:
+        names = {key: " ".join(str(bound.values.get(key) or "").replace(UNIT, "").split()) for key in _NAMES}
+        why = str(bound.values["reason"])
+        try:
+            transact(
+                lambda uow: rename_role(uow.session, role, names, seen=seen, reason=why, actor=uow.actor, now=uow.now)
+            )
+        except RoleNameTaken as taken:
+            add_error(bound, str(taken.facts["field"]), _("Another role is called so. Write another name."))
+        except RoleRenamed:
+            flash(_("Somebody has changed this meanwhile: see below. What you have chosen still stands here."), "late")
+            status = 409
+        else:
+            flash(_("Renamed. Everything that uses the role shows the new name."), "done")
+            return redirect(url_for("processes.role", role=role), code=303)
+    with reading() as read:
+        return _page(read, role, bound), status
+
+
+def _form(read: Reading, code: str) -> TaskForm:
+    if code not in ROLES:
+        abort(404)
+    fields = [
+        text_field("name_th", _("Name in Thai"), longest=120),
+        text_field("name_en", _("Name in English"), longest=120),
+    ]
+    if names_its_unit(ROLES[code]):
+        hint = _("What stands before the name of the province or cluster. Left empty, a new name stands there itself.")
+        fields += [
+            text_field("title_th", _("Its holder, in Thai"), hint=hint, longest=120, required=False),
+            text_field("title_en", _("Its holder, in English"), longest=120, required=False),
+        ]
+    return page_form(read, schema(f"role-{code}", *fields, reason_field(_("Reason"))))
+
+
+def _page(read: Reading, code: str, form: BoundForm) -> str:
+    renamings = renamings_of(read.session, code, limit=MOST_SHOWN)
+    drafts = read.drafts.find(states=(DraftState.EDITING, DraftState.PROPOSED), limit=MOST_SHOWN + 1)
+    in_force = [
+        Use(one.name or one.key, url_for("processes.version", definition_id=one.id), parts)
+        for one in read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+        if (parts := list(_parts(read.deployments.process(one.id), code)))
+    ]
+    drafted = [
+        Use(one.title, url_for("processes.draft", draft_id=one.id), parts)
+        for one in drafts[:MOST_SHOWN]
+        if (parts := [part for bundle in read.drafts.bundles(one.id) for part in _parts(bundle.process, code)])
+    ]
+    return render_template(
+        "processes/role.html",
+        code=code,
+        name=role_words(code),
+        form=form,
+        uses={
+            _("Processes"): in_force,
+            _("Drafts of processes"): drafted,
+            _("Reminders"): list(_ladders(read, code)),
+            _("Who may act for whom"): list(_acting(read, code)),
+        },
+        more_drafts=len(drafts) > MOST_SHOWN,
+        renamings=renamings,
+        people=directory().names_of(read.session, {one.saved_by for one in renamings}),
+    )
+
+
+def _parts(process: Process, code: str) -> Iterator[str]:
+    """Yield the lanes that are called by a role, and the steps that it does or that hand it on to another process."""
+    for lane in dict.fromkeys(element.lane for element in process.elements.values() if element.lane):
+        if role_named(lane, present_names()) == code:
+            yield _("the lane “%(name)s”", name=lane)
+    for element in process.elements.values():
+        groups = element.user_task.candidate_groups if element.user_task is not None else None
+        said = [one.text for one in (groups, *(mapping.source for mapping in element.inputs)) if one is not None]
+        if any(re.search(rf"(?<!\w){code}@", text) for text in said):
+            yield element.name or element.id
+
+
+def _ladders(read: Reading, code: str) -> Iterator[Use]:
+    book = read_ladders(read.session)
+    own = {name for use, name in book.uses.items() if use.role == code}
+    for ladder in book.ladders.values():
+        if ladder.name in own or any(
+            ROLE + code in (*rung.tells, *(act.value for act in rung.acts)) for rung in ladder.rungs
+        ):
+            yield Use(ladder.title, url_for("ladders.show", name=ladder.name))
+
+
+def _acting(read: Reading, code: str) -> Iterator[Use]:
+    for other, able in substitutes_at(read.session, ROLES, read.now).items():
+        if code in (*able.office, *able.above):
+            yield Use(_("For %(role)s", role=role_words(other)), url_for("substitutes.show", role=other))
