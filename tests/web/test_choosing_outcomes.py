@@ -31,7 +31,7 @@ def test_a_refused_form_is_all_there_with_its_button_when_it_is_opened_again(bod
     refused = bodies.send(task, {"v:outcome": "approve_with_observations", "v:comment": "ดูแล้ว"})
 
     assert refused.status_code == 422
-    assert "ข้อสังเกต (บรรทัดละหนึ่งข้อ)</a>" in refused.text
+    assert "ข้อสังเกต (บรรทัดละหนึ่งข้อ)”</a>" in refused.text
     again = bodies.page(task)
     assert fields_of(again)["v:comment"] == "ดูแล้ว"
     assert "ท่านเลือก “เห็นชอบโดยมีข้อสังเกต” ไว้" in again.text

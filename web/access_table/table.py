@@ -275,7 +275,9 @@ ROUTES: Final[tuple[Route, ...]] = (
             line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
         )),
         Route("GET", "cycles.ask_joining", _l("The form for adding units to a cycle"), _CYCLE_DATES),
-        Route("POST", "cycles.join", _l("Add units to the cycle"), _CYCLE_DATES),
+        Route("POST", "cycles.join", _l("Add units to the cycle"), (
+            line(Thing.CYCLE, MOVERS, Answer.FORBIDDEN, answer=Answer.CHECKED), _CYCLE_DATES[1],
+        )),
         Route("POST", "cycles.open_intake", _l("Take plans in again for the national review"), _CYCLE_DATES),
     ),
     *_in(

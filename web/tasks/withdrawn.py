@@ -44,10 +44,10 @@ def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
         return ""
     if before.kind == "task_completed":
         who = directory().names_then(read.session, [before.actor]).at(before.actor, before.at)
-        return _("%(name)s has finished “%(step)s”.", name=who or before.actor, step=step)
+        return str(_("%(name)s has finished “%(step)s”.", name=who or before.actor, step=step))
     if before.kind == "timer_fired":
-        return _("The time of “%(step)s” has come.", step=step)
-    return _("The process was told: “%(step)s”.", step=step)
+        return str(_("The time of “%(step)s” has come.", step=step))
+    return str(_("The process was told: “%(step)s”.", step=step))
 
 
 def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntry | None, HistoryEntry | None]:
