@@ -174,8 +174,8 @@ def came_late_words(working_days: int) -> str:
         return str(_("past its date before it came"))
     return str(
         ngettext(
-            "past its date before it came; here for %(num)d working day",
-            "past its date before it came; here for %(num)d working days",
+            "came overdue, %(num)d working day ago",
+            "came overdue, %(num)d working days ago",
             working_days,
         )
     )

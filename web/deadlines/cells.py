@@ -60,7 +60,12 @@ def _say(_language: str, column: str, lateness: Lateness, days: int, count: int,
     head = icon(*_ICONS[lateness]) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
     steps = str(ngettext("%(num)d step", "%(num)d steps", count))
-    return Said(KINDS[lateness], head, " · ".join([steps, _("Came late")]) if came_late else steps, query)
+    return Said(
+        KINDS[Lateness.SOON if came_late else lateness],
+        head,
+        " · ".join([steps, _("Came late")]) if came_late else steps,
+        query,
+    )
 
 
 def _days(lateness: Lateness, days: int) -> str:

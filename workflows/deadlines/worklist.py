@@ -96,7 +96,7 @@ def worklist(
     ]
     conditions += _pressing(wish.lateness, now, days_off_of)
     if wish.cause is not None:
-        conditions.append(wish.cause == CAUSE)
+        conditions.append(CAUSE.in_([wish.cause]))
     wanted = _rows(*conditions).order_by(_C.due, _C.id).offset((page - 1) * size).limit(size + 1)
     found = session.connection().execute(wanted).all()
     reminded = reminded_at(session, [row.id for row in found[:size]])
