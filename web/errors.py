@@ -52,7 +52,7 @@ class ErrorText:
 _NOTHING_CHANGED = _l("Nothing was changed.")
 TEXTS: dict[int, ErrorText] = {
     400: ErrorText(
-        _l("The request could not be understood."),
+        _l("This request could not be carried out."),
         _NOTHING_CHANGED,
         _l("Go back, load the page again and repeat the last step."),
     ),

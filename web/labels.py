@@ -132,7 +132,7 @@ HISTORY_KINDS: dict[str, LazyString] = {
     "instance_migrated": _l("Goes on by another version of the process"),
     "migration_undone": _l("Is back in the version before"),
     "instance_repaired": _l("Put right by an administrator"),
-    "task_created": _l("Waiting for someone"),
+    "task_created": _l("Sent to whoever is responsible"),
     "task_claimed": _l("Taken"),
     "task_released": _l("Given back"),
     "task_assigned": _l("Handed over"),

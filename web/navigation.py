@@ -48,7 +48,9 @@ PLACES: Final = (
     Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("What waits for you and your office")),
     Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
     Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("How the units of a cycle stand, and its dates")),
-    Place("deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("Who is late, why, and what will be late")),
+    Place(
+        "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
+    ),
     Place(
         "holidays.index",
         _l("Days off"),

@@ -17,7 +17,7 @@ SHIPPED = (
     "web/notifications/texts/*.th.txt",
 )
 QUOTED = re.compile(r"“([^”%{]*[ก-๙][^”%{]*)”")
-NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม", "ภาคอื่น", "ข้ามโดย"}  # a menu of iPhones, and parts of sentences
+NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม", "ภาคอื่น", "ข้ามโดย", "ผู้ว่าราชการ"}  # iPhones' menu; parts of sentences
 
 
 @cache

@@ -110,7 +110,7 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
 
 def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Product, auditor, tmp_path: Path) -> None:
     auditor.post("/audit/check")
-    assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "ยังไม่มีหลักยึด"))
+    assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "ยังไม่มีหลักฐานยืนยันประวัติ"))
 
     key = SigningKey.create(tmp_path / "key.pem")
     (tmp_path / "key.pem.pub").write_bytes(key.public.pem)
@@ -120,7 +120,7 @@ def test_one_button_verifies_chains_and_the_anchors_kept_outside(drafting: Produ
     settings = dataclasses.replace(parts.settings, audit_key=tmp_path / "key.pem", audit_export_dir=tmp_path / "sent")
     drafting.app.extensions[EXTENSION] = dataclasses.replace(parts, settings=settings)
     auditor.post("/audit/check")
-    assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "หลักยึด 1 ฉบับจากที่เก็บนอกฐานข้อมูล"))
+    assert all(part in proof(auditor) for part in ("ไม่พบการแก้ไขประวัติ", "หลักฐานยืนยันประวัติ 1 ฉบับจากที่เก็บนอกฐานข้อมูล"))
     assert "ไม่ได้ตรวจลายมือชื่อ" not in proof(auditor)
 
     with drafting.engine.unit_of_work() as uow:

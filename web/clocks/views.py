@@ -93,7 +93,7 @@ def order(task_id: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             add_error(bound, _FIELDS.get(str(refused.facts["why"]), "act"), _refusal(refused, clock))
             return _page(read, task, find_clock(read.session, task.id), bound), 422
-    flash(_("The order is recorded. The date, reminders and timers follow it."), "done")
+    flash(_("The order is recorded. The due date and the reminders follow it."), "done")
     return redirect(url_for("clocks.show", task_id=task_id), code=303)
 
 

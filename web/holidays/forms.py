@@ -72,7 +72,7 @@ def _holiday(_locale: str) -> FormSchema:
 
 @cache
 def _withdrawal(_locale: str) -> FormSchema:
-    return _schema("holiday-withdrawal", _note(_("Why is this day worked?"), required=True))
+    return _schema("holiday-withdrawal", _note(_("Why the day off is withdrawn"), required=True))
 
 
 @cache

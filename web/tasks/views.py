@@ -159,7 +159,7 @@ def release(task_id: str) -> AnyResponse:
     except StateConflict:
         if not was_done(run, "task_released", task=task_id):
             raise
-    flash(_("The task is back with the group; your draft stays with it."), "done")
+    flash(_("The task is given back, and others may take it; your draft stays with it."), "done")
     return redirect(url_for("tasks.inbox"), code=303)
 
 
