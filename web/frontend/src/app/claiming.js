@@ -18,7 +18,7 @@ export function startClaiming() {
 // Of a form that asks nothing it is the button; of choices the one that is chosen, as with the tab key.
 function firstField(form) {
   const usable = [...form.querySelectorAll(CONTROLS)].filter(
-    (control) => !control.matches(":disabled, [readonly]") && control.getClientRects().length > 0,
+    (control) => !control.matches(":disabled, [readonly], details:not([open]) *") && control.getClientRects().length > 0,
   );
   const first = usable.find((control) => !control.matches("button")) ?? usable[0];
   if (first?.type !== "radio") return first;
