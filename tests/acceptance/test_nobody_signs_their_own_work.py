@@ -9,12 +9,14 @@ from pathlib import Path
 import pytest
 
 from engine import SYSTEM, Actor
-from tests.acceptance.story import A_PDF
+from tests.acceptance.story import A_PDF, Story
+from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.authority import OwnWork
 from workflows.organization.directory import capacities_of
 from workflows.plans import commands
+from workflows.plans.authorship import wrote
 from workflows.plans.states import FileRole
 
 PLAN, PLANNER, DEPUTY = "FY2571-NEW/TH-52", "demo-th52-planner", "demo-th52-deputy"
@@ -64,3 +66,21 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     assert "โปรดเลือกผู้อื่น" in refused.text
     assert "ลาพักผ่อน" in refused.text
     product.close()
+
+
+def test_a_newer_draft_of_a_colleague_does_not_hide_who_wrote_what_is_signed(story: Story) -> None:
+    def write(person: str) -> None:
+        stored = story.store.put(io.BytesIO(A_PDF + f"%{person}\n".encode()))
+        with story.engine.unit_of_work(Actor(person, "province_strategy@TH-52")) as uow:
+            commands.attach_file(uow, story.key("TH-52"), stored, name="แผน.pdf", role=FileRole.PLAN)
+
+    story.open_cycle("TH-52")
+    story.to_draft("TH-52")
+    write("author")
+    story.do("draft", {"edition": 1, "substance_changed": False}, unit="TH-52")
+    story.do("committee_resolution", RESOLVED, "approve", unit="TH-52")
+    write("colleague")
+
+    task = story.task("sign_submission", "TH-52")
+    with story.engine.reading() as read:
+        assert [wrote(read.session, task, one) for one in ("author", "colleague", "other")] == [True, True, False]

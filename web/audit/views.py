@@ -8,7 +8,7 @@ from itertools import islice
 from typing import Final
 from urllib.parse import urlencode
 
-from flask import Blueprint, render_template, request, url_for
+from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
@@ -27,6 +27,7 @@ from workflows.organization.authority import AUDITOR
 ON_A_PAGE: Final = 50
 IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
+_TYPED_NAME: Final = "v:person:text"
 REGISTERS: Final = (HISTORIES, READINGS, ACCOUNTS)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
@@ -52,11 +53,22 @@ def accounts() -> ResponseReturnValue:
     return _search(ACCOUNTS)
 
 
+@blueprint.post("/search")
+@requires_role(AUDITOR)
+def search() -> ResponseReturnValue:
+    """Take the form, and lead to what it finds: a name that was typed does not belong into an address."""
+    return _search(next((one for one in REGISTERS if one.endpoint == request.form.get("register")), HISTORIES))
+
+
 def _search(register: Register) -> ResponseReturnValue:
-    typed = {name: values for name, values in request.args.to_dict(flat=False).items() if name.startswith("v:")}
+    typed = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
+    kept = [(name, value) for name, values in typed.items() for value in values if value and name != _TYPED_NAME]
+    searched = f"{url_for(register.endpoint)}?{urlencode(kept)}"
     before = request.args.get("before", "")
     with reading() as read:
         form, asked = search_form(read, typed, register.acts(), of_plans=register.of_plans)
+        if request.method == "POST" and not form.errors:
+            return redirect(f"{searched}#lists", code=303)
         if "sheet" in request.args and not form.errors:
             whole = list(islice(_all(read, register, asked), IN_A_SHEET + 1))
             if len(whole) <= IN_A_SHEET:
@@ -64,7 +76,6 @@ def _search(register: Register) -> ResponseReturnValue:
             told = _("A spreadsheet takes %(num)s lines, and there are more. Choose fewer days.", num=IN_A_SHEET)
             add_error(form, "first", told)
         found = () if form.errors else register.find(read, asked, before, ON_A_PAGE + 1)
-        here = f"{url_for(register.endpoint)}?{urlencode(typed, doseq=True)}"
         page = render_template(
             "audit/index.html",
             registers=REGISTERS,
@@ -73,7 +84,7 @@ def _search(register: Register) -> ResponseReturnValue:
             form=form,
             is_narrowed=any(astuple(asked)),
             found=found[:ON_A_PAGE],
-            searched=here,
+            searched=searched,
             before=before,
             next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
         )

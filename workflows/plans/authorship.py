@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.organization.roles import split_group
 from workflows.plans.documents import drafters_of
-from workflows.plans.models import Document, Edition, PlanFile, Step
+from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
 from workflows.plans.states import StepState
 
 SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
@@ -23,7 +23,8 @@ WRITING: Final = ("draft", "consolidate", "consultation")
 def wrote(session: Session, task: Task, person: str) -> bool:
     """Tell whether somebody has written what they would sign with a task, in whatever position they did.
 
-    That is whoever began the newest edition or added a file to it, and whoever finished the last step of writing.
+    That is whoever began the newest edition or the one that was sent last, or added a file to either, and whoever
+    finished the last step of writing.
     """
     if SIGNERS.isdisjoint(split_group(group)[0] for group in task.candidate_groups):
         return False
@@ -37,9 +38,9 @@ def wrote(session: Session, task: Task, person: str) -> bool:
     )  # fmt: skip
     if session.scalar(last.order_by(Step.done_at.desc(), Step.id.desc()).limit(1)) == person:
         return True
-    newest = select(Edition).where(Edition.document_id == document.id).order_by(Edition.number.desc()).limit(1)
-    edition = session.scalar(newest)
-    if edition is None:
-        return False
-    added = select(PlanFile.id).where(PlanFile.edition_id == edition.id, PlanFile.uploaded_by == person)
-    return edition.created_by == person or session.scalar(added.limit(1)) is not None
+    newest = select(func.max(Edition.number)).where(Edition.document_id == document.id)
+    sent = select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
+    meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
+    added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person).exists()
+    own = select(Edition.id).where(Edition.document_id == document.id, meant, (Edition.created_by == person) | added)
+    return session.scalar(own.limit(1)) is not None
