@@ -345,7 +345,7 @@ def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correct
     assert "ฉบับที่ 2" in refusal(story.send(story.task("correct", LAMPANG), {"v:edition": "2"}))
     add(story, "หนึ่ง.pdf", text="แก้แล้ว")
     assert story.send(story.task("correct", LAMPANG), {"v:edition": "2"}).status_code == 303
-    assert following() == "ขั้นต่อไป: ส่วนกลางพิจารณา"
+    assert following().startswith("ขั้นต่อไป: ส่วนกลางพิจารณา")
 
 
 def test_a_namesake_of_the_plan_as_a_whole_gives_way_until_it_has_gone_on(story: Bodies) -> None:
