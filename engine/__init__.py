@@ -151,6 +151,7 @@ if TYPE_CHECKING:
         FeelError,
         as_json,
         compile_expression,
+        compile_unary_tests,
     )
     from engine.job_executor import Worker
     from engine.process_engine import ProcessEngine
@@ -199,6 +200,7 @@ _LATE = {
     "UNREADABLE_TEXTS": "engine.decisions",
     "as_json": "engine.feel",
     "compile_expression": "engine.feel",
+    "compile_unary_tests": "engine.feel",
     "decide": "engine.decisions",
     "WrittenDecision": "engine.decisions",
     "written_decisions": "engine.decisions",
@@ -403,6 +405,7 @@ __all__ = [
     "attest",
     "begins_alone",
     "compile_expression",
+    "compile_unary_tests",
     "current_revision",
     "decide",
     "describe_subjects",

@@ -33,6 +33,7 @@ class WrittenTable:
     outputs: tuple[str, ...]
     rules: tuple[WrittenRule, ...]
     output_names: tuple[str, ...] = ()  # as results have them
+    otherwise: tuple[str, ...] = ()  # of each output: what it is when no rule fits
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,6 +82,7 @@ def _table(xml: etree._Element) -> WrittenTable:
             for rule in children(xml, "rule")
         ),
         output_names=tuple(each.get("name") or "" for each in children(xml, "output")),
+        otherwise=tuple(text_of(child(each, "defaultOutputEntry")) for each in children(xml, "output")),
     )
 
 

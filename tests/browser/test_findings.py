@@ -1,4 +1,4 @@
-"""The button of each finding in real Chromium: every rule of the gate, broken once, is mended or its field is opened."""
+"""Every remedy heals, in real Chromium: each is applied to an example of its finding, and the check is asked again."""
 
 from __future__ import annotations
 
@@ -9,78 +9,80 @@ from playwright.sync_api import Page
 
 from engine import Problem, with_layout
 from engine.validation import Known, validate
-from tests.support.broken_rules import CASES, node
+from tests.support.broken_rules import node
 from tests.support.browser import edit_new_draft
+from tests.support.healing import ANSWERS, BESIDE, examples
 from tests.support.web import Office
 from web.processes.gate_texts import told_all
-from web.processes.remedies import with_remedies
+from web.processes.remedies import REMEDIES, with_remedies
+from workflows.install import rules
+from workflows.rules import DOMAIN_RULES, known_offices
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
-KNOWN = Known(processes=frozenset({"known"}), decisions=frozenset({"known"}))
-OF_THE_DOMAIN = [
-    ("unknown_role", "userTask"),
-    ("nobody_may_take_it", "userTask"),
-    ("task_without_form", "userTask"),
-    ("unknown_handler", "serviceTask"),
-    ("unknown_due_step", "userTask"),
-    ("buddhist_year", "userTask"),
-]
-PRESS = """async ([xml, problem]) => {
+KNOWN = Known(processes=frozenset({"known", "consultation"}), decisions=frozenset({"known"}))
+# Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.
+PRESS = """async ([xml, problem, answers]) => {
   const { modeler, mend } = window.saanphaenEditor;
+  const frames = () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
   document.activeElement?.blur();
-  await modeler.importXML(xml);
-  await mend(problem, new MouseEvent("click", { clientX: 500, clientY: 400 }));
-  await new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
-  const opened = document.activeElement?.closest("[data-entry-id]")?.dataset.entryId;
-  const told = { opened, menu: modeler.get("popupMenu").isOpen(), hand: Boolean(modeler.get("dragging").context()) };
-  modeler.get("dragging").cancel();
   modeler.get("popupMenu").close();
-  return { ...told, xml: (await modeler.saveXML()).xml };
+  await modeler.importXML(xml);
+  const other = problem.button.act === "connect" ? mend.partners(problem.button)[0].value : undefined;
+  await mend(problem, new MouseEvent("click", { clientX: 500, clientY: 400 }), other);
+  if (modeler.get("popupMenu").isOpen()) {
+    await frames();
+    const entry = document.querySelector(`.djs-popup [data-id="${answers[0]}"]`);
+    if (!entry) throw new Error([...document.querySelectorAll(".djs-popup [data-id]")].map(({ dataset }) => dataset.id).join(" "));
+    entry.click();
+  } else for (const answer of answers) {
+    const [id, value] = Array.isArray(answer) ? answer : [undefined, answer];
+    const field = id ? document.querySelector(`[data-entry-id="${id}"] :is(input, select, textarea, [contenteditable])`) : document.activeElement;
+    if (!field?.closest("[data-entry-id]")) throw new Error(`no field ${id} ${[...document.querySelectorAll("[data-entry-id]")].map(({ dataset }) => dataset.entryId)}`);
+    field.focus();
+    if (field.tagName === "SELECT") field.value = value ?? [...field.options].find((one) => one.value && !one.selected).value;
+    else if (field.isContentEditable) document.execCommand("selectAll") && document.execCommand("insertText", false, value.replace(/^=/, ""));
+    else field.value = value;
+    for (const name of ["input", "change"]) field.dispatchEvent(new Event(name, { bubbles: true }));
+    await frames();
+    field.blur();
+    await frames();
+  }
+  return (await modeler.saveXML()).xml;
 }"""
 
 
-def _broken() -> list[tuple[Problem, bytes]]:
-    """Return each rule with a file that breaks it, drawn."""
-    found = []
-    for rule, element_id, data in CASES:
-        drawn = with_layout(data) if rule != "no_process" else data
-        if b"nobody" in drawn:  # settings of another namespace, under a prefix that the editor needs for its own
-            drawn = drawn.replace(b"zeebe:", b"other:").replace(b":zeebe=", b":other=")
-        problems = validate({"a.bpmn": drawn}, known=KNOWN).problems
-        found.append((next(one for one in problems if (one.rule, one.element_id) == (rule, element_id)), drawn))
-    facts = dict.fromkeys(("role", "handler", "step", "known", "year", "common"), "other")
-    domain = (Problem(rule, "", "", element_id="x", file="a.bpmn", facts=facts) for rule, _kind in OF_THE_DOMAIN)
-    return found + [(one, with_layout(node(kind))) for one, (_rule, kind) in zip(domain, OF_THE_DOMAIN, strict=True)]
+def _check(office: Office, data: bytes, *, of_domain: bool) -> list[Problem]:
+    result = validate({"a.bpmn": data, **BESIDE}, known=KNOWN, rules=rules() if of_domain else ())
+    if not of_domain:
+        return list(result.problems)
+    with office.engine.reading() as read:
+        return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
 
 
-def _wrong(problem: Problem, button: dict[str, Any], told: dict[str, Any]) -> bool:
-    """Tell whether the button did not do what it says."""
-    if button["act"] in {"field", "mapping"} or problem.rule in {"default_missing", "case_missing", "call_recursion"}:
-        return told["opened"] is None or (told["opened"] == "name" and "name" not in button["of"])
-    if button["act"] == "change":
-        return not told["menu"]
-    if button["act"] in {"connect", "draw"}:
-        return not told["hand"]
-    left = validate({"a.bpmn": told["xml"].encode()}, known=KNOWN).problems
-    return any((one.rule, one.element_id) == (problem.rule, problem.element_id) for one in left)
+def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
+    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(node("task")), **BESIDE})
+    desk.route("**/save", lambda route: route.abort())  # the test asks the check itself
 
-
-def test_every_finding_is_mended_or_opens_its_field(desk: Page, address: str, office: Office) -> None:
-    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(node("task"))})
-
-    wrong = []
-    for problem, data in _broken():
+    wrong, tried = [], set()
+    for rule, element_id, data in examples():
+        before = _check(office, data, of_domain=rule in DOMAIN_RULES)
+        problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
         with office.app.test_request_context():
-            (told,) = with_remedies(told_all([problem]))
-        button: Any = told["button"]
-        if button["act"] == "files" or b"BPMNShape" not in data:
-            continue  # where nothing is drawn the editor cannot be opened
-        try:
-            done = desk.evaluate(PRESS, [data.decode(), told])
-        except Exception as error:  # noqa: BLE001 - all of them are told at once
-            wrong.append((problem.rule, problem.element_id, str(error)[:300]))
-            continue
-        if _wrong(problem, button, done):
-            wrong.append((problem.rule, button, {key: done[key] for key in ("opened", "menu", "hand")}))
+            told: Any = with_remedies(told_all([problem]))[0]
+        for button in filter(None, (told["button"], told["other"])):
+            if button["act"] == "files" or b"BPMNShape" not in data:
+                continue  # where nothing is drawn the editor cannot be opened
+            tried.add(rule)
+            answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping", "change"} else [])
+            try:
+                mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, answers])
+            except Exception as error:  # noqa: BLE001 - all of them are told at once
+                wrong.append(f"{rule} {element_id} {button['act']}: {str(error)[:420]!r}")
+                continue
+            others = {(one.rule, one.element_id) for one in before} - {(rule, element_id)}
+            after = _check(office, mended.encode(), of_domain=rule in DOMAIN_RULES)
+            if left := {(one.rule, one.element_id) for one in after} - others:
+                wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
 
-    assert wrong == []
+    print("\n".join(wrong), sorted(one for one in REMEDIES.keys() - tried if REMEDIES[one].act != "files"))
+    assert not wrong

@@ -10,7 +10,7 @@ import datetime as dt
 import json
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from decimal import Decimal, InvalidOperation
+from decimal import Decimal
 from types import MappingProxyType
 from typing import Final
 
@@ -19,6 +19,7 @@ from flask_babel import gettext as _
 from engine import GridColumn
 from web.processes.conditions import COMPARISONS
 from web.processes.known_values import Known
+from web.task_forms.figures import plain_figures, unit_in
 from web.task_forms.values import plain_digits
 from workflows.calendar import BUDDHIST_ERA
 from workflows.thai import whole_year
@@ -31,7 +32,6 @@ _ANYTHING: Final = frozenset({"", "-"})
 _LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
 _LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
 _ONE: Final = re.compile(_LITERAL)
-_GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:,\d{3})+(?![\d,])")
 _DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
 _WRITTEN_DAY: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
 _VALUES: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
@@ -64,6 +64,11 @@ def words_of(column: GridColumn, known: Known) -> Words:
     return plain_words(known[column.text].choices) if column.text in known else NO_WORDS
 
 
+def unit_of(column: GridColumn, known: Known) -> str:
+    """Return what may stand behind the numbers of a column: the unit of its value, else that which its name says."""
+    return (known[column.text].unit if column.text in known else "") or unit_in(column.label or column.text)
+
+
 def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known | None = None) -> list[str]:
     """Return the cells of a rule for reading: tests of `known` values, or what comes of the rule."""
     is_test = known is not None
@@ -90,8 +95,8 @@ def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) 
     return _shown_texts(text, words, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
 
 
-def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) -> str:
-    """Return as FEEL what somebody has typed into a cell."""
+def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORDS, unit: str = "") -> str:
+    """Return as FEEL what somebody has typed into a cell; `unit` may stand behind its numbers."""
     typed = typed.strip()
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
@@ -103,14 +108,16 @@ def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORD
         values = {said: value for value, said in words.items()}
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
         return ", ".join(_quoted(values.get(item, item)) for item in items if item)
-    plain = _plain(typed, kind)
+    plain = _plain(typed, kind, unit)
     span = _SPANS[kind].fullmatch(plain) if is_test else None
     if span is not None:
         return f"[{span[1]}..{span[2]}]"
     return plain if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain) else _quoted(typed)
 
 
-def value_of(typed: str, kind: str, evaluate: Callable[[str], object], words: Words = NO_WORDS) -> object:
+def value_of(
+    typed: str, kind: str, evaluate: Callable[[str], object], words: Words = NO_WORDS, unit: str = ""
+) -> object:
     """Return the value that somebody has typed for a try; `evaluate` answers FEEL."""
     text = typed.strip()
     if not text:
@@ -123,10 +130,8 @@ def value_of(typed: str, kind: str, evaluate: Callable[[str], object], words: Wo
     if kind == DATE:
         found = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
         return dt.date(int(found[1]), int(found[2]), int(found[3])) if found else text
-    try:
-        return Decimal(plain_digits(text).replace(",", ""))
-    except InvalidOperation:
-        return text
+    number = plain_figures(text, unit)
+    return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
 
 
 def _shown_texts(text: str, words: Words, *, is_test: bool) -> str:
@@ -139,7 +144,7 @@ def _shown_texts(text: str, words: Words, *, is_test: bool) -> str:
     return ", ".join(words.get(item, item) for item in items)
 
 
-def _plain(typed: str, kind: str) -> str:
+def _plain(typed: str, kind: str, unit: str) -> str:
     """Return numbers and days as FEEL writes them, with its signs for what is said in words: `มากกว่า 30`."""
     text = plain_digits(typed)
     for sign in ("<", "<=", ">", ">="):
@@ -149,7 +154,7 @@ def _plain(typed: str, kind: str) -> str:
         text = text.replace(sign, written)
     if kind == DATE:
         return _DAY.sub(_written_day, text)
-    return _GROUPED.sub(lambda number: number[0].replace(",", ""), text)
+    return plain_figures(text, unit)
 
 
 def _quoted(text: str) -> str:

@@ -126,11 +126,12 @@ class ConditionForm:
         value = self._values.get(clause.variable, KnownValue(clause.variable, clause.variable))
         fitting = FITTING.get(value.kind, tuple(COMPARISONS))
         signs = {sign: _(words) for sign, words in COMPARISONS.items() if sign in fitting or sign == clause.comparison}
+        unless_gone = {"conditional": {"hide": f"=gone{number} = true"}}  # what is taken away is not checked
         self._known[f"comparison{number}"] = clause.comparison
         self._known[f"value{number}"] = _shown(value, clause)
         parts = [
-            choice_field(f"comparison{number}", _("Comparison"), values=_options(signs)),
-            _value_field(f"value{number}", value, clause),
+            {**choice_field(f"comparison{number}", _("Comparison"), values=_options(signs)), **unless_gone},
+            {**_value_field(f"value{number}", value, clause), **unless_gone},
             {"type": "checkbox", "key": f"gone{number}", "label": _("Take this condition away")},
         ]
         return {"type": "group", "label": value.label, "components": parts}
@@ -203,7 +204,7 @@ def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, ob
     if value.kind == "date":
         return {"type": "datetime", "subtype": "date", "key": key, "dateLabel": label}
     if value.kind == "number":
-        return {"type": "number", "key": key, "label": label}
+        return {"type": "number", "key": key, "label": label, "appearance": {"suffixAdorner": value.unit}}
     return text_field(key, label, required=False)
 
 

@@ -7,6 +7,7 @@ import re
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from typing import Final, TypedDict
 
 from flask_babel import gettext as _
@@ -18,6 +19,7 @@ from web.processes.choices import WORK, Choice
 from web.processes.decisions import decisions_in
 from web.processes.work_results import RESULTS
 from web.task_forms import parse_form
+from web.task_forms.figures import unit_in
 from web.task_forms.schema import Field, FieldType, FormSchemaError
 from workflows.plans.states import CycleKind, Level
 
@@ -56,6 +58,8 @@ class KnownValue:
     choices: tuple[tuple[str, str], ...] = ()  # value and words
     step: str = ""  # that gives it, by name
     columns: tuple[KnownValue, ...] = ()  # of rows
+    unit: str = ""  # of a number
+    limits: tuple[Decimal | None, Decimal | None] = (None, None)  # the least and the most that it can be
 
 
 Known = Mapping[str, KnownValue]
@@ -69,6 +73,7 @@ class ToldValue(TypedDict):
     label: str
     kind: str
     choices: list[Choice]
+    unit: str
 
 
 class ToldValues(TypedDict):
@@ -193,7 +198,17 @@ class KnownValues:
             if kind and (field.has_value or (self._all_asked and field.shown)):
                 choices = tuple((option.code, option.label) for option in field.options) if kind in _CHOSEN else ()
                 columns = tuple(self._of_fields(field.children, "")) if kind == "rows" else ()
-                yield KnownValue(field.key, field.label or field.key, kind, choices, step, columns)
+                unit = (field.unit or unit_in(field.label)) if kind == "number" else ""
+                yield KnownValue(
+                    field.key,
+                    field.label or field.key,
+                    kind,
+                    choices,
+                    step,
+                    columns,
+                    unit,
+                    (field.minimum, field.maximum),
+                )
 
     def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
         """Yield the result of a decision; of a table with several outputs each by its name."""
@@ -205,6 +220,7 @@ class KnownValues:
             return
         for column, (own, label) in enumerate(zip(table.output_names, table.outputs, strict=True)):
             cells = [rule.outputs[column] for rule in table.rules if column < len(rule.outputs)]
+            cells += filter(None, table.otherwise[column : column + 1])
             kind, choices = _kind_of_cells(cells) if not table.aggregation else ("number", ())
             path = name if len(table.outputs) == 1 else f"{name}.{own}"
             yield KnownValue(path, label or name, kind, choices, step)
@@ -283,7 +299,9 @@ def _one(same: Sequence[KnownValue]) -> KnownValue:
     label = f"{first.label} ({steps.pop()})" if len(steps) == 1 else first.label
     kind = first.kind if len({value.kind for value in same}) == 1 else ANY
     choices = tuple(dict(choice for value in same for choice in value.choices).items()) if kind in _CHOSEN else ()
-    return KnownValue(first.name, label, kind, choices, columns=first.columns if kind == "rows" else ())
+    unit = first.unit if len({value.unit for value in same}) == 1 else ""
+    limits = first.limits if len({value.limits for value in same}) == 1 else (None, None)
+    return KnownValue(first.name, label, kind, choices, "", first.columns if kind == "rows" else (), unit, limits)
 
 
 def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
@@ -301,7 +319,7 @@ def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[
 
 def _told(value: KnownValue) -> ToldValue:
     choices: list[Choice] = [{"value": code, "label": label} for code, label in value.choices]
-    return {"value": value.name, "label": value.label, "kind": value.kind, "choices": choices}
+    return {"value": value.name, "label": value.label, "kind": value.kind, "choices": choices, "unit": value.unit}
 
 
 def _kind_of(field: Field) -> str:

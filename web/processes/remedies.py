@@ -18,11 +18,12 @@ class Act(StrEnum):
     MAPPING = "mapping"  # opens a field of the mapping, input or output, to this variable
     CHANGE = "change"  # opens the menu of other kinds of shapes
     REMOVE = "remove"  # takes the shape or line out
-    CONNECT = "connect"  # begins a line from the shape
-    DRAW = "draw"  # puts a new shape into the hand
+    CONNECT = "connect"  # draws a line `to` or `from` a step that is chosen by its name
+    DRAW = "draw"  # draws what is named, and leaves no way open (redrawing.js)
     CLEAN = "clean"  # takes out the part of a shape that has this name
     MEND = "mend"  # does what is named
     FILES = "files"  # leads to the files of the draft
+    LAW = "law"  # leads to the proposal, where a change of the law is named
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +34,7 @@ class Remedy:
     of: tuple[str, ...] = ()
     at: str = ""
     part: str = ""
+    other: Remedy | None = None  # that is offered beside it
 
 
 def _field(*fields: str, at: str = "") -> Remedy:
@@ -42,7 +44,8 @@ def _field(*fields: str, at: str = "") -> Remedy:
 _CHANGE: Final = Remedy(Act.CHANGE)
 _REMOVE: Final = Remedy(Act.REMOVE)
 _FLOW: Final = Remedy(Act.REMOVE, at="flow")
-_CONNECT: Final = Remedy(Act.CONNECT)
+_GO_ON: Final = Remedy(Act.CONNECT, ("to",), other=Remedy(Act.DRAW, ("end",)))
+_LEAD_HERE: Final = Remedy(Act.CONNECT, ("from",), other=_REMOVE)
 _FILES: Final = Remedy(Act.FILES)
 _CLEAN: Final = Remedy(Act.CLEAN, part="name")
 _MESSAGE: Final = _field("message")
@@ -53,8 +56,8 @@ _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef"
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
 
 
-def _draw(*shapes: str) -> Remedy:
-    return Remedy(Act.DRAW, shapes)
+def _draw(name: str, *, at: str = "") -> Remedy:
+    return Remedy(Act.DRAW, (name,), at)
 
 
 def _clean(*parts: str) -> Remedy:
@@ -116,33 +119,33 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "misplaced_setting": _CLEAN,
     "embedded_form": _clean("userTaskForm"),
     # what begins, and what follows
-    "no_start": _draw("bpmn:StartEvent"),
-    "no_end": _draw("bpmn:EndEvent"),
-    "sub_process_empty": _draw("bpmn:UserTask"),
-    "several_starts": _REMOVE,
-    "several_plain_starts": _REMOVE,
+    "no_start": _draw("start"),
+    "no_end": _draw("ends"),
+    "sub_process_empty": _draw("start"),
+    "several_starts": _draw("twin"),
+    "several_plain_starts": _draw("twin"),
     "instantiate": _clean("instantiate"),
     "instantiate_event": _clean("instantiate"),
     "parallel_event_gateway": _clean("eventGatewayType"),
     "ad_hoc_content": _REMOVE,
-    "ad_hoc_empty": _draw("bpmn:UserTask"),
-    "gateway_idle": _REMOVE,
+    "ad_hoc_empty": _draw("step"),
+    "gateway_idle": _draw("dissolve"),
     "gateway_direction": _clean("gatewayDirection"),
-    "implicit_start": _CONNECT,
-    "start_with_incoming": _FLOW,
-    "start_passed": _FLOW,
-    "end_with_outgoing": _FLOW,
-    "boundary_with_incoming": _FLOW,
-    "event_without_outgoing": _CONNECT,
+    "implicit_start": _LEAD_HERE,
+    "start_with_incoming": _draw("past", at="flow"),
+    "start_passed": _draw("past", at="flow"),
+    "end_with_outgoing": _draw("onward", at="flow"),
+    "boundary_with_incoming": _draw("past", at="flow"),
+    "event_without_outgoing": _GO_ON,
     "boundary_host": _REMOVE,
     "flow_crosses": _REMOVE,
-    "unreachable": _CONNECT,
-    "cannot_end": _CONNECT,
-    "join_never_fires": _CHANGE,
+    "unreachable": _LEAD_HERE,
+    "cannot_end": _draw("way out"),
+    "join_never_fires": _draw("merge"),
     "condition_missing": _field("way", at="flow"),
     "condition_not_allowed": _mend("always"),
     "condition_ignored": _mend("always"),
-    "activation_missing": _CHANGE,
+    "activation_missing": _draw("merge"),
     "case_missing": _mend("otherwise"),
     "default_missing": _mend("otherwise"),
     "default_with_condition": _mend("always", at="flow"),
@@ -150,18 +153,18 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "default_not_allowed": _clean("default"),
     "event_gateway_successor": Remedy(Act.CHANGE, at="target"),
     "event_gateway_shared": _mend("own way", at="target"),
-    "event_gateway_few": _draw("bpmn:IntermediateCatchEvent"),
-    "event_gateway_one": _draw("bpmn:IntermediateCatchEvent"),
+    "event_gateway_few": _draw("dissolve"),
+    "event_gateway_one": _draw("dissolve"),
     "event_gateway_mixed": _CHANGE,
     "event_gateway_plain": Remedy(Act.CHANGE, at="target"),
-    "event_sub_process_start": _draw("bpmn:StartEvent"),
+    "event_sub_process_start": _draw("start"),
     "event_sub_process_plain": _mend("plain"),
     "link_name_missing": _field("linkName"),
     "link_dangling": _field("linkName"),
     "link_doubled": _field("linkName"),
     "link_flow": _FLOW,
     "event_condition_missing": _field("more-0"),
-    "compensation_handler": _CONNECT,
+    "compensation_handler": _draw("undoing"),
     "compensation_flow": _FLOW,
     "compensation_unused": _REMOVE,
     "compensation_target": _field("activityRef"),
@@ -169,7 +172,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "compensation_doubled": _REMOVE,
     "compensation_of_undoing": _REMOVE,
     "cancel_outside": _CHANGE,
-    "cancel_uncaught": _draw("bpmn:BoundaryEvent", "bpmn:CancelEventDefinition"),
+    "cancel_uncaught": _draw("cancelled"),
     # what a step is told
     "message_missing": _MESSAGE,
     "message_name_missing": _field("message-name", "message"),
@@ -179,10 +182,10 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "start_key_unused": _KEY,
     "start_name_not_literal": _field("message-name", "message", "signalName"),
     "start_event_value": _field("message-name", "message", "signalName", "timerEventDefinitionValue", "wait-kind"),
-    "starts_of_one_run": _REMOVE,
-    "duplicate_start": _REMOVE,
-    "duplicate_handler": _REMOVE,
-    "signal_ends_both": _REMOVE,
+    "starts_of_one_run": _draw("twin"),
+    "duplicate_start": _draw("twin"),
+    "duplicate_handler": _draw("twin"),
+    "signal_ends_both": _draw("twin"),
     "signal_missing": _field("signalName", "signalRef"),
     "code_missing": _CODE,
     "code_not_literal": _CODE,
@@ -229,9 +232,9 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "step_of_nobody": _CHANGE,
     "unknown_role": _field("role"),
     "unknown_office": _field("unit", "role"),
-    "required_step_gone": _FILES,
-    "required_step_avoided": _FILES,
-    "way_stops": _CONNECT,
+    "required_step_gone": Remedy(Act.LAW),
+    "required_step_avoided": Remedy(Act.LAW),
+    "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),
     "unknown_handler": _field("work-type"),
     "unknown_due_step": _field("due-step", "due-kind"),
@@ -267,11 +270,19 @@ _MAPPING: Final = re.compile(r"(input|output) mapping(?: to (.*))?", re.DOTALL)
 
 def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
     """Return findings as the editor takes them, each with what its button does."""
-    return [{**asdict(problem), "mark": problem.mark, "button": _button(problem)} for problem in problems]
+    return [
+        {
+            **asdict(problem),
+            "mark": problem.mark,
+            "button": _button(problem, found),
+            "other": found.other and _button(problem, found.other),
+        }
+        for problem in problems
+        for found in [REMEDIES.get(problem.rule, _FILES)]
+    ]
 
 
-def _button(problem: ToldProblem) -> dict[str, object]:
-    found = REMEDIES.get(problem.rule, _FILES)
+def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
     act, of, facts = found.act, found.of, problem.facts
     if found is _BY_PLACE:
         place = facts.get("place", "")

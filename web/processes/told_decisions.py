@@ -2,14 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
-from dataclasses import replace
+from dataclasses import dataclass, replace
 
 from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
 from web.processes.cells import told_cells
 from web.processes.decisions import decisions_in
 from web.processes.known_values import Known, KnownValues
+from web.processes.table_story import Remark, otherwise_of, remarks_on
+
+
+@dataclass(frozen=True, slots=True)
+class ToldDecision(WrittenDecision):
+    """A decision with what the rules of its table do not show."""
+
+    otherwise: str = ""
+    remarks: Sequence[Remark] = ()
 
 
 def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
@@ -47,4 +56,5 @@ def _told(decision: WrittenDecision, grid: Grid, known: Known) -> WrittenDecisio
         )
         for written, rule in zip(decision.table.rules, grid.rules, strict=True)
     )
-    return replace(decision, table=replace(decision.table, inputs=inputs, rules=rules))
+    table = replace(decision.table, inputs=inputs, rules=rules)
+    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks_on(grid, known))

@@ -70,7 +70,8 @@ def save_form(draft_id: int) -> Answer:
         page = open_form_page(read, draft_id, sent.form, sent.field)
         if sent.field and page.chosen is None:
             return _faster(page, typed_before())
-        bound = page.submitted(request.form.to_dict(flat=False))
+        is_taken_out = sent.act == "take" and sent.target == sent.field  # what was typed about it counts no more
+        bound = None if is_taken_out else page.submitted(request.form.to_dict(flat=False))
         if bound is not None and bound.errors:
             return _beside(page, wrong=bound.errors) if by_itself() else (page.shown(settings=bound), 422)
     following = ""

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Grid, GridColumn, GridRule
-from web.processes.cells import NO_WORDS, TEXT, words_of, written_cell
+from web.processes.cells import NO_WORDS, TEXT, unit_of, words_of, written_cell
 from web.processes.known_values import Known
 from web.processes.tables.sent import LONGEST, TYPES, Typed, column_for
 from web.typed_text import whole
@@ -130,7 +130,9 @@ def _paste(grid: Grid, wish: Wish) -> Grid:
             if place < len(columns):
                 column, is_test = columns[place], place < len(grid.inputs)
                 words = words_of(column, wish.known) if is_test else NO_WORDS
-                cells[place] = written_cell(text, column.type, is_test=is_test, words=words)
+                cells[place] = written_cell(
+                    text, column.type, is_test=is_test, words=words, unit=unit_of(column, wish.known)
+                )
             elif place == len(columns):
                 cells[place] = text.strip()
         inputs, outputs = tuple(cells[: len(grid.inputs)]), tuple(cells[len(grid.inputs) : -1])

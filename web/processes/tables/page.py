@@ -17,6 +17,7 @@ from web.processes.editing import changed_by
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.known_values import Known, known_in
 from web.processes.parts import Files, origin
+from web.processes.table_story import remarks_on
 from web.processes.tables.sent import TYPES, Typed, cell_name, mark_of, otherwise_name
 from web.processes.tables.trying import Question, Tried, questions_of, try_table
 
@@ -180,6 +181,18 @@ def open_table_page(
     for problem in told_all(problem for problem in read.deployments.check(files) if problem.file == name):
         found.setdefault(grids.place_of(problem.element_id), []).append(problem)
     known = {value.name: value for value in known_in(read, draft_id).before_decision(grid.id)}
+    for remark in remarks_on(grid, known):
+        told = ToldProblem(
+            "table_remark",
+            refuses=False,
+            file=name,
+            element_id=remark.rule,
+            place="",
+            line=None,
+            message=remark.message,
+            remedy=remark.remedy,
+        )
+        found.setdefault((remark.rule, remark.column), []).append(told)
     questions = questions_of(grid, known, tries)
     return TablePage(
         read=read,

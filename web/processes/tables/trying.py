@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
 from web.composition import Reading, evaluate
 from web.formatting import long_date
-from web.processes.cells import value_of, words_of
+from web.processes.cells import unit_of, value_of, words_of
 from web.processes.known_values import Known, KnownValue
 from web.processes.tables.sent import Typed, column_for
 
@@ -67,7 +67,13 @@ def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Ques
     values: dict[str, object] = {}
     for question in questions:
         column = question.column
-        value = value_of(question.typed, column.type, lambda text: evaluate(text, {}), words_of(column, known))
+        value = value_of(
+            question.typed,
+            column.type,
+            lambda text: evaluate(text, {}),
+            words_of(column, known),
+            unit_of(column, known),
+        )
         *around, name = question.name.split(".")
         holder = values
         for step in around:

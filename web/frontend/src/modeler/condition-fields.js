@@ -1,6 +1,7 @@
 // The fields of a condition: value, comparison and what it is compared with, for as many as go together.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { guessed, readCondition, writeCondition } from "./conditions.js";
+import { readNumber } from "./numbers.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
 
 const COMPARISONS = { "=": "is", "!=": "is not", "<": "is less than", "<=": "is at most", ">": "is more than", ">=": "is at least", empty: "is empty", filled: "is filled in" };
@@ -104,10 +105,11 @@ function valueField(number, known, read, change, translate) {
     kind: { choice: "select", "yes-no": "select", number: "number", date: "date" }[kind] ?? "text",
     get: present,
     set: change(number, (clause, typed) => {
-      const value = String(typed ?? (kind === "number" ? 0 : ""));
+      const value = (kind === "any" && readNumber(typed ?? "") !== null && !/^0[0-9]/.test(typed) ? readNumber(typed) : typed) ?? "";
       return [{ ...clause, value, kind: kind !== "any" ? kind : value === clause.value ? clause.kind : guessed(value) }];
     }),
   };
+  if (kind === "number") field.units = known.unit ? [known.unit] : [];
   if (kind === "choice") field.options = () => withPresent(known.choices, present());
   if (kind === "yes-no") field.options = () => inWords({ true: "yes", false: "no" }, translate);
   return field;

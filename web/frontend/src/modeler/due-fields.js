@@ -1,6 +1,7 @@
 // The fields of a due date: days from the task's opening by a calendar, or from a date of the cycle's calendar.
 import { readDue, writeDue } from "./due.js";
 import { extensionOf, writeExtension } from "./extensions.js";
+import { daysField } from "./number-field.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
 
 const KINDS = { "": "No due date", "working-days": "Working days after the task opens", "calendar-days": "Calendar days after the task opens", cycle: "A step of the cycle's calendar", other: "By an expression" };
@@ -22,11 +23,11 @@ export function dueFields(element, translate, choices) {
     },
   ];
   const { kind, value, whose, distance } = read(element);
-  const days = { label: "How many days", kind: "number", min: 0 };
+  const days = daysField(`${kind}${distance}`.includes("working"));
   if (kind === "working-days" || kind === "calendar-days") {
     const areas = ["nation", "region", "province"].flatMap((unit) => choices[`unit-${unit}`]);
     fields.push(
-      { id: "due-days", ...days, get: (target) => read(target).value, set: change((number) => ({ value: String(number ?? 0) })) },
+      { id: "due-days", ...days, get: (target) => read(target).value, set: change((number) => ({ value: number })) },
       {
         id: "due-whose",
         label: "Whose days off count",
@@ -45,7 +46,7 @@ export function dueFields(element, translate, choices) {
       { id: "due-step", label: "Step of the calendar", kind: "select", get: (target) => read(target).value, set: change((step) => ({ value: step })), options: () => withPresent(choices.steps, value) },
       { id: "due-side", label: "Before or after that step", kind: "select", get: () => side, set: change((way) => far(way, many)), options: () => inWords(SIDES, translate) },
     );
-    if (side) fields.push({ id: "due-far", ...days, get: () => many, set: change((typed) => far(side, typed ?? 0)) });
+    if (side) fields.push({ id: "due-far", ...days, get: () => many, set: change((typed) => far(side, typed)) });
   } else if (kind === "other") {
     fields.push({ id: "due-expression", label: "Expression", kind: "feel", feel: "required", get: (target) => read(target).value, set: change((text) => ({ value: text ?? "" })) });
   }

@@ -1,5 +1,6 @@
 // The fields of events that wait: for how long, and for which message.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
+import { daysField } from "./number-field.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
 import { readWait, writeWait } from "./waits.js";
 
@@ -43,7 +44,7 @@ export function waitFields(element, translate) {
     },
   ];
   if (kind === "days" || kind === "period") {
-    fields.push({ id: "wait-days", label: "How many days", kind: "number", min: 0, get: days, set: (services, target, value) => write(services, target, writeWait({ days: value ?? 0, whole: kind === "period" })) });
+    fields.push({ id: "wait-days", ...daysField(false), get: days, set: (services, target, value) => write(services, target, writeWait({ days: Number(value), whole: kind === "period" })) });
   }
   return fields;
 }

@@ -1,11 +1,14 @@
 // The components behind the fields of ours: what each shows and writes is told by a plain description.
 import { jsx, jsxs } from "@bpmn-io/properties-panel/preact/jsx-runtime";
-import { FeelTextAreaEntry, NumberFieldEntry, SelectEntry, TextAreaEntry, TextFieldEntry } from "@bpmn-io/properties-panel";
+import { FeelTextAreaEntry, SelectEntry, TextAreaEntry, TextFieldEntry } from "@bpmn-io/properties-panel";
 import { useService } from "bpmn-js-properties-panel";
+import { useState } from "@bpmn-io/properties-panel/preact/hooks";
 import { Listed } from "./listed-field.js";
+import { Figure, wrongAt } from "./number-field.js";
+import { plainDigits } from "./numbers.js";
 
 const BUDDHIST_ERA = 543;
-const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: NumberFieldEntry, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link };
+const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link };
 
 function Field({ id, element, field }) {
   const debounce = useService("debounceInput");
@@ -37,11 +40,15 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
   const [year, month, day] = (getValue(element) || "--").split("-").map(Number);
   const name = `bio-properties-panel-${id}`;
   const months = new Intl.DateTimeFormat(document.documentElement.lang, { month: "long", timeZone: "UTC" });
+  const [wrong, setWrong] = useState(); // what was typed, while it is no day
   const change = ({ target }) => {
-    const parts = [...target.closest("fieldset").querySelectorAll("input, select")].map(({ value }) => Number(plainDigits(value)));
+    const texts = [...target.closest("fieldset").querySelectorAll("input, select")].map(({ value }) => value);
+    const parts = texts.map((text) => Number(/^(?:พ\.? ?ศ\.? ?)?([0-9]{1,4})$/.exec(plainDigits(text))?.[1]));
     if (parts[2] > 0 && parts[2] < 100) parts[2] += 2500; // 69 is 2569
     const moment = new Date(Date.UTC(parts[2] - BUDDHIST_ERA, parts[1] - 1, parts[0]));
-    if (parts[2] > 2400 && moment.getUTCDate() === parts[0]) setValue(moment.toISOString().slice(0, 10));
+    const isDay = parts[2] > 2400 && moment.getUTCDate() === parts[0];
+    setWrong(isDay ? undefined : texts);
+    if (isDay) setValue(moment.toISOString().slice(0, 10));
   };
   const part = (key, words, control) =>
     jsxs("div", { children: [jsx("label", { for: `${name}-${key}`, class: "bio-properties-panel-label", children: translate(words) }), control] }, key);
@@ -55,15 +62,14 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
       class: "own-date",
       children: [
         jsx("legend", { class: "bio-properties-panel-label", children: label }),
-        part("day", "day", input("day", day || "", 2)),
-        part("month", "month", jsx("select", { id: `${name}-month`, class: "bio-properties-panel-input", value: month || 1, onChange: change, children: names })),
-        part("year", "year (B.E.)", input("year", year ? year + BUDDHIST_ERA : "", 4)),
+        part("day", "day", input("day", wrong?.[0] ?? (day || ""), 2)),
+        part("month", "month", jsx("select", { id: `${name}-month`, class: "bio-properties-panel-input", value: wrong?.[1] ?? (month || 1), onChange: change, children: names })),
+        part("year", "year (B.E.)", input("year", wrong?.[2] ?? (year ? year + BUDDHIST_ERA : ""), 4)),
+        wrong && wrongAt(name, translate("There is no such day. Until it is mended the earlier one holds.")),
       ],
     }),
   });
 }
-
-const plainDigits = (text) => text.trim().replace(/[๐-๙]/g, (digit) => digit.charCodeAt(0) - 0x0e50);
 
 /** Describe a field: `{ id, kind, label, get(element), set(services, element, value), options?(element) }`. */
 export function entry(element, field) {

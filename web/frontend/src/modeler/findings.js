@@ -1,5 +1,6 @@
 // What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
-const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", connect: "Draw a way", draw: "Put it in", clean: "Mend it", mend: "Mend it", files: "To the files" };
+const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", draw: "Mend it", clean: "Mend it", mend: "Mend it", files: "To the files", law: "Name the change of the law" };
+const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Draw the end", start: "Draw the beginning", "way out": "End instead of going round", twin: "Make one of the two", dissolve: "Take it out" };
 
 /** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
 export function startFindings({ modeler, place, mend, files }) {
@@ -19,21 +20,38 @@ export function startFindings({ modeler, place, mend, files }) {
     remedy.textContent = problem.remedy;
     text.append(message, remedy);
     item.append(text);
-    if (mend) item.append(button(problem, isHere));
+    if (mend) item.append(...[problem.button, isHere && problem.other].filter(Boolean).map((one) => button({ ...problem, button: one }, isHere)));
     return item;
   }
 
   function button(problem, isHere) {
     const { act, of } = problem.button;
-    if (act === "files" || !isHere) {
-      const link = Object.assign(document.createElement("a"), { className: "btn btn-sm btn-quiet", textContent: translate(WORDS.files) });
-      link.href = isHere || !/\.(bpmn|xml)$/i.test(problem.file) ? files : `?file=${encodeURIComponent(problem.file)}`;
+    if (act === "files" || act === "law" || !isHere) {
+      const link = Object.assign(document.createElement("a"), { className: "btn btn-sm btn-quiet", textContent: translate(act === "law" ? WORDS.law : WORDS.files) });
+      link.href = act === "law" || isHere || !/\.(bpmn|xml)$/i.test(problem.file) ? files : `?file=${encodeURIComponent(problem.file)}`;
       return link;
     }
-    const made = Object.assign(document.createElement("button"), { type: "button", className: "btn btn-sm btn-quiet", textContent: translate(WORDS[act]) });
+    if (act === "connect") return choice(problem);
+    const made = Object.assign(document.createElement("button"), { type: "button", className: "btn btn-sm btn-quiet", textContent: translate((act === "draw" && DRAWN[of[0]]) || WORDS[act]) });
     made.dataset.mend = of[0] ?? act;
     made.addEventListener("click", (event) => mend(problem, event));
     return made;
+  }
+
+  // A line has two ends: the other one is chosen by its name, and nothing is drawn before the button is pressed.
+  function choice(problem) {
+    const words = translate(DRAWN[problem.button.of[0]]);
+    const steps = Object.assign(document.createElement("select"), { className: "form-select form-select-sm", required: true, ariaLabel: words });
+    steps.append(new Option(words, ""), ...mend.partners(problem.button).map(({ value, label }) => new Option(label, value)));
+    const form = Object.assign(document.createElement("form"), { className: "finding-choice", hidden: steps.length < 2 });
+    const made = Object.assign(document.createElement("button"), { className: "btn btn-sm btn-quiet", textContent: translate("Draw a way") });
+    made.dataset.mend = problem.button.of[0];
+    form.append(steps, made);
+    form.addEventListener("submit", (event) => {
+      event.preventDefault();
+      mend(problem, event, steps.value);
+    });
+    return form;
   }
 
   return (problems, file) => {

@@ -1,18 +1,23 @@
 // What the button beside a finding does: it opens the field, or mends what was found; every change is one step of undo.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { extensionOf } from "./extensions.js";
+import { redrawer } from "./redrawing.js";
 
 const TURNS = 25;
+const ASKING = ["field", "mapping", "change", "again", "first", "otherwise", "calls"]; // change nothing themselves
 const soon = () => new Promise((done) => setTimeout(() => requestAnimationFrame(done), 60)); // the panel is drawn with the frames
 const local = (name) => name.split(/[:}]/).pop().toLowerCase();
 
-/** Make `mend(problem, event)`; `again` saves the diagram as it is, which drops what refers to nothing. */
+/** Make `mend(problem, event, other)`, where `other` is the step that was chosen among `mend.partners(button)`;
+ * `again` saves the diagram as it is, which drops what refers to nothing. */
 export function mender(modeler, again) {
   const get = (name) => modeler.get(name);
   const root = () => get("canvas").getRootElement();
   const shapeOf = (id) => get("elementRegistry").get(id) ?? get("elementRegistry").find(({ businessObject }) => businessObject?.processRef?.id === id) ?? root();
   const update = (shape, node, properties) => get("modeling").updateModdleProperties(shape, node, properties);
   const definitions = () => modeler.getDefinitions();
+
+  const { draw, partners, whole } = redrawer(modeler);
 
   const show = (shape) => {
     get("selection").select(shape === root() ? null : shape);
@@ -38,13 +43,8 @@ export function mender(modeler, again) {
       if (shape === root()) dropUndrawn(id);
       else get("modeling").removeElements([shape]);
     },
-    connect(shape, _of, event) {
-      show(shape);
-      get("connect").start(event, shape);
-    },
-    draw(_shape, [type, eventDefinitionType], event) {
-      get("create").start(event, get("elementFactory").createShape({ type, ...(eventDefinitionType && { eventDefinitionType }) }));
-    },
+    connect: (shape, [way], _event, _id, other) => draw[way](shape, shapeOf(other)),
+    draw: (shape, [name]) => draw[name](shape),
     clean(shape, names, _event, id) {
       const node = getBusinessObject(shape);
       const isDone = id === node.id && (names.filter((name) => takeOwn(shape, node, local(name))).length || names.some((name) => takeInner(shape, node, local(name))));
@@ -55,7 +55,7 @@ export function mender(modeler, again) {
 
   const mends = {
     again,
-    first: (_shape, event) => event.target.closest("ul").querySelector("[data-mend]:not([data-mend=first])")?.click(),
+    first: (_shape, event) => event.target.closest("ul").querySelector("button[data-mend]:not([data-mend=first])")?.click(),
     executable: (_shape, _event, id) => {
       if (definitions().get("rootElements").some((element) => element.id === id && !is(element, "bpmn:Process"))) dropUndrawn(id);
       for (const process of definitions().get("rootElements").filter((element) => is(element, "bpmn:Process"))) update(root(), process, { isExecutable: true });
@@ -135,7 +135,16 @@ export function mender(modeler, again) {
     valuesOf(node).some(({ key, value, isReference }) =>
       !isReference && !IN_A_SCOPE.includes(local(key)) && [value].flat().some((part) => part?.$descriptor && (takeOwn(shape, part, name) || takeInner(shape, part, name))));
 
-  return ({ button }, event) => acts[button.act](shapeOf(button.at), button.of, event, button.at);
+  function mend({ button }, event, other) {
+    const act = () => acts[button.act](shapeOf(button.at), button.of, event, button.at, other);
+    if (ASKING.includes(button.act === "mend" ? button.of[0] : button.act)) return act();
+    whole(act);
+    return get("elementRegistry").get(button.at)?.parent && show(shapeOf(button.at));
+  }
+
+  const nameOf = (shape) => getBusinessObject(shape).get("name")?.replace(/\s+/g, " ") || get("translate")(is(shape, "bpmn:EndEvent") ? "End event" : is(shape, "bpmn:StartEvent") ? "Start event" : "Step without a name");
+  mend.partners = ({ at, of: [way] }) => (shapeOf(at).parent ? partners(shapeOf(at), way) : []).map((shape) => ({ value: shape.id, label: nameOf(shape) }));
+  return mend;
 }
 
 const valuesOf = (node) =>

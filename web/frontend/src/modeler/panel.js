@@ -11,9 +11,11 @@ import { whoFields } from "./who-fields.js";
 
 // Groups of the libraries that say something ours do not; the others would be a second way to the same setting.
 const KEPT = new Set(["signal", "error", "escalation", "link", "multiInstance", "inputs", "outputs", "headers", "compensation", "adHocCompletion", "activeElements", "script", "scriptImplementation", "assignmentDefinition", "taskDefinition"]);
-const OURS = /completionCondition|CandidateGroups|ScheduleDueDate|taskDefinitionType|priorityDefinition/i;
+const OURS = /taskDefinitionRetries|completionCondition|CandidateGroups|ScheduleDueDate|taskDefinitionType|priorityDefinition/i;
 // How many of several are done, which a condition of theirs may ask for.
 const COUNTS = { numberOfCompletedInstances: "How many are done", numberOfInstances: "How many there are" };
+
+const retries = { ...setting("taskDefinitionRetries", "zeebe:TaskDefinition", "retries", "Retries"), kind: "number", whole: true, min: 1, max: 100, units: ["times"], isOpen: true };
 
 const documentation = {
   id: "documentation",
@@ -97,7 +99,8 @@ export function panelModule({ choices, levels, known, pages, file }) {
     if (is(element, "bpmn:Activity")) general.push(lawField);
     if (is(element, "bpmn:UserTask")) {
       const ladder = pick(attribute("ladder", "saanphaen:ladder", "Reminders"), choices.ladders);
-      const priority = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
+      const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
+      const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
         { id: "who", label: "Who does it", fields: whoFields(element, translate, choices, levels, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
@@ -106,7 +109,7 @@ export function panelModule({ choices, levels, known, pages, file }) {
       );
     }
     if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
-      groups.push({ id: "work", label: "What the system does", fields: [pick(setting("work-type", "zeebe:TaskDefinition", "type", "Work"), choices.work)] });
+      groups.push({ id: "work", label: "What the system does", fields: [pick(setting("work-type", "zeebe:TaskDefinition", "type", "Work"), choices.work), retries] });
     }
     if (is(element, "bpmn:CallActivity")) {
       groups.push({ id: "called", label: "Which process runs here", fields: [pick(setting("called-process", "zeebe:CalledElement", "processId", "Process"), choices.processes)] });

@@ -1,0 +1,38 @@
+// The field of a number: what is none stays as it was typed, is told there, and changes nothing in the diagram.
+import { useEffect, useState } from "@bpmn-io/properties-panel/preact/hooks";
+import { jsx, jsxs } from "@bpmn-io/properties-panel/preact/jsx-runtime";
+import { readNumber } from "./numbers.js";
+
+const MOST_DAYS = 3650;
+
+/** Describe a number of days; "working days" behind it is read only where these are counted. */
+export const daysField = (areWorking) => ({ label: "How many days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: areWorking ? ["days", "working days"] : ["days"] });
+
+export const wrongAt = (name, words) => jsx("div", { id: `${name}-wrong`, class: "bio-properties-panel-error", role: "alert", children: words }, "wrong");
+
+/** `isOpen` lets it be left empty, or be an expression. */
+export function Figure({ id, element, label, getValue, setValue, translate, units = [], whole, min, max, isOpen }) {
+  const name = `bio-properties-panel-${id}`;
+  const kept = String(getValue(element) ?? "");
+  const limits = { units: units.flatMap((unit) => [unit, translate(unit)]).map((unit) => unit.toLowerCase()), whole, min, max };
+  const read = (text) => (isOpen && /^\s*(=|$)/.test(text) ? text.trim() : readNumber(text, limits));
+  const [typed, setTyped] = useState();
+  useEffect(() => setTyped(undefined), [kept]); // undone, or changed elsewhere
+  const keep = ({ target: { value } }) => {
+    const number = read(value);
+    setTyped(number === null ? value : undefined);
+    if (number !== null && number !== kept) setValue(number);
+  };
+  const isWrong = typed !== undefined && read(typed) === null;
+  const words = whole ? "Write a whole number from {min} to {max}. Until then {value} holds." : "Write a number, for example 7. Until then {value} holds.";
+  const input = { id: name, name: id, class: "bio-properties-panel-input", autocomplete: "off", value: typed ?? kept, onInput: ({ target }) => setTyped(target.value), onChange: keep };
+  return jsxs("div", {
+    class: `bio-properties-panel-entry${isWrong ? " has-error" : ""}`,
+    "data-entry-id": id,
+    children: [
+      jsx("label", { for: name, class: "bio-properties-panel-label", children: label }, "label"),
+      jsx("input", { ...input, "aria-invalid": isWrong, "aria-describedby": isWrong ? `${name}-wrong` : undefined }, "input"),
+      isWrong && wrongAt(name, translate(words, { min: String(min), max: String(max), value: kept || "–" })),
+    ],
+  });
+}

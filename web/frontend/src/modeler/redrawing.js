@@ -1,0 +1,135 @@
+// Remedies that draw: each leaves a diagram in which every way begins and ends, and is one step of undo.
+import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
+
+const GAP = 110;
+const isFlow = (line) => is(line, "bpmn:SequenceFlow");
+const flowsOut = (shape) => (shape.outgoing ?? []).filter(isFlow);
+const flowsIn = (shape) => (shape.incoming ?? []).filter(isFlow);
+const definitionOf = (shape) => getBusinessObject(shape).get("eventDefinitions")?.[0];
+const isOutside = (shape) => getBusinessObject(shape).get("triggeredByEvent") || getBusinessObject(shape).get("isForCompensation");
+const has = (shape, type) => is(definitionOf(shape), type);
+const stepsIn = (scope) => (scope.children ?? []).filter((shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget);
+const middle = ({ x, y, width, height }) => ({ x: x + width / 2, y: y + height / 2 });
+const far = (one, other) => Math.hypot(middle(one).x - middle(other).x, middle(one).y - middle(other).y);
+const mustGoOn = (shape) =>
+  !is(shape, "bpmn:EndEvent") && !isOutside(shape) && !is(shape.parent, "bpmn:AdHocSubProcess") && !(shape.host && has(shape, "bpmn:CompensateEventDefinition")) && !(is(shape, "bpmn:IntermediateThrowEvent") && has(shape, "bpmn:LinkEventDefinition"));
+const stops = (shape) => mustGoOn(shape) && !flowsOut(shape).length;
+
+/** Make `{ whole(change), draw, partners }`: what wraps a change, the remedies by name, and the steps that a line may join. */
+export function redrawer(modeler) {
+  const get = (name) => modeler.get(name);
+  const modeling = get("modeling");
+  const all = () => get("elementRegistry").filter((shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget && shape.parent);
+  const made = (type, eventDefinitionType) => get("elementFactory").createShape({ type, ...(eventDefinitionType && { eventDefinitionType }) });
+  const connect = (source, target) => modeling.connect(source, target, { type: "bpmn:SequenceFlow" });
+  const replace = (shape, type, more) => get("bpmnReplace").replaceElement(shape, { type, ...more });
+  const inside = (scope) => get("elementRegistry").get(`${scope.id}_plane`) ?? scope;
+  const append = (shape, next) => get("autoPlace").append(shape, next, { connection: { type: "bpmn:SequenceFlow" } });
+  const end = (shape) => append(shape, made("bpmn:EndEvent"));
+  const leadTo = (flow, target) => modeling.reconnectEnd(flow, target, middle(target));
+
+  // Puts a shape into a process or sub-process: before what is there, or at its left edge.
+  function put(scope, shape) {
+    const [first] = stepsIn(scope).sort((one, other) => one.x - other.x);
+    const place = first ? { x: first.x - GAP / 2 - shape.width / 2, y: middle(first).y } : scope.width ? { x: scope.x + 50 + shape.width / 2, y: middle(scope).y } : { x: 200, y: 150 };
+    return modeling.createShape(shape, place, scope);
+  }
+
+  get("commandStack").registerHandler("findings.mend", function Mend() {
+    this.preExecute = ({ change }) => {
+      const [stopped, led] = [new Set(all().filter(stops).map(({ id }) => id)), all().filter((shape) => flowsIn(shape).length)];
+      change();
+      modeling.removeElements(led.filter((shape) => shape.parent && is(shape, "bpmn:EndEvent") && !flowsIn(shape).length));
+      for (const shape of all()) if (stops(shape) && !stopped.has(shape.id)) end(shape);
+      for (const scope of new Set(all().filter((shape) => is(shape, "bpmn:StartEvent")).map(({ parent }) => parent))) {
+        if (!stepsIn(scope).some((shape) => is(shape, "bpmn:EndEvent")) && led.some((shape) => !shape.parent)) stepsIn(scope).filter(stops).forEach(end);
+      }
+    };
+  });
+
+  const draw = {
+    end,
+    ends(scope) {
+      const loose = stepsIn(inside(scope)).filter(stops);
+      if (loose.length) loose.forEach(end);
+      else draw["way out"](stepsIn(inside(scope)).find((shape) => is(shape, "bpmn:StartEvent")));
+    },
+    start(scope) {
+      const steps = stepsIn(inside(scope)).filter((shape) => !isOutside(shape) && !isAny(shape, ["bpmn:BoundaryEvent", "bpmn:StartEvent"])).sort((one, other) => one.x - other.x);
+      const starts = stepsIn(inside(scope)).filter((shape) => is(shape, "bpmn:StartEvent"));
+      if (starts.length) return starts.slice(1).forEach((start) => draw.twin(start, starts[0]));
+      const start = put(inside(scope), made("bpmn:StartEvent", getBusinessObject(scope).get("triggeredByEvent") && "bpmn:EscalationEventDefinition"));
+      const first = steps.filter((shape) => !flowsIn(shape).length);
+      for (const shape of first.length ? first : steps.slice(0, 1)) connect(start, shape);
+      return steps.some((shape) => is(shape, "bpmn:EndEvent")) || draw.ends(scope);
+    },
+    step: (scope) => put(inside(scope), made("bpmn:ManualTask")),
+    to: (shape, other) => connect(shape, other),
+    from: (shape, other) => connect(other, shape),
+    // The flow that closes the ring leads to an end instead.
+    "way out"(shape) {
+      const seen = new Set([shape]);
+      let flow = flowsOut(shape)[0];
+      while (!seen.has(flow.target) && flowsOut(flow.target).length) {
+        seen.add(flow.target);
+        flow = flowsOut(flow.target)[0];
+      }
+      const last = end(flow.source);
+      modeling.removeElements([...flowsIn(last)]);
+      leadTo(flow, last);
+    },
+    // What came along a flow into a start or boundary event goes to the step that is meant.
+    past: (flow) => (flow.target.host ?? flowsOut(flow.target)[0] ? leadTo(flow, flow.target.host ?? flowsOut(flow.target)[0].target) : modeling.removeElements([flow])),
+    onward(flow) {
+      if (flowsIn(flow.target).length > 1) modeling.removeElements([flow]);
+      else replace(flow.source, "bpmn:IntermediateThrowEvent");
+    },
+    // Of two events that say the same one stays, and what followed the other follows it.
+    twin(shape, kept) {
+      const sameAs = (one) => ["$type", "messageRef", "signalRef", "errorRef", "escalationRef"].every((name) => definitionOf(one)?.[name] === definitionOf(shape)?.[name]);
+      const beside = (one) => one !== shape && one.type === shape.type && one.host === shape.host && flowsIn(one)[0]?.source === flowsIn(shape)[0]?.source;
+      const twin = kept ?? stepsIn(shape.parent).find((one) => beside(one) && sameAs(one)) ?? stepsIn(shape.parent).find(beside);
+      if (!twin && getBusinessObject(shape.parent).get("triggeredByEvent")) return modeling.removeElements([shape.parent]);
+      const heir = twin ?? stepsIn(shape.parent).find((one) => one !== shape && (is(one, "bpmn:StartEvent") || getBusinessObject(one).get("instantiate")));
+      for (const { target } of heir ? flowsOut(shape) : []) if (!flowsOut(heir).some((flow) => flow.target === target)) connect(heir, target);
+      modeling.removeElements([...flowsIn(shape), ...flowsOut(shape)]);
+      return modeling.removeElements([shape]);
+    },
+    merge: (shape) => replace(shape, "bpmn:ExclusiveGateway"),
+    dissolve(shape) {
+      for (const flow of flowsOut(shape).length === 1 ? flowsIn(shape) : []) leadTo(flow, flowsOut(shape)[0].target);
+      modeling.removeElements([shape]);
+    },
+    // A step that undoes what the event is attached to; what it does is said next.
+    undoing(shape) {
+      modeling.removeElements([...shape.outgoing]);
+      const step = modeling.createShape(made("bpmn:ManualTask"), { x: middle(shape).x + GAP, y: middle(shape).y + GAP }, shape.parent);
+      modeling.updateProperties(step, { isForCompensation: true });
+      modeling.connect(shape, step, { type: "bpmn:Association", associationDirection: "One" });
+    },
+    cancelled(shape) {
+      const place = { x: middle(shape).x, y: shape.y + shape.height };
+      modeling.createShape(made("bpmn:BoundaryEvent", "bpmn:CancelEventDefinition"), place, shape, { attach: true });
+    },
+  };
+
+  /** List the steps to which a line can lead from a shape, or from which it can come: loose ends first, then the nearest. */
+  function partners(shape, way) {
+    const fits = (source, target) => get("bpmnRules").canConnect(source, target)?.type === "bpmn:SequenceFlow" && !flowsOut(source).some((flow) => flow.target === target);
+    const decides = (other) => isAny(other, ["bpmn:ExclusiveGateway", "bpmn:InclusiveGateway", "bpmn:EventBasedGateway"]) && flowsOut(other).length > 0;
+    const isLoose = (other) => (way === "to" ? !flowsIn(other).length : stops(other));
+    const [ahead, behind] = [reach(shape, (one) => flowsOut(one).map(({ target }) => target)), reach(shape, (one) => flowsIn(one).map(({ source }) => source))];
+    const rank = (other) => (isLoose(other) ? 0 : behind.has(other) ? 2 : 1);
+    return stepsIn(shape.parent)
+      .filter((other) => other !== shape && (way === "to" ? fits(shape, other) : fits(other, shape) && !decides(other) && !ahead.has(other)))
+      .sort((one, other) => rank(one) - rank(other) || far(one, shape) - far(other, shape));
+  }
+
+  return { draw, partners, whole: (change) => get("commandStack").execute("findings.mend", { change }) };
+}
+
+function reach(shape, next) {
+  const found = new Set([shape]);
+  for (const one of found) for (const other of next(one)) found.add(other);
+  return found;
+}
