@@ -11,15 +11,18 @@ from engine import Problem, with_layout
 from engine.validation import Known, validate
 from tests.support.broken_rules import node
 from tests.support.browser import edit_new_draft
-from tests.support.healing import ANSWERS, BESIDE, examples
+from tests.support.healing import ANSWERS, BESIDE, UNTRIED, examples
 from tests.support.web import Office
 from web.processes.gate_texts import told_all
 from web.processes.remedies import REMEDIES, with_remedies
+from workflows.definitions import ORDER, messages
 from workflows.install import rules
 from workflows.rules import DOMAIN_RULES, known_offices
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
-KNOWN = Known(processes=frozenset({"known", "consultation"}), decisions=frozenset({"known"}))
+KNOWN = Known(
+    processes=frozenset({"known", "plan", *ORDER}), decisions=frozenset({"known"}), messages=messages() | {"own"}
+)
 # Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.
 PRESS = """async ([xml, problem, answers]) => {
   const { modeler, mend } = window.saanphaenEditor;
@@ -39,12 +42,14 @@ PRESS = """async ([xml, problem, answers]) => {
     const field = id ? document.querySelector(`[data-entry-id="${id}"] :is(input, select, textarea, [contenteditable])`) : document.activeElement;
     if (!field?.closest("[data-entry-id]")) throw new Error(`no field ${id} ${[...document.querySelectorAll("[data-entry-id]")].map(({ dataset }) => dataset.entryId)}`);
     field.focus();
+    const kept = new Promise((done) => (modeler.get("eventBus").once("commandStack.changed", done), setTimeout(done, 2000)));
     if (field.tagName === "SELECT") field.value = value ?? [...field.options].find((one) => one.value && !one.selected).value;
     else if (field.isContentEditable) document.execCommand("selectAll") && document.execCommand("insertText", false, value.replace(/^=/, ""));
     else field.value = value;
     for (const name of ["input", "change"]) field.dispatchEvent(new Event(name, { bubbles: true }));
     await frames();
     field.blur();
+    await kept;
     await frames();
   }
   return (await modeler.saveXML()).xml;
@@ -66,14 +71,17 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     wrong, tried = [], set()
     for rule, element_id, data in examples():
         before = _check(office, data, of_domain=rule in DOMAIN_RULES)
-        problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
+        problem = next((one for one in before if (one.rule, one.element_id) == (rule, element_id)), None)
+        if not problem:
+            wrong.append(f"NONE {rule} {[(o.rule, o.element_id) for o in before]}")
+            continue
         with office.app.test_request_context():
             told: Any = with_remedies(told_all([problem]))[0]
         for button in filter(None, (told["button"], told["other"])):
             if button["act"] == "files" or b"BPMNShape" not in data:
                 continue  # where nothing is drawn the editor cannot be opened
             tried.add(rule)
-            answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping", "change"} else [])
+            answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
             try:
                 mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, answers])
             except Exception as error:  # noqa: BLE001 - all of them are told at once
@@ -84,5 +92,5 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
             if left := {(one.rule, one.element_id) for one in after} - others:
                 wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
 
-    print("\n".join(wrong), sorted(one for one in REMEDIES.keys() - tried if REMEDIES[one].act != "files"))
-    assert not wrong
+    assert not wrong, "\n".join(wrong)
+    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act != "files"} == UNTRIED

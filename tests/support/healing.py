@@ -6,9 +6,28 @@ from collections.abc import Iterator
 from typing import Any
 
 from engine import with_layout
-from tests.support.broken_rules import CASES, catch, node, settings, timer
+from tests.support.bpmn_xml import bpmn_file, flow, line
+from tests.support.broken_rules import (
+    CASES,
+    OTHER,
+    ROOTS,
+    XOR,
+    E,
+    S,
+    boundary,
+    catch,
+    links,
+    mid,
+    node,
+    settings,
+    timer,
+)
 
-BESIDE = {"f.form": b'{"id": "f", "type": "default", "components": []}'}
+DECISION = (
+    '<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="file" name="file" namespace="urn:d">'
+    '<decision id="d" name="d"><literalExpression><text>1</text></literalExpression></decision></definitions>'
+)
+BESIDE = {"f.form": b'{"id": "f", "type": "default", "components": []}', "d.dmn": DECISION.encode()}
 FORM = '<zeebe:formDefinition formId="f"/>'
 
 
@@ -27,28 +46,77 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_due_step", "x", settings("userTask", WHOLE + '<zeebe:taskSchedule dueDate="cycle:other"/>')),
     ("buddhist_year", "x", catch(timer("timeDate", "2570-01-01T00:00:00+07:00"))),
 ]
+X = '<bpmn:task id="x"/>'
+THROWS = (
+    '<bpmn:subProcess id="y"><bpmn:startEvent id="ys"/><bpmn:endEvent id="x"><bpmn:errorEventDefinition errorRef="{}"/></bpmn:endEvent>'
+    + line("ys", "x")
+    + "</bpmn:subProcess>"
+)
+CAUGHT = boundary("<bpmn:errorEventDefinition/>", "b", host="y") + line("b", "e")
+LANES = '<bpmn:laneSet id="ls"><bpmn:lane id="l1"><bpmn:flowNodeRef>x</bpmn:flowNodeRef></bpmn:lane><bpmn:lane id="l2"><bpmn:flowNodeRef>{}</bpmn:flowNodeRef></bpmn:lane></bpmn:laneSet>'
+POOLS = '<bpmn:collaboration id="c"><bpmn:participant id="one" processRef="p"/><bpmn:participant id="two" processRef="q"/>{}</bpmn:collaboration><bpmn:process id="q" isExecutable="true">{}</bpmn:process><bpmn:process'
+SECOND = '<bpmn:startEvent id="qs"/><bpmn:endEvent id="qe"/>' + line("qs", "qe")
+
+
+def _pools(between: str = "", second: str = SECOND) -> bytes:
+    return mid(X).replace(b"<bpmn:process", POOLS.format(between, second).encode(), 1)
+
+
+INSTEAD: list[tuple[str, str | None, bytes]] = [
+    ("bad_attribute", "x", node("task", attributes='startQuantity="0"')),
+    ("bad_attribute", "x", node("task", '<bpmn:standardLoopCharacteristics loopMaximum="0"><bpmn:loopCondition>=a</bpmn:loopCondition></bpmn:standardLoopCharacteristics>')),
+    ("way_stops", "x", bpmn_file(S + X + E + line("s", "x") + line("s", "e"))),
+    ("unreachable", "a", mid(X + '<bpmn:task id="a"/>' + line("a", "a") + line("a", "e"))),
+    ("link_name_missing", "x", links(throw="x", catch="y").replace(b' name="l"', b"", 1)),
+    ("link_dangling", "x", links(throw="x", catch="y").replace(b' name="l"', b' name="k"', 1)),
+    ("code_missing", "x", bpmn_file(S + THROWS.format("D") + E + CAUGHT + line("s", "y", "e"), roots=ROOTS)),
+]  # fmt: skip
+"""In the place of cases that have a second fault, which shows only when the first is mended."""
+MORE: list[tuple[str, str | None, bytes]] = [
+    ("no_start", "q", _pools(second="")),
+    ("no_end", "p", bpmn_file(S + X + line("s", "x"))),
+    ("error_uncaught", "x", bpmn_file(S + THROWS.format("E") + E + line("s", "y", "e"), roots=ROOTS)),
+    ("sub_process_start", "y", node("subProcess", f'<bpmn:startEvent id="y">{timer("timeDuration", "P1D")}</bpmn:startEvent><bpmn:endEvent id="z"/>' + line("y", "z"))),
+    ("event_position", "x", node("intermediateThrowEvent", timer("timeDuration", "P1D"))),
+    ("error_non_interrupting", "b", mid(X + boundary("<bpmn:errorEventDefinition/>", "b", 'cancelActivity="false"', host="x") + line("b", "e"))),
+    ("name_too_long", "x", node("task", attributes=f'name="{"n" * 3000}"')),
+    ("assumed_executable", "p", bpmn_file(S + '<bpmn:userTask id="x" c:assignee="a"/>' + E + line("s", "x", "e"), head=OTHER).replace(b'isExecutable="true"', b"")),
+    ("lane_reference", "l2", mid(LANES.format("gone") + X)),
+    ("setting_without_effect", "x", mid('<bpmn:task id="x" c:jobPriority="5"/>', head=OTHER)),
+    ("lane_twice", "l2", mid(LANES.format("x") + X)),
+    ("flow_mismatch", "x", node("task", "<bpmn:incoming>x_e</bpmn:incoming>")),
+    ("message_flow_inside", "mf", _pools('<bpmn:messageFlow id="mf" sourceRef="x" targetRef="one"/>')),
+    ("message_flow_end", "mf", _pools('<bpmn:messageFlow id="mf" sourceRef="qs" targetRef="x"/>')),
+    ("flow_between_pools", "qs_x", _pools(second=SECOND + line("qs", "x"))),
+    ("default_with_condition", "x_b", bpmn_file(XOR.replace("Gateway ", 'Gateway default="x_b" ') + flow("x", "a", "=c") + flow("x", "b", "=d") + line("a", "e") + line("b", "e"))),
+]  # fmt: skip
+UNTRIED = {
+    "duplicate_id", "missing_id", "duplicate_process", "too_many_problems", "too_many_warnings",  # of whole files
+    "assumed_condition", "named_by_id", "starts_of_one_run", "start_event_value",  # the same buttons as others
+    "required_step_gone", "required_step_avoided",  # tests/browser/test_what_approval_asks.py
+}  # fmt: skip
+"""Rules with a button of which there is no example here."""
+SCRIPT = ["script", ["scriptExpression", "=1"], ["resultVariable", "r"]]
 ANSWERS: dict[str, list[Any]] = {
-    "multiple_event": ["replace-with-timer-intermediate-catch"],
-    "cancel_outside": ["replace-with-none-end"],
-    "step_of_nobody": ["replace-with-manual-task"],
-    "case_missing": ["default"], "default_missing": ["default"], "condition_missing": ["default"],
-    "call_recursion": [None],
-    "link_name_missing": ["l"], "link_dangling": ["l"], "link_doubled": ["m"],
-    "message_name_missing": ["m"], "start_name_not_literal": ["m"], "signal_missing": ["s"],
+    "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
+    **dict.fromkeys(("case_missing", "default_missing", "condition_missing"), ["default"]),
+    "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""],
+    "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
     "buddhist_year": ["2027-01-01T00:00:00+07:00"],
-    "feel_function": ["=a"], "feel_syntax": ["=a"], "expression_expected": ["=a"], "expression_empty": ["=a"],
-    "vendor_expression": ["a"], "expression_translated": ["a"], "foreign_language": ["=a"], "mapping_target": ["a"],
-    "retries": ["๓"], "priority": ["๕๐"], "result_variable_missing": ["r"], "script_missing": ["=1"],
-    "multi_instance_source": ["=a"], "multi_instance_pair": ["=a"],
+    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language"), ["=true"]),
+    "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
+    "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],
+    "script_missing": SCRIPT, "foreign_script": SCRIPT, "multi_instance_source": ["=a"], "cardinality": ["=a"],
 }  # fmt: skip
 """By rule: what is put into the field that opens (None: another choice), `[field, value]`, or an entry of the menu."""
 
 
 def examples() -> Iterator[tuple[str, str | None, bytes]]:
     """Yield rule, element, and a diagram that is drawn."""
-    for rule, element_id, data in (*CASES, *OF_THE_DOMAIN):
+    replaced = {rule for rule, _element, _data in INSTEAD}
+    for rule, element_id, data in (*(one for one in CASES if one[0] not in replaced), *INSTEAD, *MORE, *OF_THE_DOMAIN):
         drawn = with_layout(data) if rule != "no_process" else data
         if b"nobody" in drawn:  # settings of another namespace, under a prefix that the editor needs for its own
             drawn = drawn.replace(b"zeebe:", b"other:").replace(b":zeebe=", b":other=")

@@ -34,6 +34,7 @@ class Remedy:
     of: tuple[str, ...] = ()
     at: str = ""
     part: str = ""
+    then: tuple[str, ...] = ()  # the fields of which the first that there is opens afterwards
     other: Remedy | None = None  # that is offered beside it
 
 
@@ -56,8 +57,8 @@ _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef"
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
 
 
-def _draw(name: str, *, at: str = "") -> Remedy:
-    return Remedy(Act.DRAW, (name,), at)
+def _draw(name: str, *then: str, at: str = "") -> Remedy:
+    return Remedy(Act.DRAW, (name,), at, then=then)
 
 
 def _clean(*parts: str) -> Remedy:
@@ -103,18 +104,18 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "not_executable": _mend("executable"),
     "pool_not_executed": _mend("executable"),
     # what a shape is
-    "multiple_event": _CHANGE,
-    "event_position": _CHANGE,
-    "sub_process_start": _CHANGE,
+    "multiple_event": Remedy(Act.CLEAN, part="event"),
+    "event_position": _draw("ordinary"),
+    "sub_process_start": _draw("ordinary"),
     "error_non_interrupting": _mend("interrupting"),
     "not_executed": _CLEAN,
     "data_association": _CLEAN,
     "correlation": _CLEAN,
     "resource_role": _CLEAN,
     "listener": _clean("taskListeners", "executionListeners", "taskListener", "executionListener", "eventListener"),
-    "foreign_script": _clean("script", "scriptFormat"),
+    "foreign_script": Remedy(Act.CLEAN, ("script", "scriptFormat"), then=("scriptExpression", "scriptImplementation")),
     "foreign_extension": _CLEAN,
-    "foreign_code": _CLEAN,
+    "foreign_code": Remedy(Act.CLEAN, part="name", then=("work-type",)),
     "unknown_extension": _CLEAN,
     "misplaced_setting": _CLEAN,
     "embedded_form": _clean("userTaskForm"),
@@ -124,8 +125,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "sub_process_empty": _draw("start"),
     "several_starts": _draw("twin"),
     "several_plain_starts": _draw("twin"),
-    "instantiate": _clean("instantiate"),
-    "instantiate_event": _clean("instantiate"),
+    "instantiate": _draw("begun"),
+    "instantiate_event": _draw("begun"),
     "parallel_event_gateway": _clean("eventGatewayType"),
     "ad_hoc_content": _REMOVE,
     "ad_hoc_empty": _draw("step"),
@@ -151,27 +152,27 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "default_with_condition": _mend("always", at="flow"),
     "default_not_outgoing": _clean("default"),
     "default_not_allowed": _clean("default"),
-    "event_gateway_successor": Remedy(Act.CHANGE, at="target"),
+    "event_gateway_successor": _draw("wait", "wait-kind", at="target"),
     "event_gateway_shared": _mend("own way", at="target"),
     "event_gateway_few": _draw("dissolve"),
     "event_gateway_one": _draw("dissolve"),
-    "event_gateway_mixed": _CHANGE,
-    "event_gateway_plain": Remedy(Act.CHANGE, at="target"),
+    "event_gateway_mixed": _draw("events"),
+    "event_gateway_plain": _draw("events"),
     "event_sub_process_start": _draw("start"),
     "event_sub_process_plain": _mend("plain"),
     "link_name_missing": _field("linkName"),
     "link_dangling": _field("linkName"),
-    "link_doubled": _field("linkName"),
+    "link_doubled": _draw("twin"),
     "link_flow": _FLOW,
     "event_condition_missing": _field("more-0"),
     "compensation_handler": _draw("undoing"),
     "compensation_flow": _FLOW,
     "compensation_unused": _REMOVE,
-    "compensation_target": _field("activityRef"),
-    "compensation_scope": _REMOVE,
-    "compensation_doubled": _REMOVE,
-    "compensation_of_undoing": _REMOVE,
-    "cancel_outside": _CHANGE,
+    "compensation_target": _clean("activityRef"),
+    "compensation_scope": _draw("handler"),
+    "compensation_doubled": _draw("less undoing"),
+    "compensation_of_undoing": _draw("less undoing"),
+    "cancel_outside": _draw("ordinary"),
     "cancel_uncaught": _draw("cancelled"),
     # what a step is told
     "message_missing": _MESSAGE,
@@ -180,7 +181,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "correlation_key_missing": _KEY,
     "found_by_name": _KEY,
     "start_key_unused": _KEY,
-    "start_name_not_literal": _field("message-name", "message", "signalName"),
+    "start_name_not_literal": _draw("literal", "message-name", "signalName"),
     "start_event_value": _field("message-name", "message", "signalName", "timerEventDefinitionValue", "wait-kind"),
     "starts_of_one_run": _draw("twin"),
     "duplicate_start": _draw("twin"),
@@ -189,7 +190,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "signal_missing": _field("signalName", "signalRef"),
     "code_missing": _CODE,
     "code_not_literal": _CODE,
-    "error_uncaught": _CODE,
+    "error_uncaught": _draw("caught"),
     "timer_missing": _TIME,
     "timer_syntax": _TIME,
     "timer_without_zone": _TIME,
@@ -210,18 +211,18 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "script_missing": _field("scriptExpression", "scriptImplementation"),
     "result_variable_missing": _field("result", "resultVariable"),
     "decision_missing": _field("decision"),
-    "unknown_decision": _field("decision"),
+    "unknown_decision": _draw("unbound", "decision"),
     "call_missing": _field("called-process"),
-    "unknown_process": _field("called-process"),
+    "unknown_process": _draw("unbound", "called-process"),
     "call_without_start": _field("called-process"),
     "call_recursion": _mend("calls"),
     "unknown_binding": _clean("bindingType"),
     "version_tag_missing": _clean("bindingType"),
     "version_missing": _clean("bindingType"),
     "multi_instance_source": _field("multiInstance-inputCollection"),
-    "multi_instance_pair": _field("multiInstance-inputCollection"),
+    "multi_instance_pair": Remedy(Act.CLEAN, part="one"),
     "multi_instance_both": _clean("loopCardinality"),
-    "cardinality": _clean("loopCardinality"),
+    "cardinality": Remedy(Act.CLEAN, ("loopCardinality",), then=("multiInstance-inputCollection",)),
     "loop_endless": _field("more-0"),
     "behavior_event_missing": _clean("behavior"),
     "behavior_event": _clean("behavior"),
@@ -265,6 +266,12 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
     "correlation key": ("message-key",),
 }
 """The fields of expressions by the place that a finding names; mappings have lists of their own."""
+_SETTINGS: Final = {
+    "The input element": "inputElement",
+    "The output element": "outputElement",
+    "The output collection": "outputCollection",
+}
+"""What files call the settings that findings say in words."""
 _MAPPING: Final = re.compile(r"(input|output) mapping(?: to (.*))?", re.DOTALL)
 
 
@@ -291,7 +298,7 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
             kind, target = mapping.groups()
             act, of = Act.MAPPING, (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
     elif found.part:
-        of = (facts.get(found.part, ""),)
+        of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
     if problem.file.endswith((".dmn", ".form")):
         act = Act.FILES
-    return {"act": act, "of": of, "at": facts.get(found.at) or problem.element_id}
+    return {"act": act, "of": of, "then": found.then, "at": facts.get(found.at) or problem.element_id}

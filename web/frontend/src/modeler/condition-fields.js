@@ -25,7 +25,7 @@ export const textOf = ({ owner, property }) => owner.get(property)?.get("body") 
 
 export function writeText({ modeling, bpmnFactory }, element, { owner, property }, text) {
   const present = owner.get(property);
-  if (present && text) modeling.updateModdleProperties(element, present, { body: text });
+  if (present && text) modeling.updateModdleProperties(element, present, { body: text, language: undefined });
   else modeling.updateModdleProperties(element, owner, { [property]: text ? bpmnFactory.create("bpmn:FormalExpression", { body: text }) : undefined });
 }
 

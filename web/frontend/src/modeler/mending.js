@@ -17,7 +17,8 @@ export function mender(modeler, again) {
   const update = (shape, node, properties) => get("modeling").updateModdleProperties(shape, node, properties);
   const definitions = () => modeler.getDefinitions();
 
-  const { draw, partners, whole } = redrawer(modeler);
+  const flows = () => [...inside(definitions())].filter((node) => is(node, "bpmn:SequenceFlow"));
+  const { draw, partners, whole } = redrawer(modeler, flows);
 
   const show = (shape) => {
     get("selection").select(shape === root() ? null : shape);
@@ -44,7 +45,12 @@ export function mender(modeler, again) {
       else get("modeling").removeElements([shape]);
     },
     connect: (shape, [way], _event, _id, other) => draw[way](shape, shapeOf(other)),
-    draw: (shape, [name]) => draw[name](shape),
+    draw(shape, [name], _event, id) {
+      const undrawn = shape === root() && flows().find((flow) => flow.id === id);
+      if (!undrawn) return draw[name](shape);
+      dropUndrawn(id);
+      return draw[name](draw.to(shapeOf(undrawn.sourceRef.id), shapeOf(undrawn.targetRef.id)));
+    },
     clean(shape, names, _event, id) {
       const node = getBusinessObject(shape);
       const isDone = id === node.id && (names.filter((name) => takeOwn(shape, node, local(name))).length || names.some((name) => takeInner(shape, node, local(name))));
@@ -58,7 +64,14 @@ export function mender(modeler, again) {
     first: (_shape, event) => event.target.closest("ul").querySelector("button[data-mend]:not([data-mend=first])")?.click(),
     executable: (_shape, _event, id) => {
       if (definitions().get("rootElements").some((element) => element.id === id && !is(element, "bpmn:Process"))) dropUndrawn(id);
-      for (const process of definitions().get("rootElements").filter((element) => is(element, "bpmn:Process"))) update(root(), process, { isExecutable: true });
+      const processes = definitions().get("rootElements").filter((element) => is(element, "bpmn:Process"));
+      const isEmpty = (process) => process !== getBusinessObject(root()) && !process.get("flowElements").length && processes.some((other) => other.get("flowElements").length);
+      for (const process of processes.filter((each) => !isEmpty(each))) update(root(), process, { isExecutable: true });
+      if (root().id === id && !root().children.length) draw.start(root());
+      for (const process of processes.filter((each) => isEmpty(each) && each.id === id)) {
+        if (shapeOf(id) !== root()) update(shapeOf(id), getBusinessObject(shapeOf(id)), { processRef: undefined }); // a pool that only shows whom the process talks to
+        dropUndrawn(id);
+      }
     },
     id: (shape) => get("modeling").updateProperties(shape, { id: get("moddle").ids.nextPrefixed(`${local(shape.type)}_`) }),
     ids: () => {
@@ -71,9 +84,8 @@ export function mender(modeler, again) {
       for (const lane of lanes.slice(1)) update(root(), lane, { flowNodeRef: lane.get("flowNodeRef").filter((node) => node !== getBusinessObject(shape)) });
     },
     ends: (shape) => {
-      const flows = [...inside(definitions())].filter((node) => is(node, "bpmn:SequenceFlow"));
       const node = getBusinessObject(shape);
-      update(shape, node, { incoming: flows.filter((flow) => flow.targetRef === node), outgoing: flows.filter((flow) => flow.sourceRef === node) });
+      update(shape, node, { incoming: flows().filter((flow) => flow.targetRef === node), outgoing: flows().filter((flow) => flow.sourceRef === node) });
     },
     interrupting: (shape) => get("modeling").updateProperties(shape, is(shape, "bpmn:BoundaryEvent") ? { cancelActivity: true } : { isInterrupting: true }),
     always: (shape) => get("modeling").updateProperties(shape, { conditionExpression: undefined }),
@@ -123,7 +135,7 @@ export function mender(modeler, again) {
       return true;
     }
     for (const { key, value, isMany, isReference } of valuesOf(node)) {
-      const found = isMany && !isReference && value.find((part) => part?.$type && local(part.$type) === name);
+      const found = isMany && !isReference && value.find((part) => part?.$type && [name, `${name}eventdefinition`].includes(local(part.$type)));
       if (!found && local(key) !== name) continue;
       update(shape, node, { [key]: found ? value.filter((part) => part !== found) : undefined });
       return true;
@@ -138,8 +150,10 @@ export function mender(modeler, again) {
   function mend({ button }, event, other) {
     const act = () => acts[button.act](shapeOf(button.at), button.of, event, button.at, other);
     if (ASKING.includes(button.act === "mend" ? button.of[0] : button.act)) return act();
-    whole(act);
-    return get("elementRegistry").get(button.at)?.parent && show(shapeOf(button.at));
+    let made;
+    whole(() => void (made = act()));
+    const shape = made?.parent ? made : get("elementRegistry").get(button.at);
+    return shape?.parent && (button.then?.length ? acts.field(shape, button.then) : show(shape));
   }
 
   const nameOf = (shape) => getBusinessObject(shape).get("name")?.replace(/\s+/g, " ") || get("translate")(is(shape, "bpmn:EndEvent") ? "End event" : is(shape, "bpmn:StartEvent") ? "Start event" : "Step without a name");

@@ -15,8 +15,9 @@ const mustGoOn = (shape) =>
   !is(shape, "bpmn:EndEvent") && !isOutside(shape) && !is(shape.parent, "bpmn:AdHocSubProcess") && !(shape.host && has(shape, "bpmn:CompensateEventDefinition")) && !(is(shape, "bpmn:IntermediateThrowEvent") && has(shape, "bpmn:LinkEventDefinition"));
 const stops = (shape) => mustGoOn(shape) && !flowsOut(shape).length;
 
-/** Make `{ whole(change), draw, partners }`: what wraps a change, the remedies by name, and the steps that a line may join. */
-export function redrawer(modeler) {
+/** Make `{ whole(change), draw, partners }`: what wraps a change, the remedies by name, and the steps that a line may join.
+ * `flows()` lists those of the file, drawn or not. */
+export function redrawer(modeler, flows) {
   const get = (name) => modeler.get(name);
   const modeling = get("modeling");
   const all = () => get("elementRegistry").filter((shape) => is(shape, "bpmn:FlowNode") && !shape.labelTarget && shape.parent);
@@ -28,6 +29,9 @@ export function redrawer(modeler) {
   const end = (shape) => append(shape, made("bpmn:EndEvent"));
   const leadTo = (flow, target) => modeling.reconnectEnd(flow, target, middle(target));
 
+  const around = ({ parent }) => (is(parent, "bpmn:SubProcess") ? get("elementRegistry").get(getBusinessObject(parent).id) : undefined);
+  const attach = (host, type) => modeling.createShape(made("bpmn:BoundaryEvent", type), { x: middle(host).x, y: host.y + host.height }, host, { attach: true });
+
   // Puts a shape into a process or sub-process: before what is there, or at its left edge.
   function put(scope, shape) {
     const [first] = stepsIn(scope).sort((one, other) => one.x - other.x);
@@ -37,13 +41,15 @@ export function redrawer(modeler) {
 
   get("commandStack").registerHandler("findings.mend", function Mend() {
     this.preExecute = ({ change }) => {
-      const [stopped, led] = [new Set(all().filter(stops).map(({ id }) => id)), all().filter((shape) => flowsIn(shape).length)];
+      const left = new Set(flows().map(({ sourceRef }) => sourceRef?.id));
+      const stopped = new Set(all().filter((shape) => mustGoOn(shape) && !left.has(shape.id)).map(({ id }) => id));
+      const led = all().filter((shape) => flowsIn(shape).length);
+      const choosing = all().filter((shape) => is(shape, "bpmn:EventBasedGateway") && flowsOut(shape).length > 1);
       change();
+      choosing.filter((shape) => shape.parent && flowsIn(shape).length && flowsOut(shape).length === 1).forEach(draw.dissolve);
       modeling.removeElements(led.filter((shape) => shape.parent && is(shape, "bpmn:EndEvent") && !flowsIn(shape).length));
-      for (const shape of all()) if (stops(shape) && !stopped.has(shape.id)) end(shape);
-      for (const scope of new Set(all().filter((shape) => is(shape, "bpmn:StartEvent")).map(({ parent }) => parent))) {
-        if (!stepsIn(scope).some((shape) => is(shape, "bpmn:EndEvent")) && led.some((shape) => !shape.parent)) stepsIn(scope).filter(stops).forEach(end);
-      }
+      const going = new Set(flows().map(({ sourceRef }) => sourceRef?.id));
+      for (const shape of all()) if (mustGoOn(shape) && !going.has(shape.id) && !stopped.has(shape.id)) end(shape);
     };
   });
 
@@ -86,10 +92,10 @@ export function redrawer(modeler) {
     },
     // Of two events that say the same one stays, and what followed the other follows it.
     twin(shape, kept) {
-      const sameAs = (one) => ["$type", "messageRef", "signalRef", "errorRef", "escalationRef"].every((name) => definitionOf(one)?.[name] === definitionOf(shape)?.[name]);
+      const sameAs = (one) => ["$type", "name", "messageRef", "signalRef", "errorRef", "escalationRef"].every((name) => definitionOf(one)?.[name] === definitionOf(shape)?.[name]);
       const beside = (one) => one !== shape && one.type === shape.type && one.host === shape.host && flowsIn(one)[0]?.source === flowsIn(shape)[0]?.source;
       const twin = kept ?? stepsIn(shape.parent).find((one) => beside(one) && sameAs(one)) ?? stepsIn(shape.parent).find(beside);
-      if (!twin && getBusinessObject(shape.parent).get("triggeredByEvent")) return modeling.removeElements([shape.parent]);
+      if (!twin && getBusinessObject(shape.parent).get("triggeredByEvent")) return draw.handler(shape);
       const heir = twin ?? stepsIn(shape.parent).find((one) => one !== shape && (is(one, "bpmn:StartEvent") || getBusinessObject(one).get("instantiate")));
       for (const { target } of heir ? flowsOut(shape) : []) if (!flowsOut(heir).some((flow) => flow.target === target)) connect(heir, target);
       modeling.removeElements([...flowsIn(shape), ...flowsOut(shape)]);
@@ -107,9 +113,54 @@ export function redrawer(modeler) {
       modeling.updateProperties(step, { isForCompensation: true });
       modeling.connect(shape, step, { type: "bpmn:Association", associationDirection: "One" });
     },
-    cancelled(shape) {
-      const place = { x: middle(shape).x, y: shape.y + shape.height };
-      modeling.createShape(made("bpmn:BoundaryEvent", "bpmn:CancelEventDefinition"), place, shape, { attach: true });
+    // One way to undo stays; a step that only undid something goes with its line.
+    "less undoing"(shape) {
+      const steps = shape.host ? shape.outgoing.map(({ target }) => target) : [];
+      const unused = (steps.length > 1 ? steps.slice(1) : steps).filter(({ incoming }) => incoming.length === 1);
+      modeling.removeElements(steps.length > 1 ? [...shape.outgoing.slice(1), ...unused] : [shape, ...unused]);
+    },
+    handler: (shape) => modeling.removeElements([around(shape) ?? shape]),
+    cancelled: (shape) => attach(shape, "bpmn:CancelEventDefinition"),
+    caught: (shape) => (around(shape) && !isOutside(around(shape)) ? attach(around(shape), "bpmn:ErrorEventDefinition") : draw.ordinary(shape)),
+    // The nearest kind of event that may stand here.
+    ordinary(shape) {
+      if (shape.host) return replace(shape, shape.type, { eventDefinitionType: "bpmn:ErrorEventDefinition" });
+      if (is(shape, "bpmn:StartEvent") && isOutside(around(shape) ?? shape)) return replace(shape, shape.type, { eventDefinitionType: "bpmn:EscalationEventDefinition" });
+      return replace(shape, is(shape, "bpmn:IntermediateCatchEvent") ? "bpmn:IntermediateThrowEvent" : shape.type);
+    },
+    begun(shape) {
+      modeling.updateProperties(shape, { instantiate: undefined, ...(is(shape, "bpmn:Gateway") && { eventGatewayType: undefined }) });
+      if (flowsIn(shape).length) return;
+      const start = stepsIn(shape.parent).find((one) => is(one, "bpmn:StartEvent") && !definitionOf(one));
+      if (start) connect(start, shape);
+      else draw.start(shape.parent);
+    },
+    // Behind a gateway that waits, events receive instead of tasks.
+    events(gateway) {
+      for (const { target } of flowsOut(gateway).filter((flow) => is(flow.target, "bpmn:ReceiveTask"))) {
+        const messageRef = getBusinessObject(target).get("messageRef");
+        modeling.removeElements([...target.attachers]);
+        modeling.updateProperties(target, { extensionElements: undefined });
+        const event = replace(target, "bpmn:IntermediateCatchEvent", { eventDefinitionType: "bpmn:MessageEventDefinition" });
+        modeling.updateModdleProperties(event, definitionOf(event), { messageRef });
+      }
+    },
+    wait(target) {
+      const flow = flowsIn(target).find(({ source }) => is(source, "bpmn:EventBasedGateway"));
+      const event = append(flow.source, made("bpmn:IntermediateCatchEvent", "bpmn:TimerEventDefinition"));
+      modeling.removeElements([flow]);
+      connect(event, target);
+      return event;
+    },
+    // What is called is not among the files, so that it cannot be bound to them.
+    unbound(shape) {
+      const called = getBusinessObject(shape).get("extensionElements")?.get("values").find((one) => one.bindingType === "deployment");
+      if (called) modeling.updateModdleProperties(shape, called, { bindingType: undefined });
+    },
+    literal(shape) {
+      const holder = definitionOf(shape) ?? getBusinessObject(shape);
+      const named = holder.messageRef ?? holder.signalRef;
+      modeling.updateModdleProperties(shape, named, { name: named.name.replace(/^\s*=\s*"?|"\s*$/g, "") });
     },
   };
 

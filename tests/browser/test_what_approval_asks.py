@@ -1,0 +1,71 @@
+"""In real Chromium: what would strand people is mended, the law is named and confirmed, a second pair of eyes is found."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from engine import SYSTEM
+from tests.support.bpmn import process
+from tests.support.browser import flaws, look, open_editor, sign_in
+from tests.support.web import DECIDE_FORM, GOVERNOR, Office
+from tests.support.with_law import LAW, files_of, lawful
+
+pytestmark = pytest.mark.browser
+SELECT = "(id) => { const { modeler } = window.saanphaenEditor; modeler.get('selection').select(modeler.get('elementRegistry').get(id)); }"
+
+
+def test_from_a_draft_that_strands_people_to_its_approval(office: Office, address: str, desk: Page) -> None:
+    office.engine.deploy(lawful())
+    stranding = process("plan", "จัดทำแผน").start()
+    stranding.user_task("sign", name="ลงนาม", groups="governor@TH-XX", form=DECIDE_FORM["id"], due='="working-days:5"')
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่าง")
+        uow.drafts.save(draft.id, files_of(stranding, drawn=True), revision=draft.revision)
+    sign_in(desk, address, "ผู้ดูแล ระบบ")
+    open_editor(desk, address, draft.id)
+    findings = desk.locator(".finding.is-refusing")
+
+    expect(findings).to_have_count(3)
+    look(desk, "findings-of-people")
+    findings.filter(has_text="ไม่มีเส้นออก").get_by_role("button", name="ให้จบที่นี่").click()
+    findings.filter(has_text="TH-XX").get_by_role("button").click()
+    desk.locator("[data-entry-id=unit] select").select_option(GOVERNOR.partition("@")[2])
+    days = desk.locator("[data-entry-id=due-days]")
+    for typed, shown, is_wrong in (("เจ็ด", "เจ็ด", "true"), (" ๗ วัน", "7", "false")):
+        days.locator("input").fill(typed)
+        days.locator("input").blur()
+        expect(days.locator("input")).to_have_value(shown)
+        expect(days.locator("input")).to_have_attribute("aria-invalid", is_wrong)
+        look(desk, f"days-{is_wrong}")
+    desk.evaluate(SELECT, "")
+    expect(findings).to_have_text([re.compile(f"มติ.*{LAW}")])
+    expect(desk.locator("[data-save-state]")).to_contain_text("บันทึก")
+    findings.get_by_role("link", name="ระบุกฎหมายที่แก้ไข").click()
+
+    expect(desk.locator("[data-second-people]")).to_contain_text("ยังไม่มีผู้ใดอนุมัติเรื่องนี้ได้")
+    look(desk, "nobody-may-approve")
+    assert flaws(desk) == []
+    office.hire("wanida", "วนิดา พรหมมา", "system_admin@TH")
+    desk.reload()
+    expect(desk.locator("[data-second-people]")).to_contain_text("ผู้มีสิทธิอนุมัติ: วนิดา พรหมมา")
+    desk.get_by_label("กฎหมายที่แก้ไขซึ่งรองรับ").fill("พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570 มาตรา 3")
+    desk.locator("[name='v:note']").fill("ตัดขั้นมติ")
+    desk.locator("form[action$=propose] button[type=submit]").click()
+    proposal = desk.url
+    desk.context.clear_cookies()
+    sign_in(desk, address, "วนิดา พรหมมา")
+    desk.goto(proposal)
+    desk.get_by_label("ข้าพเจ้า วนิดา พรหมมา").check()
+    desk.set_viewport_size({"width": 360, "height": 740})
+    look(desk, "law-confirmed")
+    assert flaws(desk) == []
+    desk.locator("form[action$=approve] button[type=submit]").click()
+
+    expect(desk.get_by_text("ยืนยันว่ากฎหมายไม่ได้กำหนด")).to_be_visible()
+    with office.engine.reading() as read:
+        version = read.deployments.latest("plan").id
+        assert b"working-days:7" in read.deployments.xml(version)
+        assert read.deployments.process(version).elements["sign"].outgoing
