@@ -83,7 +83,7 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
             tried.add(rule)
             answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
             try:
-                mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, answers])
+                mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, list(answers)])
             except Exception as error:  # noqa: BLE001 - all of them are told at once
                 wrong.append(f"{rule} {element_id} {button['act']}: {str(error)[:420]!r}")
                 continue

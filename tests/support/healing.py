@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from engine import with_layout
@@ -97,15 +97,15 @@ UNTRIED = {
 }  # fmt: skip
 """Rules with a button of which there is no example here."""
 SCRIPT = ["script", ["scriptExpression", "=1"], ["resultVariable", "r"]]
-ANSWERS: dict[str, list[Any]] = {
+ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
-    **dict.fromkeys(("case_missing", "default_missing", "condition_missing"), ["default"]),
+    **dict.fromkeys(("case_missing", "default_missing", "condition_missing"), ("default",)),
     "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
     "buddhist_year": ["2027-01-01T00:00:00+07:00"],
-    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language"), ["=true"]),
+    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language"), ("=true",)),
     "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
     "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],
     "script_missing": SCRIPT, "foreign_script": SCRIPT, "multi_instance_source": ["=a"], "cardinality": ["=a"],

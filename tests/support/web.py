@@ -272,14 +272,21 @@ class Browser:
         return self.post(path, {**(data or {}), "effects": mark}, **options) if mark else asked
 
     def deploy(
-        self, *files: tuple[str, bytes], note: str = "ทดสอบ", version_tag: str = "", seen: int | None = None
+        self,
+        *files: tuple[str, bytes],
+        note: str = "ทดสอบ",
+        version_tag: str = "",
+        seen: int | None = None,
+        grounds: str = "",
     ) -> TestResponse:
         """Upload diagrams and forms as the page for administrators does.
 
         With `single_administrator` they are in force at once, else they wait for a second person.
         """
         token = self.client.get("/sign-in").text.split('name="csrf-token" content="')[1].split('"')[0]
-        parts = MultiDict([("v:note", note), ("v:version_tag", version_tag), ("csrf_token", token)])
+        parts = MultiDict(
+            [("v:note", note), ("v:version_tag", version_tag), ("v:grounds", grounds), ("csrf_token", token)]
+        )
         if seen is not None:
             parts.add("seen", str(seen))
         for name, data in files:

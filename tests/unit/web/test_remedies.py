@@ -34,6 +34,6 @@ def test_a_finding_names_the_field_of_the_expression_and_the_line_that_it_is_abo
     assert [(one["button"]["act"], one["button"]["of"], one["button"]["at"]) for one in found] == [  # type: ignore[index]
         ("field", ("assignmentDefinitionAssignee",), "x"),
         ("mapping", ("input", "a", "source"), "x"),
-        ("remove", (), "a_s"),
+        ("draw", ("past",), "a_s"),
         ("files", (), "d"),
     ]

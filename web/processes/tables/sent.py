@@ -108,7 +108,9 @@ def _cell(entered: str | None, text: str, before: GridColumn, now: GridColumn, k
     shown = shown_cell(text, old[0].type, is_test=is_test, words=old[1])
     if entered is None or (entered.strip() == shown and (old[0].type, old[1]) == (new[0].type, new[1])):
         return text
-    return written_cell(whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1], unit=unit_of(now, known or {}))
+    return written_cell(
+        whole(entered, LONGEST), new[0].type, is_test=is_test, words=new[1], unit=unit_of(now, known or {})
+    )
 
 
 def _said(typed: Typed, name: str, present: str) -> str:
