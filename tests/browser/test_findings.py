@@ -66,15 +66,11 @@ def _check(office: Office, data: bytes, *, of_domain: bool) -> list[Problem]:
 
 def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     edit_new_draft(desk, address, office, {"a.bpmn": with_layout(node("task")), **BESIDE})
-    desk.route("**/save", lambda route: route.abort())  # the test asks the check itself
 
     wrong, tried = [], set()
     for rule, element_id, data in examples():
         before = _check(office, data, of_domain=rule in DOMAIN_RULES)
-        problem = next((one for one in before if (one.rule, one.element_id) == (rule, element_id)), None)
-        if not problem:
-            wrong.append(f"NONE {rule} {[(o.rule, o.element_id) for o in before]}")
-            continue
+        problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
         with office.app.test_request_context():
             told: Any = with_remedies(told_all([problem]))[0]
         for button in filter(None, (told["button"], told["other"])):

@@ -3,28 +3,44 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
+from sqlalchemy import select
 
-from engine import SYSTEM
+from engine import SYSTEM, Actor
 from tests.support.bpmn import process
 from tests.support.browser import flaws, look, open_editor, sign_in
-from tests.support.web import DECIDE_FORM, GOVERNOR, Office
-from tests.support.with_law import LAW, files_of, lawful
+from tests.support.product import Product
+from tests.support.web import DECIDE_FORM, GOVERNOR
+from tests.support.with_law import FIRST, LAW, SECOND, files_of, lawful
+from workflows.organization.appointments import appoint, end_holding
+from workflows.organization.directory import names_of
+from workflows.organization.models import Holding
+from workflows.organization.roles import ADMIN
 
 pytestmark = pytest.mark.browser
 SELECT = "(id) => { const { modeler } = window.saanphaenEditor; modeler.get('selection').select(modeler.get('elementRegistry').get(id)); }"
 
 
-def test_from_a_draft_that_strands_people_to_its_approval(office: Office, address: str, desk: Page) -> None:
+@pytest.fixture
+def office(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    """The whole product instead of the small office."""
+    product = Product(sqlite_url, tmp_path)
+    yield product
+    product.close()
+
+
+def test_from_a_draft_that_strands_people_to_its_approval(office: Product, address: str, desk: Page) -> None:
     office.engine.deploy(lawful())
     stranding = process("plan", "จัดทำแผน").start()
     stranding.user_task("sign", name="ลงนาม", groups="governor@TH-XX", form=DECIDE_FORM["id"], due='="working-days:5"')
-    with office.engine.unit_of_work(SYSTEM) as uow:
+    with office.engine.unit_of_work(Actor(SECOND)) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่าง")
         uow.drafts.save(draft.id, files_of(stranding, drawn=True), revision=draft.revision)
-    sign_in(desk, address, "ผู้ดูแล ระบบ")
+    sign_in(desk, address, person=FIRST)
     open_editor(desk, address, draft.id)
     findings = desk.locator(".finding.is-refusing")
 
@@ -48,17 +64,22 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Office, addres
     expect(desk.locator("[data-second-people]")).to_contain_text("ยังไม่มีผู้ใดอนุมัติเรื่องนี้ได้")
     look(desk, "nobody-may-approve")
     assert flaws(desk) == []
-    office.hire("wanida", "วนิดา พรหมมา", "system_admin@TH")
+    third = office.holder("nesdc@TH").actor.id
+    with office.engine.unit_of_work() as uow:
+        for held in uow.session.scalars(select(Holding).where(Holding.person_id == third)).all():
+            end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
+        appoint(uow.session, third, ADMIN, start=uow.now, actor=SYSTEM, now=uow.now)
+        name = names_of(uow.session, [third])[third]
     desk.reload()
-    expect(desk.locator("[data-second-people]")).to_contain_text("ผู้มีสิทธิอนุมัติ: วนิดา พรหมมา")
+    expect(desk.locator("[data-second-people]")).to_contain_text(f"ผู้มีสิทธิอนุมัติ: {name}")
     desk.get_by_label("กฎหมายที่แก้ไขซึ่งรองรับ").fill("พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570 มาตรา 3")
     desk.locator("[name='v:note']").fill("ตัดขั้นมติ")
     desk.locator("form[action$=propose] button[type=submit]").click()
     proposal = desk.url
     desk.context.clear_cookies()
-    sign_in(desk, address, "วนิดา พรหมมา")
+    sign_in(desk, address, person=third)
     desk.goto(proposal)
-    desk.get_by_label("ข้าพเจ้า วนิดา พรหมมา").check()
+    desk.get_by_label(f"ข้าพเจ้า {name}").check()
     desk.set_viewport_size({"width": 360, "height": 740})
     look(desk, "law-confirmed")
     assert flaws(desk) == []

@@ -65,6 +65,8 @@ def _pools(between: str = "", second: str = SECOND) -> bytes:
 INSTEAD: list[tuple[str, str | None, bytes]] = [
     ("bad_attribute", "x", node("task", attributes='startQuantity="0"')),
     ("bad_attribute", "x", node("task", '<bpmn:standardLoopCharacteristics loopMaximum="0"><bpmn:loopCondition>=a</bpmn:loopCondition></bpmn:standardLoopCharacteristics>')),
+    ("pool_not_executed", "q", _pools(second="").replace(b'"q" isExecutable="true"', b'"q"')),
+    ("pool_not_executed", "q", _pools().replace(b'"q" isExecutable="true"', b'"q"')),
     ("way_stops", "x", bpmn_file(S + X + E + line("s", "x") + line("s", "e"))),
     ("unreachable", "a", mid(X + '<bpmn:task id="a"/>' + line("a", "a") + line("a", "e"))),
     ("link_name_missing", "x", links(throw="x", catch="y").replace(b' name="l"', b"", 1)),
@@ -80,7 +82,6 @@ MORE: list[tuple[str, str | None, bytes]] = [
     ("event_position", "x", node("intermediateThrowEvent", timer("timeDuration", "P1D"))),
     ("error_non_interrupting", "b", mid(X + boundary("<bpmn:errorEventDefinition/>", "b", 'cancelActivity="false"', host="x") + line("b", "e"))),
     ("name_too_long", "x", node("task", attributes=f'name="{"n" * 3000}"')),
-    ("assumed_executable", "p", bpmn_file(S + '<bpmn:userTask id="x" c:assignee="a"/>' + E + line("s", "x", "e"), head=OTHER).replace(b'isExecutable="true"', b"")),
     ("lane_reference", "l2", mid(LANES.format("gone") + X)),
     ("setting_without_effect", "x", mid('<bpmn:task id="x" c:jobPriority="5"/>', head=OTHER)),
     ("lane_twice", "l2", mid(LANES.format("x") + X)),
@@ -92,11 +93,11 @@ MORE: list[tuple[str, str | None, bytes]] = [
 ]  # fmt: skip
 UNTRIED = {
     "duplicate_id", "missing_id", "duplicate_process", "too_many_problems", "too_many_warnings",  # of whole files
-    "assumed_condition", "named_by_id", "starts_of_one_run", "start_event_value",  # the same buttons as others
+    "assumed_condition", "assumed_executable", "named_by_id", "starts_of_one_run", "start_event_value",  # the same buttons as others
     "required_step_gone", "required_step_avoided",  # tests/browser/test_what_approval_asks.py
 }  # fmt: skip
 """Rules with a button of which there is no example here."""
-SCRIPT = ["script", ["scriptExpression", "=1"], ["resultVariable", "r"]]
+SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing"), ("default",)),

@@ -54,6 +54,7 @@ _KEY: Final = _field("message-key", "message")
 _TIME: Final = _field("timerEventDefinitionValue", "wait-kind")
 _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
+_SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
 
 
@@ -113,7 +114,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "correlation": _CLEAN,
     "resource_role": _CLEAN,
     "listener": _clean("taskListeners", "executionListeners", "taskListener", "executionListener", "eventListener"),
-    "foreign_script": Remedy(Act.CLEAN, ("script", "scriptFormat"), then=("scriptExpression", "scriptImplementation")),
+    "foreign_script": _SCRIPT,
     "foreign_extension": _CLEAN,
     "foreign_code": Remedy(Act.CLEAN, part="name", then=("work-type",)),
     "unknown_extension": _CLEAN,
@@ -208,7 +209,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "decision_and_work": _clean("taskDefinition"),
     "retries": _field("taskDefinitionRetries"),
     "priority": _field("priority"),
-    "script_missing": _field("scriptExpression", "scriptImplementation"),
+    "script_missing": _SCRIPT,
     "result_variable_missing": _field("result", "resultVariable"),
     "decision_missing": _field("decision"),
     "unknown_decision": _draw("unbound", "decision"),

@@ -1,6 +1,6 @@
 // What the button beside a finding does: it opens the field, or mends what was found; every change is one step of undo.
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
-import { extensionOf } from "./extensions.js";
+import { extensionOf, writeExtension } from "./extensions.js";
 import { redrawer } from "./redrawing.js";
 
 const TURNS = 25;
@@ -61,13 +61,17 @@ export function mender(modeler, again) {
 
   const mends = {
     again,
+    script(shape) {
+      for (const name of ["script", "scriptformat"]) takeOwn(shape, getBusinessObject(shape), name);
+      if (is(shape, "bpmn:ScriptTask")) writeExtension({ modeling: get("modeling"), bpmnFactory: get("bpmnFactory") }, shape, "zeebe:Script", {});
+      else takeInner(shape, getBusinessObject(shape), "script");
+    },
     first: (_shape, event) => event.target.closest("ul").querySelector("button[data-mend]:not([data-mend=first])")?.click(),
     executable: (_shape, _event, id) => {
       if (definitions().get("rootElements").some((element) => element.id === id && !is(element, "bpmn:Process"))) dropUndrawn(id);
       const processes = definitions().get("rootElements").filter((element) => is(element, "bpmn:Process"));
       const isEmpty = (process) => process !== getBusinessObject(root()) && !process.get("flowElements").length && processes.some((other) => other.get("flowElements").length);
       for (const process of processes.filter((each) => !isEmpty(each))) update(root(), process, { isExecutable: true });
-      if (root().id === id && !root().children.length) draw.start(root());
       for (const process of processes.filter((each) => isEmpty(each) && each.id === id)) {
         if (shapeOf(id) !== root()) update(shapeOf(id), getBusinessObject(shapeOf(id)), { processRef: undefined }); // a pool that only shows whom the process talks to
         dropUndrawn(id);
