@@ -70,6 +70,7 @@ ALLOWED = {
     ): "a mail, no page: programs for mail know no style sheets",
     ("web/tasks/page.py", "raw markup"): "hidden fields: every value goes through Markup.format, which escapes",
     ("web/texts.py", "raw markup"): "messages of our own catalogue; their variables are escaped as they are filled in",
+    ("web/typed_text.py", "raw markup"): "shape of typed text: every part goes through escape or Markup.format",
     ("workflows/deadlines/outlook.py", "guessable numbers"): "a forecast, the same whenever it is asked for; no secret",
     ("workflows/deadlines/survival.py", "guessable numbers"): "draws for that forecast",
     ("workflows/files/scanning.py", "connects out"): "the virus scanner, at the address of the settings",

@@ -8,7 +8,7 @@ from typing import Any, Final
 from flask_babel import gettext as _
 
 from web.known_days import day_names
-from web.page_forms import choice_field, choices, text_field
+from web.page_forms import choice_field, choices, folded, text_field
 from web.processes.forms.document import LIST, Component, FormDocument, Part, own_part
 from web.processes.forms.kinds import label_of, name_of
 from web.processes.forms.names import spelled
@@ -33,7 +33,7 @@ def limits_field(document: FormDocument, part: Part) -> dict[str, object]:
             "validate": distance,
         },
         {"type": "checkbox", "key": "ask", "label": _("It may be right: only ask")},
-        text_field("say", _("The rule in your own words"), longest=1000, required=False),
+        folded(text_field("say", _("The rule in your own words"), longest=1000, required=False)),
     ]
     hint = _("Whoever enters another day is told the rule and the nearest day that is possible.")
     return {
