@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from flask_babel import LazyString
@@ -14,7 +14,6 @@ from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
 from web.areas import area_name
 from web.formatting import short_date
 from web.labels import label
-from web.variables import feel_text
 from workflows.organization.geography import clusters, provinces, regions
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
@@ -73,10 +72,10 @@ _KINDS: Final[dict[str, LazyString]] = {
     "child": _l("part of the plan"),
 }
 
-_LONGEST_VALUE: Final = 200
-
 Names = Mapping[str, str]
 """What each element is called."""
+Say = Callable[[Mapping[str, object]], str]
+"""Answers values in words."""
 
 
 def obstacle_words(obstacle: Obstacle, names: Names) -> str:
@@ -110,24 +109,14 @@ def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None)
     return str(_("%(step)s: %(after)s instead of %(before)s", step=step, after=new, before=old))
 
 
-def data_words(changes: Mapping[str, object], present: Mapping[str, object]) -> list[str]:
-    """Return which entries a repair changes, each beside what a run has there now."""
-    return [
-        _("%(name)s: %(after)s instead of %(before)s", name=name, after=_short(value), before=_short(present[name]))
-        if name in present
-        else _("%(name)s: %(after)s. The plan has no such entry yet.", name=name, after=_short(value))
-        for name, value in changes.items()
-    ]
-
-
-def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names) -> list[str]:
+def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, say: Say) -> list[str]:
     """Return what a repair does, a sentence a step; `places` says where its tokens stood, each a step and items."""
     return [
         _step(
             str(step.act),
             [places[token] for token in step.tokens if token in places],
             step.to,
-            step.variables,
+            say(step.variables) if step.variables else "",
             names,
             basis=step.basis,
         )
@@ -135,7 +124,7 @@ def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Nam
     ]
 
 
-def done_words(details: Mapping[str, Any], names: Names) -> str:
+def done_words(details: Mapping[str, Any], names: Names, say: Say) -> str:
     """Return what was done by a repair, as its line of history tells it."""
     steps = details.get("steps", ())
     return "; ".join(
@@ -143,7 +132,7 @@ def done_words(details: Mapping[str, Any], names: Names) -> str:
             step["act"],
             _places(step),
             step.get("to", ""),
-            step.get("variables", {}),
+            say(step.get("variables", {})),
             names,
             basis=step.get("basis", ""),
         )
@@ -170,11 +159,6 @@ def history_details(
         yield str(_("Due date")), told
 
 
-def _short(value: object) -> str:
-    text = f"“{value}”" if isinstance(value, str) else feel_text(value)
-    return text if len(text) <= _LONGEST_VALUE else f"{text[:_LONGEST_VALUE]}…"
-
-
 def _item(item: str) -> str:
     """Return what an item is called: a unit that is told by its code by its name, one without a name by its number."""
     if item.isdigit():
@@ -188,12 +172,9 @@ def _places(step: Mapping[str, Any]) -> list[Sequence[str]]:
     return [(one, *items) for one, items in zip(at, step.get("items") or [()] * len(at), strict=True)]
 
 
-def _step(
-    act: str, at: Sequence[Sequence[str]], to: str, variables: Mapping[str, object], names: Names, *, basis: str
-) -> str:
+def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Names, *, basis: str) -> str:
     here = ", ".join(dict.fromkeys(f"“{place_words(one, items, names)}”" for one, *items in at))
     there = f"“{names.get(to, to)}”"
-    data = ", ".join(f"{name} = {feel_text(value)}" for name, value in variables.items())
     said = {
         RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=here, there=there),
         RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
 from flask_babel import gettext as _
+from werkzeug.datastructures import MultiDict
 
 from web.composition import typed_feel
 from web.variables import UnreadableValue, ValueKind, Variable, read_value
@@ -27,12 +28,20 @@ class EntryError:
 class TypedRepair:
     """A repair as it was typed, with what is wrong with it."""
 
+    entry: str = ""  # the value that was picked, by its path; else one is given by name, kind and value
+    answers: Mapping[str, Sequence[str]] | None = None  # all fields of forms, as typed
+    picked: Mapping[str, object] = field(default_factory=dict)  # the variable that has the picked value
     name: str = ""
     kind: str = ValueKind.TEXT
     value: str = ""
     reason: str = ""
     read: object = None
     errors: list[EntryError] = field(default_factory=list)
+
+    @property
+    def changes(self) -> dict[str, object]:
+        """The variable that is corrected, with its new value."""
+        return dict(self.picked) or ({self.name: self.read} if self.name else {})
 
     def error_of(self, html_id: str) -> str:
         """Return what is wrong with one field."""
@@ -42,8 +51,9 @@ class TypedRepair:
         """Say what is wrong with a field."""
         self.errors.append(EntryError(html_id, message))
 
-    def take(self, form: Mapping[str, str]) -> None:
+    def take(self, form: MultiDict[str, str]) -> None:
         """Take over what was typed."""
+        self.entry, self.answers = form.get("entry", ""), form.to_dict(flat=False)
         self.name = form.get("name", "").strip()
         self.kind = form.get("kind", "")
         self.value = form.get("value", "")

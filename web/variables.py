@@ -16,9 +16,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.formatting import date_time, long_date
+from workflows.lists.dates import read_date
 from workflows.thai import BUDDHIST_ERA, whole_year
 
-_BUDDHIST_YEAR: Final = re.compile(r"^(\d\d|2[4-6]\d\d)(?=-)")
+_BUDDHIST_YEAR: Final = re.compile(r"^(\d\d|2[4-6]\d\d)(?=-\d\d-\d\d$)")
+_ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
 _SHOWN: Final = 200  # characters; longer values are folded
 
 
@@ -92,14 +95,13 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
     if kind == ValueKind.NUMBER:
         return _number(stripped)
     if kind == ValueKind.YES_NO:
-        if stripped not in ("true", "false"):
-            raise UnreadableValue(_("Write true or false."))
-        return stripped == "true"
+        if stripped.lower() not in _ANSWERS:
+            raise UnreadableValue(_("Write yes or no."))
+        return _ANSWERS[stripped.lower()]
     if kind == ValueKind.DATE:
-        try:
-            return dt.date.fromisoformat(_BUDDHIST_YEAR.sub(_common_year, stripped))
-        except ValueError as error:
-            raise UnreadableValue(_("Write the date as year-month-day of the common era: 2026-11-25.")) from error
+        if (day := read_date(_BUDDHIST_YEAR.sub(_common_year, stripped))) is None:
+            raise UnreadableValue(_("Write the date with day, month and year of the Buddhist era: 25/11/2569."))
+        return day
     return evaluate(stripped)
 
 
@@ -141,9 +143,19 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
 
 def _describe(name: str, value: object) -> Variable:
     kind, typed = _as_typed(value)
-    text = value if isinstance(value, str) else feel_text(value)
+    text = _shown(value)
     type_name = next((words for known, words in _TYPE_NAMES if isinstance(value, known)), _l("duration or other"))
     return Variable(name, str(type_name), text, len(text) > _SHOWN, kind, typed)
+
+
+def _shown(value: object) -> str:
+    if isinstance(value, bool):
+        return str(_("yes") if value else _("no"))
+    if isinstance(value, dt.datetime):
+        return date_time(value) if value.tzinfo is not None else feel_text(value)
+    if isinstance(value, dt.date):
+        return long_date(value)
+    return value if isinstance(value, str) else feel_text(value)
 
 
 def _as_typed(value: object) -> tuple[ValueKind, str]:
@@ -152,11 +164,11 @@ def _as_typed(value: object) -> tuple[ValueKind, str]:
     if isinstance(value, str):
         return ValueKind.TEXT, value
     if isinstance(value, bool):
-        return ValueKind.YES_NO, feel_text(value)
+        return ValueKind.YES_NO, _shown(value)
     if isinstance(value, int | float | Decimal):
         return ValueKind.NUMBER, feel_text(value)
     if isinstance(value, dt.date) and not isinstance(value, dt.datetime):
-        return ValueKind.DATE, value.isoformat()
+        return ValueKind.DATE, f"{value.day}/{value.month}/{value.year + BUDDHIST_ERA}"
     return ValueKind.FEEL, feel_text(value)
 
 

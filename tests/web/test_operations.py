@@ -127,8 +127,8 @@ def test_a_repair_of_something_else_leaves_the_case_open(office: Office, stuck: 
     [
         ({"value": "มาก"}, "กรอกจำนวนเป็นตัวเลข"),
         ({"value": "NaN"}, "กรอกจำนวนเป็นตัวเลข"),
-        ({"kind": "date", "value": "25/11/2569"}, "กรอกวันที่เป็นปี ค.ศ."),
-        ({"kind": "yes_no", "value": "ใช่"}, "กรอก true หรือ false"),
+        ({"kind": "date", "value": "31/11/2569"}, "กรอกวัน เดือน และปี พ.ศ."),
+        ({"kind": "yes_no", "value": "อาจจะ"}, "โปรดกรอกว่า ใช่ หรือ ไม่ใช่"),
         ({"kind": "feel", "value": "[1, "}, "เขียนไม่ถูกรูปแบบ FEEL"),
         ({"kind": "shell"}, "เลือกชนิดของค่า"),
         ({"name": ""}, "กรอกชื่อรายการข้อมูล"),

@@ -28,9 +28,10 @@ from web.composition import Reading, directory, reading, transact
 from web.diagrams import standing_of, steps_of
 from web.holders import NAMED, with_the_rest
 from web.operations.stuck import StuckLine, read_stuck, stuck_lines
+from web.processes.repair_values import RunValues
 from web.run_words import stuck_elements
 from web.typed_repairs import LONGEST_NAME, TypedRepair
-from web.variables import KIND_NAMES, described
+from web.variables import KIND_NAMES, described, feel_text
 from workflows.organization.second_person import acts_for_two
 from workflows.repairs import needs_second
 
@@ -85,7 +86,13 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
     """Set a variable of the plan, with a reason, and try again if that was asked for."""
     typed = TypedRepair()
     typed.take(request.form)
-    typed.check_entry()
+    with reading() as read:
+        run = read.incidents.get(incident_id).instance_id
+        known = RunValues.of(read, read.instances.get(run)) if run is not None else None
+        if known is None:
+            typed.check_entry()
+        else:
+            known.check(read, typed)
     typed.check_reason()
     if not typed.errors:
         with reading() as read:
@@ -97,14 +104,14 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
                 asked = ask_second_person(plan, typed.reason)
                 return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
             if instance_id is not None:
-                values, once = {typed.name: typed.read}, _once(incident_id, typed)
+                values, once = typed.changes, _once(incident_id, typed)
                 transact(
                     lambda uow: uow.instances.set_variables(
                         instance_id, values, reason=typed.reason, idempotency_key=once
                     )
                 )
         except InvalidVariables:
-            typed.refuse("value", _("This value cannot be stored: it is too large."))
+            typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
     if typed.errors:
         with reading() as read:
             return _render(read, incident_id, typed), 422
@@ -115,7 +122,8 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
             return redirect(url_for("operations.index"), code=303)
     if request.form.get("then") == "retry":
         return _retry(incident_id)
-    flash(_("“%(name)s” is repaired. Try the step again now.", name=typed.name), "done")
+    name = known.label(typed.entry or typed.name) if known is not None else typed.name
+    flash(_("“%(name)s” is repaired. Try the step again now.", name=name), "done")
     return redirect(url_for("operations.show", incident_id=incident_id), code=303)
 
 
@@ -137,7 +145,7 @@ def _retry(incident_id: int) -> Response:
 
 def _plan(incident_id: int, instance_id: str, typed: TypedRepair) -> RepairPlan:
     """Return what was typed as a repair that can wait for a second person."""
-    steps = [RepairStep(RepairAct.SET, variables={typed.name: typed.read})]
+    steps = [RepairStep(RepairAct.SET, variables=typed.changes)]
     if request.form.get("then") == "retry":
         steps.append(RepairStep(RepairAct.RETRY, incident=incident_id))
     return RepairPlan(instance_id, tuple(steps))
@@ -145,7 +153,7 @@ def _plan(incident_id: int, instance_id: str, typed: TypedRepair) -> RepairPlan:
 
 def _once(incident_id: int, typed: TypedRepair) -> str:
     """Return the key under which this repair of this case is written once, however often it is sent."""
-    said = f"{typed.name}\x00{typed.kind}\x00{typed.value}\x00{typed.reason}"
+    said = f"{feel_text(typed.changes)}\x00{typed.reason}"
     digest = hashlib.sha256(said.encode(errors="surrogatepass")).hexdigest()
     return f"repair:{incident_id}:{current_user.person_id}:{digest}"
 
@@ -188,6 +196,9 @@ def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:
     incident = read.incidents.get(incident_id)
     (line,) = stuck_lines(read, [incident])
     variables = described(line.instance.variables) if line.instance else []
+    known = RunValues.of(read, line.instance) if line.instance else None
+    if known is not None:
+        known.pick(read, typed)
     typed.fill_in(variables)
     return render_template(
         "operations/case.html",
@@ -196,6 +207,8 @@ def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:
         may_repair=line.instance is not None and line.instance.state is InstanceState.ACTIVE,
         resolved_by=_resolver(read, incident),
         variables=variables,
+        values=known.lines(read, typed) if known else (),
+        label_of=known.label if known else None,
         repair=typed,
         kinds=KIND_NAMES,
         now=read.now,

@@ -30,7 +30,7 @@ class TypedRun(TypedRepair):
     to: str = ""
     incident: int = 0
     times: dict[str, TimeChoice] = field(default_factory=dict)
-    answers: Mapping[str, Sequence[str]] | None = None  # to what a skipped step would have asked, as typed
+    usual: TimeChoice | None = None  # for every time that has no choice of its own
     said: Mapping[str, object] = field(default_factory=dict)  # what a skipped step is taken to have said
     basis: str = ""  # the law or rule by which a decision is left out
     leaves_out: bool = False  # somebody decides at the step that is skipped
@@ -41,12 +41,13 @@ class TypedRun(TypedRepair):
         typed = cls()
         typed.take(form)
         typed.act = RepairAct(form["act"]) if form.get("act") in set(RepairAct) else None
+        typed.entry = typed.entry if typed.act is RepairAct.SET else ""
         typed.tokens = tuple(dict.fromkeys(form.getlist("token")))
         typed.to = form.get("to", "")
         typed.basis = form.get("basis", "").strip()
         if typed.act is RepairAct.LEAVE_OUT:
             typed.act = RepairAct.SKIP
-        typed.answers = form.to_dict(flat=False)
+        typed.usual = TimeChoice(form["times"]) if form.get("times") in set(TimeChoice) else None
         typed.incident = min(form.get("incident", 0, type=int), _LARGEST_ID)
         typed.times = {
             name.removeprefix(TIME): TimeChoice(value)
@@ -83,7 +84,7 @@ class TypedRun(TypedRepair):
             self.refuse("token", _("Choose the step at which the plan stands."))
         if self.act in GOES_SOMEWHERE and not self.to:
             self.refuse("to", _("Choose the step where it goes on."))
-        if self.act is RepairAct.SET or (self.act is RepairAct.SKIP and self.name):
+        if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
         if self.leaves_out and not self.basis:
             self.refuse("basis", _("Write by which law or rule the plan goes on without this decision."))
@@ -120,8 +121,9 @@ class TypedRun(TypedRepair):
         return RepairPlan(instance_id, (step,), self.times, revision)
 
     def _variables(self) -> dict[str, object]:
-        named = {self.name: self.read} if self.name else {}
-        return {RepairAct.SET: named, RepairAct.SKIP: {**self.said, **named}}.get(self.act or RepairAct.END, {})
+        return {RepairAct.SET: self.changes, RepairAct.SKIP: {**self.said, **self.changes}}.get(
+            self.act or RepairAct.END, {}
+        )
 
     def seal(self, instance_id: str) -> str:
         """Return what names the repair whose preview somebody has seen."""

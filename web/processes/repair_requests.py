@@ -17,6 +17,7 @@ from web.approving import may_approve_repair
 from web.composition import Reading, composition, directory, reading, transact
 from web.for_two import ACTS, acts_alone, author, transact_for_two
 from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.repair_values import RunValues
 from web.processes.repairing import Told, preview, title_of, told
 from web.repair_words import obstacle_words, plan_words
 from web.run_words import element_names
@@ -190,4 +191,8 @@ def _names(read: Reading, asked: RepairRequested) -> Mapping[str, str]:
 
 def _line(read: Reading, asked: RepairRequested) -> RequestLine:
     title = title_of(read, read.instances.get(asked.instance_id))
-    return RequestLine(as_it_stands(read, asked), title, plan_words(asked.plan, asked.places, _names(read, asked)))
+
+    def say(values: Mapping[str, object]) -> str:
+        return RunValues.of(read, read.instances.get(asked.instance_id)).said(values)
+
+    return RequestLine(as_it_stands(read, asked), title, plan_words(asked.plan, asked.places, _names(read, asked), say))

@@ -36,10 +36,11 @@ from web.holders import holders_of
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.migrating import Pick
 from web.processes.migration_words import CHOICES, told_times
-from web.processes.repair_form import TIME, TypedRun
+from web.processes.repair_form import ENDS_SOMETHING, TIME, TypedRun
+from web.processes.repair_values import RunValues, ValueLine
 from web.processes.told_data import told_data, words_in
 from web.processes.unsaid import Unsaid, unsaid_at
-from web.repair_words import ACTS, data_words, obstacle_words, place_words, waiting_words
+from web.repair_words import ACTS, obstacle_words, place_words, waiting_words
 from web.repeats import was_done
 from web.run_words import element_names, picked_names, stuck_elements, trouble_of
 from web.variables import KIND_NAMES, Variable, described
@@ -85,6 +86,7 @@ class RepairPage:
     standing: Standing
     incidents: Sequence[tuple[Incident, str]]
     variables: Sequence[Variable]
+    values: Sequence[ValueLine]
     times: Sequence[Pick]
     told: Told | None
     revision: int
@@ -102,7 +104,10 @@ def repair(instance_id: str) -> str:
         typed = TypedRun(act=RepairAct.RETRY if stuck else None, incident=stuck)
         if earlier is not None:
             tokens = read.instances.tokens(instance_id)
-            typed = TypedRun.again(request_of(read.session, earlier), tokens)
+            asked = request_of(read.session, earlier)
+            typed = TypedRun.again(asked, tokens)
+            if typed.act is RepairAct.SET:
+                RunValues.of(read, read.instances.get(instance_id)).pick(read, typed, asked.plan.steps[0].variables)
             typed.look_at(tokens, _decided(read, instance_id))
         if typed.said:
             known = {name for one in _unsaid(read, instance_id, typed).values() for name in one.names}
@@ -119,10 +124,15 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     with reading() as read:
         typed.look_at(read.instances.tokens(instance_id), _decided(read, instance_id))
         typed.check()
+        if typed.act is RepairAct.SET:
+            RunValues.of(read, read.instances.get(instance_id)).check(read, typed)
         typed.answer(_unsaid(read, instance_id, typed, only_chosen=True))
         if typed.errors:
             return _show(read, instance_id, typed), 422
-        plan = typed.plan(instance_id, request.form.get("revision", type=int))
+    if typed.usual is not None and typed.act in ENDS_SOMETHING:
+        typed.times |= dict.fromkeys(_undecided(preview(typed.plan(instance_id))), typed.usual)
+    plan = typed.plan(instance_id, request.form.get("revision", type=int))
+    with reading() as read:
         asks = needs_second(read.session, plan)
     if acts:
         typed.check_reason()
@@ -174,12 +184,15 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
 
 def _data(read: Reading, run: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:
     """Return which data a step of a repair changes; what a skipped step would have said in the words of its form."""
-    if step.act is not RepairAct.SKIP or not step.variables:
-        return data_words(step.variables, run.variables)
+    if not step.variables:
+        return []
+    values = RunValues.of(read, run)
+    if step.act is not RepairAct.SKIP:
+        return values.changes(step.variables)
     skipped = next((one.element_id for one in verdict.ended), None)
     known = told_data(step.variables, words_in(read.deployments.bundle(run.definition_id)).asked_at(skipped))
     rest = {one.name: step.variables[one.name] for one in known.rest}
-    return [*(f"{line.label}: {', '.join(line.texts)}" for line in known.lines), *data_words(rest, run.variables)]
+    return [*(f"{line.label}: {', '.join(line.texts)}" for line in known.lines), *values.changes(rest)]
 
 
 def _groups(waiting: Waiting) -> Sequence[str]:
@@ -240,6 +253,7 @@ def _show(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdi
         standing=standing_of(read, instance_id, late=stuck_elements(incidents)),
         incidents=_failed(read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN), incidents, tokens, names),
         variables=described(found.variables),
+        values=RunValues.of(read, found).lines(read, typed),
         times=_times(typed, verdict, names),
         told=told(read, typed.plan(instance_id), verdict) if verdict is not None else None,
         revision=verdict.revision if verdict is not None else 0,
@@ -254,6 +268,7 @@ def _show(read: Reading, instance_id: str, typed: TypedRun, verdict: RepairVerdi
         typed=typed,
         acts=ACTS,
         kinds=KIND_NAMES,
+        time_choices=CHOICES,
         seen=seen,
         now=read.now,
         legal_bases=legal_bases(),
@@ -317,11 +332,14 @@ def _decided(read: Reading, instance_id: str) -> frozenset[str]:
     return BodiesDecide().tasks(read.deployments.process(read.instances.get(instance_id).definition_id))
 
 
+def _undecided(verdict: RepairVerdict) -> list[str]:
+    return [one.element_id for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED]
+
+
 def _times(typed: TypedRun, verdict: RepairVerdict | None, names: Mapping[str, str]) -> list[Pick]:
     """Return the times that would begin anew, each with what may become of it."""
     asked = dict.fromkeys(typed.times)
     if verdict is not None:
-        undecided = [one.element_id for one in verdict.obstacles if one.code is ObstacleCode.TIME_UNDECIDED]
-        asked = dict.fromkeys([*(one for one in asked if one in names), *undecided])
+        asked = dict.fromkeys([*(one for one in asked if one in names), *_undecided(verdict)])
     options = {str(choice): words for choice, words in CHOICES.items()}
     return [Pick(f"{TIME}{one}", names[one], str(typed.times.get(one, "")), options) for one in asked if one in names]

@@ -17,6 +17,7 @@ from web.composition import Reading, directory
 from web.formatting import date_time
 from web.names_then import NamesThen
 from web.processes.known_values import KnownValues
+from web.processes.repair_values import RunValues
 from web.processes.told_data import ToldData, ToldLine, told_data
 from web.repair_words import done_words, history_details
 from web.run_words import KINDS
@@ -99,7 +100,7 @@ def run_history(
 
 def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS)
-    about = _BY_HAND[entry.kind](entry.details, known.steps) if entry.kind in _BY_HAND else _place(entry, known)
+    about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
     step = known.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
@@ -147,12 +148,16 @@ def _texts(value: object) -> list[str]:
     return [one for one in (value if isinstance(value, list | tuple) else [value]) if isinstance(one, str)]
 
 
-def _versions(details: Mapping[str, Any], _names: Mapping[str, str]) -> str:
+def _repaired(details: Mapping[str, Any], known: _Known) -> str:
+    return done_words(details, known.steps, RunValues(known.words, {}).said)
+
+
+def _versions(details: Mapping[str, Any], _known: _Known) -> str:
     return str(_("From version %(old)s to version %(new)s", old=details.get("from"), new=details.get("to")))
 
 
-_BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], Mapping[str, str]], str]]] = {
-    "instance_repaired": done_words,
+_BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], _Known], str]]] = {
+    "instance_repaired": _repaired,
     "instance_migrated": _versions,
     "migration_undone": _versions,
 }

@@ -48,21 +48,22 @@ def told_data(variables: Mapping[str, object], asked: Iterable[KnownValue]) -> T
         lines += [
             ToldLine(known[path].label, texts)
             for path, part in parts.items()
-            if path in known and (texts := _texts(part, known[path]))
+            if path in known and (texts := in_words(part, known[path]))
         ]
         if not parts.keys() <= known.keys():
             rest[name] = value
     return ToldData(lines, described(rest))
 
 
-def _texts(value: object, known: KnownValue) -> list[str]:
+def in_words(value: object, known: KnownValue) -> list[str]:
+    """Return a value as people read it; a list has several texts, and what is empty none."""
     items = value if isinstance(value, list | tuple) else [value]
     return [text for item in items if item is not None and (text := _text(item, known))]
 
 
 def _text(value: object, known: KnownValue) -> str:
     if isinstance(value, Mapping):
-        columns = [(column.label, _texts(value.get(column.name), column)) for column in known.columns]
+        columns = [(column.label, in_words(value.get(column.name), column)) for column in known.columns]
         told = [f"{label}: {', '.join(texts)}" for label, texts in columns if texts]
         return " · ".join(told) if columns else feel_text(value)
     if isinstance(value, bool):
