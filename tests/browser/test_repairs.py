@@ -76,7 +76,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     desk.get_by_role("button", name="ดูผลที่จะเกิดขึ้น").click()
     expect(desk.locator("#preview")).to_contain_text("ตามเดิม")
     look(desk)
-    desk.get_by_label("เหตุผล").fill("แผนงานขาดข้อมูลแหล่งน้ำ")
+    desk.get_by_label("เหตุผล", exact=True).fill("แผนงานขาดข้อมูลแหล่งน้ำ")
     desk.get_by_role("button", name="ส่งขออนุมัติ").click()
     expect(desk.get_by_text("ยังไม่มีอะไรเปลี่ยนแปลง")).to_be_visible()
     assert "work_plan" not in product.open(plan)

@@ -123,7 +123,7 @@ def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, addres
     desk.get_by_label("ชื่อภาษาไทย").fill("ผู้บริหารสูงสุด")
     desk.get_by_label("เหตุผล").fill("ตามคำสั่งใหม่")
     desk.get_by_role("button", name="เปลี่ยนชื่อบทบาท").click()
-    expect(desk.get_by_role("region", name="ที่ที่ใช้บทบาทนี้")).to_contain_text("สำรวจความคิดเห็น")
+    expect(desk.get_by_role("region", name="รายการที่ใช้บทบาทนี้")).to_contain_text("สำรวจความคิดเห็น")
     desk.goto(f"{address}/processes/drafts/{draft}/edit?step=survey")
     expect(desk.get_by_label("กรณี “ต้องทบทวน”").locator("option:checked")).to_have_text("ผู้บริหารสูงสุด")
     expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")

@@ -74,7 +74,7 @@ def _place(shape: etree._Element, before: Box, after: Box) -> None:
 def _follow(line: etree._Element, source: Shift, target: Shift) -> None:
     """Move each half of a line with the step at its end; what was level or upright stays so where it can."""
     points = list(line.iterchildren("{*}waypoint"))
-    if source == target == (0, 0):
+    if not any((*source, *target)):
         return
     straight = [[name for name in "xy" if _read(one, name) == _read(two, name)] for one, two in pairwise(points)]
     for number, point in enumerate(points):
