@@ -110,15 +110,15 @@ def test_nobodys_task_is_stuck_and_reaches_whoever_can_appoint(product: Product)
             return [one.facts["position"] for one in page(read.session, FIRST) if one.kind is MessageKind.NOBODYS_TASK]
 
     product.engine.deploy(lawful(resolution=False, groups='="governor@" + unit'))
-    for unit in ("TH-XX", "TH-81", GOVERNOR.partition("@")[2]):
+    for unit in ("TH-XX", "TH-81", "TH-50"):
         product.engine.start("plan", variables={"unit": unit})
     assert sorted(map(str, told())) == ["governor@TH-81", "governor@TH-XX"]
     product.clock.advance(hours=1)
     with product.engine.unit_of_work() as uow:
-        for held in uow.session.scalars(select(Holding).where(Holding.position == GOVERNOR)):
+        for held in uow.session.scalars(select(Holding).where(Holding.position == "governor@TH-50")):
             end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
 
-    assert told()[0] == GOVERNOR
+    assert told()[0] == "governor@TH-50"
     admin = product.browser(FIRST, "system_admin@TH")
     stuck = admin.get("/operations").text
     assert (stuck.count("ไม่มีตำแหน่งนี้ในระบบ"), stuck.count("ตำแหน่งนี้ว่างอยู่")) == (1, 2)

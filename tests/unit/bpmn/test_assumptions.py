@@ -114,7 +114,8 @@ TASKS = '<bpmn:task id="a"/><bpmn:task id="b"/>'
 
 
 def split(kind: str, *flows: str) -> bytes:
-    return plain(f'{S}<bpmn:{kind} id="g"/>{TASKS}' + line("s", "g") + "".join(flows))
+    ends = '<bpmn:endEvent id="z"/>' + line("a", "z") + line("b", "z")
+    return plain(f'{S}<bpmn:{kind} id="g"/>{TASKS}' + line("s", "g") + ends + "".join(flows))
 
 
 def test_the_one_flow_without_a_condition_is_the_default_of_an_exclusive_gateway():

@@ -8,7 +8,8 @@ const MOST_DAYS = 3650;
 /** Describe a number of days; "working days" behind it is read only where these are counted. */
 export const daysField = (areWorking) => ({ label: "How many days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: areWorking ? ["days", "working days"] : ["days"] });
 
-export const wrongAt = (name, words) => jsx("div", { id: `${name}-wrong`, class: "bio-properties-panel-error", role: "alert", children: words }, "wrong");
+const inSight = (node) => node?.scrollIntoView({ block: "nearest" });
+export const wrongAt = (name, words) => jsx("div", { id: `${name}-wrong`, class: "bio-properties-panel-error", role: "alert", ref: inSight, children: words }, "wrong");
 
 /** `isOpen` lets it be left empty, or be an expression. */
 export function Figure({ id, element, label, getValue, setValue, translate, units = [], whole, min, max, isOpen }) {
@@ -25,7 +26,7 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
   };
   const isWrong = typed !== undefined && read(typed) === null;
   const words = whole ? "Write a whole number from {min} to {max}. Until then {value} holds." : "Write a number, for example 7. Until then {value} holds.";
-  const input = { id: name, name: id, class: "bio-properties-panel-input", autocomplete: "off", value: typed ?? kept, onInput: ({ target }) => setTyped(target.value), onChange: keep };
+  const input = { id: name, name: id, type: "text", class: "bio-properties-panel-input", autocomplete: "off", value: typed ?? kept, onInput: ({ target }) => setTyped(target.value), onChange: keep };
   return jsxs("div", {
     class: `bio-properties-panel-entry${isWrong ? " has-error" : ""}`,
     "data-entry-id": id,
