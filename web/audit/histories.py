@@ -44,7 +44,7 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
 
 def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
     """Return the runs of the plans, and of those of their cycles the lines that name them: the national review."""
-    keys = {}
+    keys: dict[str, str] = {}
     for _id, plan_key, cycle in read.session.execute(asked.plans()):
         keys |= {plan_key: "", cycle: json.dumps(plan_key, ensure_ascii=False) if asked.unit else ""}
     return keys

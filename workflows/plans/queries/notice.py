@@ -40,12 +40,12 @@ def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, Mee
         select(Consultation, left.scalar_subquery(), Cycle.notice_days)
         .join(Document, Document.id == Consultation.document_id)
         .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Consultation.document_id.in_(document_ids))
+        .where(Consultation.document_id.in_(document_ids), left.scalar_subquery().is_not(None))
     )
     return {
         one.id: MeetingNotice(day_of(invited_at), one.meeting_date, one.held_on, asked)
         for one, invited_at, asked in session.execute(rounds)
-        if invited_at is not None and one.meeting_date is not None
+        if one.meeting_date is not None
     }
 
 
