@@ -181,9 +181,7 @@ def set_apart(schema: FormSchema) -> FormSchema:
     """Return a form whose fields have other ids in HTML, so that it can stand on a page beside another one."""
 
     def renumbered(fields: tuple[Field, ...]) -> tuple[Field, ...]:
-        return tuple(
-            replace(field, index=field.index + _APART, children=renumbered(field.children)) for field in fields
-        )
+        return tuple(replace(one, index=one.index + _APART, children=renumbered(one.children)) for one in fields)
 
     return replace(schema, fields=renumbered(schema.fields))
 
