@@ -34,7 +34,7 @@ def result_fields(
     present: str, results: Sequence[KnownValue], roles: Sequence[Choice], known: dict[str, object]
 ) -> list[Mapping[str, object]]:
     """Return for each result a role by answer, there while that result is chosen; `known` gets what they say."""
-    fields = []
+    fields: list[Mapping[str, object]] = []
     for number, value in enumerate(results):
         chosen, shown = _chosen(value, present), only_if(f'role = "{RESULT}{value.name}"')
         if (read := read_by_result(present)) is not None and read.value == value.name:
