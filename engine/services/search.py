@@ -48,6 +48,7 @@ _T: Final = TaskRow.__table__.c
 _C: Final = TaskCandidateRow.__table__.c
 _NAMED: Final = TaskRow.__table__.alias("named")
 _MOST_DIGITS: Final = 18  # of a number that both databases hold
+_MANY_HOLDERS: Final = 500  # people and groups whose tasks are many without counting them
 _FTS: Final = table(WORDS_TABLE, column("rowid"))
 MANY: Final = 1_000
 """Subjects from which on a list asks each of its own whether it has the text, instead of all that have it."""
@@ -215,11 +216,12 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
     word, on_sqlite = named.word, connection.dialect.name == "sqlite"
     values: dict[str, object] = {"like": pattern(word), "phrase": phrase(word), "number": _number(word)}
     values |= _whose(named.people, named.groups)
+    is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
         _IN_NAMES,
         _some_subjects(on_sqlite=on_sqlite, by_phrase=_by_phrase(connection, word)),
         _some_tasks(on_sqlite=on_sqlite),
-        *([_some_held(on_sqlite=on_sqlite)] if named.people or named.groups else []),
+        *([_some_held(on_sqlite=on_sqlite)] if (named.people or named.groups) and not is_common else []),
     ]
     in_names, subjects, *tasks = (row or {} for row in first_rows(connection, *((one, values) for one in statements)))
     found = Word(
@@ -228,10 +230,10 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
         in_names=bool(in_names["found"]),
         subjects=Hits.MANY if subjects["found"] > MANY else Hits.FEW if subjects["found"] else Hits.NONE,
         in_tasks=bool(tasks[0]["found"]),
-        scattered=any(some["found"] > MANY_TASKS for some in tasks),
+        scattered=is_common or any(some["found"] > MANY_TASKS for some in tasks),
     )
     reach = {key for some in (subjects, *tasks) for key in orjson.loads(some["keys"] or "[]") if key is not None}
-    is_held = any(some["found"] for some in tasks[1:])
+    is_held = is_common or any(some["found"] for some in tasks[1:])
     return found, named, values | {"keys": subjects["keys"], "reach": _json(reach), "is_held": is_held}
 
 
