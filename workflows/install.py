@@ -23,6 +23,7 @@ from engine import (
     Ports,
 )
 from workflows.arrivals import ArrivalKeeper, Arrivals
+from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
@@ -124,7 +125,7 @@ def open_engine(
         authority=authority,
         listeners=(ClockKeeper(areas_of=areas_of, basis_of=basis_of), ArrivalKeeper(), ProposalNotices()),
         duties=(
-            LapsedTasks(authority),
+            LapsedTasks(authority, left=tell_of_vacant),
             HandedOver(authority),
             recounting(),
             Arrivals(positions=positions),

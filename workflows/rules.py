@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
-from workflows.organization.nobodys_tasks import existing
+from workflows.organization.vacancies import existing
 from workflows.organization.roles import ROLES, split_group
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
@@ -158,7 +158,7 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
         for group in _WHOLE_GROUP.findall(text)
         if split_group(group)[0] in ROLES
     ]
-    there = existing(session, (group for _element, group in named)) if named else set()
+    there = existing(session, {group for _element, group in named}) if named else set()
     return [
         UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
         for element, group in named

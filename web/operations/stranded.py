@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from web.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
 from workflows.organization.directory import filled
-from workflows.organization.nobodys_tasks import existing
+from workflows.organization.vacancies import existing
 from workflows.organization.roles import split_group
 from workflows.plans.movers import By, Mover, movers
 

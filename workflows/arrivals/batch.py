@@ -19,7 +19,7 @@ from workflows.clocks.positions import Remembered
 from workflows.notifications import Arrival, Notice, tell
 from workflows.notifications.keeping_back import take_back
 from workflows.notifications.models import ARRIVED, Notification
-from workflows.organization.nobodys_tasks import tell_of_nobodys
+from workflows.arrivals.nobodys import tell_of_nobodys
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork

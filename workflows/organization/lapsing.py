@@ -6,6 +6,7 @@ A duty of the engine. Authority ends to the moment by itself; what this adds is 
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Callable
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select, union_all
@@ -17,7 +18,6 @@ from workflows.organization.authority import Authority
 from workflows.organization.departures import let_go, successor_of
 from workflows.organization.directory import filled
 from workflows.organization.models import ENDING, Absence, ActingOrder, Holding
-from workflows.organization.nobodys_tasks import tell_of_nobodys
 from workflows.organization.units import RENAMED, hear_of_names
 
 if TYPE_CHECKING:
@@ -33,7 +33,9 @@ _EARLIEST: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAMED
 class LapsedTasks:
     """Settles holdings and acting orders that have ended (engine.Duty)."""
 
-    def __init__(self, authority: Authority) -> None:
+    def __init__(self, authority: Authority, *, left: Callable[[UnitOfWork, set[str]], None] | None = None) -> None:
+        """Args: `left` hears of the positions that somebody has left."""
+        self._left = left
         self._authority = authority
 
     def ask_when(self, session: Session) -> None:
@@ -64,16 +66,9 @@ class LapsedTasks:
             self._pass_on(uow, row, heir)
             row.settled_at = uow.now
         uow.session.flush()
-        self._tell_of_vacant(uow, {row.position for row in ended})
+        if ended and self._left is not None:
+            self._left(uow, {row.position for row in ended})
         return len(ended)
-
-    def _tell_of_vacant(self, uow: UnitOfWork, positions: set[str]) -> None:
-        """Where the last one has left a position for which tasks wait, tell whoever can appoint."""
-        from engine import TaskFilter
-
-        for position in sorted(positions - filled(uow.session, positions, uow.now)):
-            waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=BATCH)
-            tell_of_nobodys(uow.session, waiting, uow.now)
 
     def _return(self, uow: UnitOfWork, row: Holding | ActingOrder) -> None:
         """Whoever was away finds again what the substitute has not finished; while still away, another substitute."""

@@ -68,6 +68,11 @@ def count_vacancies(
     return dict(session.execute(counted.where(_is_vacant(places, at, ahead=ahead))).all())
 
 
+def existing(session: Session, groups: Collection[str]) -> set[str]:
+    """Return those of some candidate groups that are positions of the organisation."""
+    return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
+
+
 def vacant_among(session: Session, positions: Collection[str], at: dt.datetime, *, ahead: bool = False) -> set[str]:
     """Return which of these positions nobody holds or acts in."""
     vacant = select(Position.code).where(Position.code.in_(positions), _nobody_in(at, ahead=ahead))

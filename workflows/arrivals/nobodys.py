@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator
-from typing import TYPE_CHECKING
+from collections.abc import Collection, Iterable, Iterator
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -17,9 +17,12 @@ from workflows.organization.geography import province_of
 from workflows.organization.models import Position
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.titles import position_title
+from workflows.organization.vacancies import existing
 
 if TYPE_CHECKING:
-    from engine import Task
+    from engine import Task, UnitOfWork
+
+_LOOKED_AT: Final = 50
 
 
 def is_before_any_plan(task: Task) -> bool:
@@ -41,9 +44,13 @@ def tell_of_nobodys(session: Session, tasks: Iterable[Task], now: dt.datetime) -
         notify(session, list(_notices(session, waiting, now)), now=now)
 
 
-def existing(session: Session, groups: Iterable[str]) -> set[str]:
-    """Return those of some candidate groups that are positions of the organisation."""
-    return set(session.scalars(select(Position.code).where(Position.code.in_(set(groups)))))
+def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
+    """Tell of those among some positions that the last one has left while tasks wait for them."""
+    from engine import TaskFilter
+
+    for position in sorted(set(positions) - filled(uow.session, positions, uow.now)):
+        waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
+        tell_of_nobodys(uow.session, waiting, uow.now)
 
 
 def _notices(session: Session, waiting: dict[str, Task], now: dt.datetime) -> Iterator[Notice]:
