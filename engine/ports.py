@@ -169,7 +169,7 @@ class DefinitionRule(Protocol):
 class ChangeRule(Protocol):
     """A check of the host at deploy that needs what is installed: its own tables, or the version in force."""
 
-    def __call__(self, session: Session, file: str, process: Process, in_force: Process | None) -> Sequence[Problem]:
+    def __call__(self, session: Session, file: str, process: Process, in_force: Process | None, /) -> Sequence[Problem]:
         """Return what is wrong with a process of a file that is to take the place of the one in force, if any."""
         ...
 

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
-from workflows.organization.vacancies import existing
 from workflows.organization.roles import ROLES, split_group
+from workflows.organization.vacancies import existing
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE

@@ -12,8 +12,8 @@ from flask_babel import gettext as _
 from web.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
 from workflows.organization.directory import filled
-from workflows.organization.vacancies import existing
 from workflows.organization.roles import split_group
+from workflows.organization.vacancies import existing
 from workflows.plans.movers import By, Mover, movers
 
 if TYPE_CHECKING:

@@ -14,12 +14,12 @@ from engine import SYSTEM, TaskState
 from workflows.arrivals.facts import key_of, notice
 from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
+from workflows.arrivals.nobodys import tell_of_nobodys
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
 from workflows.notifications import Arrival, Notice, tell
 from workflows.notifications.keeping_back import take_back
 from workflows.notifications.models import ARRIVED, Notification
-from workflows.arrivals.nobodys import tell_of_nobodys
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork

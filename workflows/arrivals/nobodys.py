@@ -6,7 +6,6 @@ import datetime as dt
 from collections.abc import Collection, Iterable, Iterator
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
@@ -14,7 +13,6 @@ from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import appointing
 from workflows.organization.directory import filled, holders_of_any
 from workflows.organization.geography import province_of
-from workflows.organization.models import Position
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.titles import position_title
 from workflows.organization.vacancies import existing

@@ -16,7 +16,6 @@ from engine import InstanceNotActive, Prepared, TaskNotActive
 from workflows.organization.absences import hand_over, tasks_of
 from workflows.organization.authority import Authority
 from workflows.organization.departures import let_go, successor_of
-from workflows.organization.directory import filled
 from workflows.organization.models import ENDING, Absence, ActingOrder, Holding
 from workflows.organization.units import RENAMED, hear_of_names
 
