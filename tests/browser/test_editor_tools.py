@@ -56,7 +56,7 @@ def _taken(editor: Page, kind: str) -> bytes:
 
 def test_the_drawing_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
     drawing = etree.fromstring(_taken(editor, "svg"))
-    assert "มติ ก.บ.จ." in "".join(drawing.itertext())
+    assert "ยกร่างแผน" in "".join(drawing.itertext())
     assert "font/woff2" in "".join(drawing.itertext())  # the letters come along
 
     picture = _taken(editor, "png")

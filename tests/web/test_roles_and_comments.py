@@ -60,7 +60,7 @@ def test_an_answer_without_a_role_is_read_as_written_and_refused_by_the_check(te
 
 
 @pytest.mark.usefixtures("english")
-def test_no_shipped_step_strays_and_one_with_another_role_does(office: Office) -> None:
+def test_no_shipped_step_strays_and_one_with_another_role_does(admin: Browser, office: Office) -> None:
     names = ("provincial-plan", "cluster-plan", "planning-cycle", "consultation")
     key, _address = _draft(office, {name: one for each in names for name, one in bundle(each).items()})
     steps = DiagramSteps(bundle("provincial-plan")["provincial-plan.bpmn"])
@@ -77,6 +77,8 @@ def test_no_shipped_step_strays_and_one_with_another_role_does(office: Office) -
         ]
 
     assert found == [[], ["survey"]]
+    _key, draft = _draft(office, {"provincial-plan.bpmn": steps.written()})
+    assert "แต่ผู้รับผิดชอบคือ ผู้ว่าราชการจังหวัด" in admin.get(f"{draft}/steps").text
 
 
 def test_a_renamed_role_is_called_so_at_positions_tasks_and_lanes(drafting: Product) -> None:

@@ -18,6 +18,7 @@ from web.processes.diagrams import diagrams_in
 from web.processes.editing import changed_by, chosen_diagram
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.known_values import KnownValue, KnownValues, known_in
+from web.processes.lanes import lanes_of
 from web.processes.pieces import EVENTS, READY, STEPS
 from web.processes.result_roles import results_in
 from web.processes.step_form import open_form, submit_form
@@ -74,7 +75,8 @@ class StepsPage:
     def listed(self, refused: str = "") -> str:
         """Return the list."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
-        return render_template("processes/steps.html", page=self, can_undo=can_undo, refused=refused)
+        strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
+        return render_template("processes/steps.html", page=self, strays=strays, can_undo=can_undo, refused=refused)
 
     def shown(
         self, line: StepLine, *, form: BoundForm | None = None, refused: str = "", sent: Mapping[str, str] | None = None
