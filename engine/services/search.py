@@ -220,8 +220,8 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
     statements = [
         _IN_NAMES,
         _some_subjects(on_sqlite=on_sqlite, by_phrase=_by_phrase(connection, word)),
-        _some_tasks(on_sqlite=on_sqlite),
-        *([_some_held(on_sqlite=on_sqlite)] if (named.people or named.groups) and not is_common else []),
+        _some_tasks(MANY_TASKS, on_sqlite=on_sqlite),
+        *([_some_held(MANY_TASKS, on_sqlite=on_sqlite)] if (named.people or named.groups) and not is_common else []),
     ]
     in_names, subjects, *tasks = (row or {} for row in first_rows(connection, *((one, values) for one in statements)))
     found = Word(
@@ -321,20 +321,20 @@ def _some_subjects(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
 
 
 @lru_cache
-def _some_tasks(*, on_sqlite: bool) -> Prepared:
+def _some_tasks(most: int, *, on_sqlite: bool) -> Prepared:
     own = _own(_LIKE, bindparam("number", type_=BigInteger())).subquery()
-    return _some(select(own.c.business_key), MANY_TASKS, on_sqlite=on_sqlite)
+    return _some(select(own.c.business_key), most, on_sqlite=on_sqlite)
 
 
 @lru_cache
-def _some_held(*, on_sqlite: bool) -> Prepared:
+def _some_held(most: int, *, on_sqlite: bool) -> Prepared:
     """Return the statement about the open tasks that some people have, or that are offered to some groups."""
     people, groups = (_each(bindparam(name, type_=Text()), on_sqlite=on_sqlite) for name in ("people", "candidates"))
     held = union_all(
         select(_T.business_key).where(TAKEN, beginning_at(_T.assignee, people)),
         select(_C.business_key).where(beginning_at(_C.candidate, groups)),
     ).subquery()
-    return _some(select(held.c.business_key), MANY_TASKS, on_sqlite=on_sqlite)
+    return _some(select(held.c.business_key), most, on_sqlite=on_sqlite)
 
 
 _LIKE: Final = bindparam("like", type_=Text())
