@@ -5,12 +5,13 @@ from __future__ import annotations
 from typing import Any
 
 import pytest
-from playwright.sync_api import Page
+from playwright.sync_api import Page, expect
 
 from engine import Problem, with_layout
 from engine.validation import Known, validate
-from tests.support.broken_rules import node
-from tests.support.browser import edit_new_draft
+from tests.support.bpmn_xml import bpmn_file, line
+from tests.support.broken_rules import E, S
+from tests.support.browser import edit_new_draft, look
 from tests.support.healing import ANSWERS, BESIDE, UNTRIED, examples
 from tests.support.web import Office
 from web.processes.gate_texts import told_all
@@ -65,7 +66,13 @@ def _check(office: Office, data: bytes, *, of_domain: bool) -> list[Problem]:
 
 
 def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
-    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(node("task")), **BESIDE})
+    apart = bpmn_file(S + '<bpmn:task id="x"/><bpmn:task id="y" name="ถัดไป"/>' + E + line("s", "x") + line("y", "e"))
+    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(apart), **BESIDE})
+    stops = desk.locator(".finding.is-refusing")
+    stops.get_by_label("ลากเส้นไปยัง").select_option(label="ถัดไป")
+    look(desk, "line-to-a-step")
+    stops.locator("[data-mend=to]").click()
+    expect(desk.locator(".finding")).to_have_count(0)  # nor does the other step begin by itself any more
 
     wrong, tried = [], set()
     for rule, element_id, data in examples():

@@ -187,6 +187,17 @@ def test_a_field_that_somebody_took_out_gives_back_what_was_typed_about_it(admin
     assert "ของฉัน" in answer.text
 
 
+def test_a_number_is_not_guessed_and_a_field_that_goes_is_not_checked(
+    admin: Browser, office: Office, draft: str
+) -> None:
+    wrong = _opened(admin, draft, "draft", "field_3") | {"v:label": "วงเงิน", "v:name": "budget", "v:least": "1,5"}
+
+    kept, taken = (admin.post(f"{draft}/form", wrong | act) for act in ({}, {"act": "take:field_3"}))
+
+    assert (kept.status_code, taken.status_code) == (422, 303)
+    assert "budget" not in [one.get("key") for one in _form(office, "draft")["components"]]
+
+
 def test_who_takes_out_an_answer_that_steps_ask_for_is_told_at_once(admin: Browser, office: Office) -> None:
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = uow.drafts.create(definitions.bundle("provincial-plan")).id

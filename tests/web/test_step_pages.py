@@ -257,6 +257,8 @@ def test_a_condition_is_clicked_together_with_the_control_that_fits_each_value(
     assert "(เมื่อไม่เข้าเงื่อนไขอื่น)" in listed
     assert "ต้องแก้ไข" not in listed
     assert kept.location.endswith(f"step={choice}")
+    gone = {"v:comparison2": "<", "v:joint": "or", "v:value2:day": "วัน", "v:gone2": "true"}  # and is not checked
+    assert _send(admin, office, address, **asked, **clause, **gone).status_code == 303
 
 
 def test_an_expression_that_cannot_be_clicked_together_is_left_alone(
