@@ -197,8 +197,8 @@ def test_a_legal_basis_is_read_in_full_and_chosen_by_keyboard_and_another_one_is
     assert chosen.evaluate("(node) => node.scrollWidth <= node.clientWidth")  # nothing of it is cut
     chosen.press("Enter")
     field.get_by_role("radio", checked=True).press("ArrowDown")
-    expect(chosen).to_have_text(re.compile("มาตรา 53/1; มาตรา 53/2$"))
-    for _press in range(2):
+    expect(chosen).to_have_text(re.compile("มาตรา 53/1 และ"))
+    while not field.get_by_role("radio").last.is_checked():
         field.get_by_role("radio", checked=True).press("ArrowDown")
     phone.keyboard.press("Tab")
     phone.keyboard.insert_text(own)

@@ -38,13 +38,13 @@ def test_a_version_is_proposed_approved_in_force_and_taken_back(
     desk.set_input_files("#files", [plan, form])
     desk.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ตัดขั้นยกร่าง")
     desk.get_by_role("button", name="ตรวจและเสนอ").click()
-    expect(desk.get_by_text("ผู้ดูแลระบบอีกคน")).to_be_visible()  # has to approve it
+    expect(desk.get_by_text("ต้องให้ผู้ดูแลระบบอีกคนอนุมัติ")).to_be_visible()  # has to approve it
     assert violations(desk) == []
     _approve(other_desk, desk.url)
     other_desk.get_by_role("link", name="จัดทำแผน, รุ่นที่ 2").click()
     other_desk.get_by_label("เพราะอะไร").fill("ขั้นยกร่างยังจำเป็น")
     other_desk.get_by_role("button", name="นำรุ่นที่ 1 กลับมาใช้").click()
-    expect(other_desk.get_by_text("ผู้ดูแลระบบอีกคน")).to_be_visible()
+    expect(other_desk.get_by_text("ต้องให้ผู้ดูแลระบบอีกคนอนุมัติ")).to_be_visible()
     _approve(desk, other_desk.url)
 
     with office.engine.reading() as read:
