@@ -104,7 +104,7 @@ def test_a_stuck_run_is_repaired_and_goes_on(office: Office, address: str, phone
     phone.get_by_role("button", name="แก้ไขและลองอีกครั้ง").click()
 
     expect(phone.get_by_text("ดำเนินการต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ")).to_be_visible()
-    expect(phone.get_by_text("ไม่มีสิ่งใดติดขัด").first).to_be_visible()
+    assert office.engine.incidents() == []
 
 
 def test_a_file_that_is_too_large_is_not_sent(office: Office, address: str, desk: Page, tmp_path: Path) -> None:

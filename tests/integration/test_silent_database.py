@@ -48,7 +48,7 @@ def test_pages_say_so_and_go_on_when_it_speaks_again(app: Flask, line: MuteLine)
     assert {answer.status_code for answer in health} == {503}
     assert health[0].json == {"status": "unavailable", "reason": "database_unreachable"}
     assert page.status_code == 503
-    assert "ฐานข้อมูลไม่ตอบ" in page.text
+    assert "ระบบฐานข้อมูลขัดข้องชั่วคราว" in page.text
     while (answer := browser.get("/healthz")).status_code == 503:
         time.sleep(0.1)
     assert answer.status_code == 200

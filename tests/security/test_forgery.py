@@ -15,7 +15,7 @@ from tests.support.walls import Walls
 from web.access_table import ROUTES, Answer, Route, Thing
 from workflows.plans.models import FileRead
 
-MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office")
+MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor")
 SIGNED_OTHERWISE: Final = {"own_addresses.line_events"}
 """Sent by machines, which have no session: each request is signed (tests/web/test_own_addresses.py)."""
 

@@ -50,6 +50,8 @@ ALLOWED = {
         "raw markup",
     ): "cells of the heat map: every value goes through Markup.format, which escapes",
     ("web/frontend/build.py", "starts programs"): "node and npm, without a shell, while developing",
+    ("web/frontend/src/app/copied-table.js", "raw markup"): "parses what was pasted apart from the page, for its text",
+    ("web/frontend/src/modeler/comments.js", "raw markup"): "a list made by a template, which has escaped it",
     ("web/frontend/src/app/index.js", "raw markup"): "parses an answer of our own and takes its text",
     ("web/frontend/src/app/lists.js", "raw markup"): "copies a template of the page, which the server has escaped",
     ("web/frontend/src/modeler/saving.js", "raw markup"): "a comparison made by a template, which has escaped it",

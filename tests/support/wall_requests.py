@@ -88,7 +88,8 @@ AN_ORDER: Final[Mapping[str, Any]] = {
     "v:person": "wall-home-province_committee",  # of the same office
     "v:kind": "on_behalf",
     "v:number": "1/2569",
-    **{f"v:{name}:{part}": value for name in ("dated", "start") for part, value in ANOTHER_DAY.items()},
+    **{f"v:dated:{part}": value for part, value in (ANOTHER_DAY | {"day": "2"}).items()},
+    **{f"v:start:{part}": value for part, value in ANOTHER_DAY.items()},
 }
 A_NEW_PERSON: Final[Mapping[str, Any]] = {
     "v:name": "นายใหม่ มาดี",

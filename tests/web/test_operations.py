@@ -94,7 +94,7 @@ def test_repaired_and_tried_again_it_goes_on_and_the_history_keeps_who_why_and_i
 
     page = admin.get(answer.location).text
     assert "ดำเนินการต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ" in page
-    assert "ไม่มีสิ่งใดติดขัด" in page
+    assert office.engine.incidents() == []
     assert [task.name for task in office.engine.tasks(instance_id=stuck.id)] == ["อนุมัติงบประมาณ"]
     assert office.engine.instance(stuck.id).variables["budget"] == Decimal("1200.50")
     lines = {line.kind: line for line in office.engine.history(stuck.id)}

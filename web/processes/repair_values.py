@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
@@ -18,6 +18,7 @@ from web.processes.told_data import in_words, words_in
 from web.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.task_forms.schema import FormSchema
 from web.typed_repairs import EntryError, TypedRepair
+from workflows.plans.deciding import BodiesDecide
 
 Values = Mapping[str, object]
 _FIRST_NUMBER: Final = 1_000_000  # so that no field of a step has the same id on the page
@@ -55,7 +56,8 @@ class ValueLine:
 class RunValues:
     """What a run knows, in the words of its version."""
 
-    def __init__(self, words: KnownValues, present: Values) -> None:
+    def __init__(self, words: KnownValues, present: Values, of_bodies: Collection[str] = ()) -> None:
+        self._of_bodies = of_bodies  # variables that only a body writes: told, never offered
         self._known = {value.name: value for value in words.everywhere()}
         self._variables = present
         self._present = dict(self._parts(present))
@@ -63,7 +65,9 @@ class RunValues:
     @classmethod
     def of(cls, read: Reading, run: Instance) -> RunValues:
         """Return those of a run as they are now."""
-        return cls(words_in(read.deployments.bundle(run.definition_id)), run.variables)
+        said = BodiesDecide().steps(read.deployments.process(run.definition_id))
+        of_bodies = {name for names in said.values() for name in names}
+        return cls(words_in(read.deployments.bundle(run.definition_id)), run.variables, of_bodies)
 
     def label(self, path: str) -> str:
         """Return what people call a value; its name where no form has words for it."""
@@ -134,6 +138,8 @@ class RunValues:
 
     def _forms(self, read: Reading) -> Iterator[tuple[str, TaskForm]]:
         for number, path in enumerate(dict.fromkeys((*self._known, *self._present)), start=_FIRST_NUMBER):
+            if path.partition(".")[0] in self._of_bodies:
+                continue
             known, now = self._known.get(path, KnownValue(path, path)), self._present.get(path)
             kind = known.kind if known.kind in _TYPES else next((one for of, one in _KINDS if isinstance(now, of)), "")
             if kind and (known.choices or kind not in ("choice", "choices")):

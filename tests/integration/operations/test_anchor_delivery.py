@@ -252,7 +252,7 @@ def test_openssl_verifies_an_anchor_as_the_guide_says(exported: Path, tmp_path: 
     guide = (exported / "HOW-TO-VERIFY.txt").read_text("ascii")
     (public,) = exported.glob("*.pub")
     anchor = min(exported.glob("anchor-*.txt"))
-    commands = [line.strip() for line in guide.splitlines() if line.startswith("     ")]
+    commands = [line.strip() for line in guide.partition("\n1. ")[2].splitlines() if line.startswith("     ")]
     script = "\n".join(commands).replace("anchor-X.txt", str(anchor)).replace("KEY.pub", str(public))
 
     answer = subprocess.run(["sh", "-ec", script], cwd=tmp_path, capture_output=True, text=True, check=False)

@@ -126,5 +126,5 @@ def test_twice_the_diagram_is_at_most_twice_the_work(shape):
 def test_a_chain_of_ten_thousand_is_checked_whole():
     result = validate({"a.bpmn": chain(9_999)})
 
-    assert [problem.rule for problem in result.problems] == ["no_end"]
+    assert [problem.rule for problem in result.problems] == ["no_end", "way_stops"]
     assert len(result.definitions[0].processes[0].elements) == 10_000
