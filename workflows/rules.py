@@ -69,7 +69,7 @@ FORM_FIELD_TWICE: Final = Rule(
 UNKNOWN_HANDLER: Final = Rule(
     "unknown_handler",
     "Expected work that the product does, but `{handler}` is none.",
-    "Choose one of the kinds of work from the list.",
+    "Choose one of the kinds of work from the list; for a worker of your own, call it `external.{handler}`.",
 )
 UNKNOWN_DUE_STEP: Final = Rule(
     "unknown_due_step",
@@ -118,6 +118,7 @@ FIELD_TYPES = frozenset(
     }
 )
 MAX_FORM_DEPTH = 8
+OWN_WORK: Final = "external."
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _NOBODY = re.compile(r" (then null else|else null$)")
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
@@ -193,7 +194,7 @@ class KnownForms:
 
 
 class KnownHandlers:
-    """A service task's type is one that the product does."""
+    """A service task's type is one that the product does, or says that a worker of the office does it."""
 
     def __init__(self, handlers: Collection[str]) -> None:
         self._handlers = frozenset(handlers)
@@ -204,7 +205,7 @@ class KnownHandlers:
             _problem(definitions, element, UNKNOWN_HANDLER, handler=element.work.type.text)
             for element in _elements(definitions)
             if element.work is not None and not element.work.type.is_feel
-            if element.work.type.text not in self._handlers
+            if element.work.type.text not in self._handlers and not element.work.type.text.startswith(OWN_WORK)
         ]
 
 

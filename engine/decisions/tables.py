@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from itertools import chain, repeat
 from typing import TYPE_CHECKING, Final, cast
 
 from lxml import etree
@@ -26,6 +28,7 @@ if TYPE_CHECKING:
     from engine.decisions.boxed import Boxed
 
 _ANYTHING: Final = frozenset({"", "-"})
+_CAMUNDA_NAME: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
 _WITHOUT_TEXTS: Final = frozenset({Kind.NUMBER.value, Kind.BOOLEAN.value, Kind.DATE.value})
 
 
@@ -78,6 +81,7 @@ class _Table:
 def read_table(xml: etree._Element, boxed: Boxed) -> Node:
     """Read a `decisionTable`."""
     written = list(children(xml, "output"))
+    called = [column.get(_CAMUNDA_NAME) or "cellInput" for column in children(xml, "input")]
     table = _Table(
         element_id=identified(xml) or "",
         name=boxed.owner,
@@ -85,8 +89,7 @@ def read_table(xml: etree._Element, boxed: Boxed) -> Node:
         columns=tuple(_column(column, boxed) for column in children(xml, "input")),
         outputs=(outputs := _outputs(xml, written, boxed)),
         rules=tuple(
-            _rule(rule, place, boxed, len(list(children(xml, "input"))), len(outputs))
-            for place, rule in enumerate(children(xml, "rule"), start=1)
+            _rule(rule, place, boxed, called, len(outputs)) for place, rule in enumerate(children(xml, "rule"), start=1)
         ),
     )
     table = _ranked(table, xml, boxed)
@@ -183,17 +186,17 @@ def _ranked(table: _Table, xml: etree._Element, boxed: Boxed) -> _Table:
     return _Table(table.element_id, table.name, policy, table.columns, table.outputs, table.rules)
 
 
-def _rule(xml: etree._Element, place: int, boxed: Boxed, inputs: int, outputs: int) -> _Rule:
+def _rule(xml: etree._Element, place: int, boxed: Boxed, called: Sequence[str], outputs: int) -> _Rule:
     conditions, results = list(children(xml, "inputEntry")), list(children(xml, "outputEntry"))
-    for kind, expected, entries in (("input", inputs, conditions), ("output", outputs, results)):
+    for kind, expected, entries in (("input", len(called), conditions), ("output", outputs, results)):
         if len(entries) != expected:
             facts = {"kind": kind, "expected": expected, "rule": place, "size": len(entries)}
             boxed.sheet.report(rules.DECISION_ENTRIES, xml, **facts)
     return _Rule(
         id=xml.get("id"),
         tests=tuple(
-            None if (text := text_of(entry)) in _ANYTHING else boxed.tests(text, entry, f"rule {place}")
-            for entry in conditions
+            None if (text := text_of(entry)) in _ANYTHING else boxed.tests(_asking(text, name), entry, f"rule {place}")
+            for entry, name in zip(conditions, chain(called, repeat("")), strict=False)
         ),
         written=tuple(text_of(entry) for entry in conditions),
         outputs=tuple(
@@ -204,6 +207,14 @@ def _rule(xml: etree._Element, place: int, boxed: Boxed, inputs: int, outputs: i
         ),
         annotations=tuple(text_of(entry) for entry in children(xml, "annotationEntry")),
     )
+
+
+def _asking(cell: str, name: str) -> str:
+    """Return a cell with `?` where it calls its input by the name that Camunda 7 gives it."""
+    if not name or name not in cell:
+        return cell
+    texts_or_name = rf'("(?:\\.|[^"\\])*")|(?<!\w)(?<![^.]\.){re.escape(name)}(?!\w|\s*:)'
+    return re.sub(texts_or_name, lambda found: found[1] or "?", cell)
 
 
 def _check_texts(table: _Table, xml: etree._Element, boxed: Boxed) -> None:

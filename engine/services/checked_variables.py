@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 
 from engine import codec
-from engine.errors import LimitExceeded
+from engine.errors import InvalidVariables, LimitExceeded
 from engine.execution.transaction import Transaction
 
 
@@ -18,6 +18,9 @@ def checked_variables(tx: Transaction, variables: Mapping[str, object] | None) -
     """
     if not variables:
         return {}
+    given: object = variables  # programs without types hand in anything
+    if not isinstance(given, Mapping):
+        raise InvalidVariables(f"Expected variables as a mapping of names, but got {type(given).__name__}.")
     data = codec.dumps_variables(variables)
     if len(data) > tx.config.max_variables_bytes:
         raise LimitExceeded(

@@ -168,7 +168,7 @@ class Jobs:
         check(self._tx, "fetch_jobs")
         if not worker:
             raise InvalidArgument("Expected the name of the worker, but got none.")
-        until = self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
+        until = self._until(lock)
         count = bounded(self._tx, limit)
         rows = self._tx.connection.execute(_FREE, {"work": work, "now": self._tx.now, "count": count}).mappings().all()
         found = UnservedWork(self._tx).taken(rows, leaves_more=len(rows) == count)
@@ -185,7 +185,7 @@ class Jobs:
             JobNotFound: There is none with this id.
             JobNotLocked: It is finished, or another worker has it.
         """
-        until = self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
+        until = self._until(lock)
         job = self._row(job_id)
         if self._tx.connection.execute(_EXTEND, {"key": job_id, "worker": worker, "until": until}).rowcount != 1:
             raise _not_locked(job)
@@ -230,7 +230,7 @@ class Jobs:
         if retries is not None and retries < 0:
             raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
         run, job = self._lock_mine(job_id, worker, "fail_job")
-        fail_job(self._tx, run, job, Failure("job_failed", error), retries=retries, back_off=back_off)
+        fail_job(self._tx, run, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
         return self._saved(run, job_id)
 
     def throw_error(
@@ -265,6 +265,11 @@ class Jobs:
             fail_job(self._tx, run, job, Failure.of(failure), retries=0)
         return self._saved(run, job_id)
 
+    def _until(self, lock: object) -> dt.datetime:
+        if lock is not None and not isinstance(lock, dt.timedelta):
+            raise InvalidArgument(f"Expected `lock` as a timedelta, but got {type(lock).__name__}.")
+        return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
+
     def _lock_mine(self, job_id: int, worker: str, act: str) -> tuple[Run, dict[str, Any]]:
         check(self._tx, act)
         job = self._row(job_id)
@@ -290,8 +295,9 @@ class Jobs:
 
 
 def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:
+    state = f"locked by `{job['lock_owner']}`" if job["state"] == JobState.LOCKED else job["state"]
     return JobNotLocked(
-        f"Expected a job locked by this worker, but it is {job['state']}.",
+        f"Expected a job locked by this worker, but it is {state}.",
         job_id=job["id"],
         state=job["state"],
         by=job["lock_owner"],

@@ -174,7 +174,7 @@ def test_the_answer_of_the_system_is_chosen_and_given_back(admin: Browser, offic
     assert wrong.status_code == 422
     told, _fold, technical = chosen[chosen.index('id="system-title"') :].partition("ข้อมูลทางเทคนิค")
     assert "receipt" not in told, "nobody has given it a label"
-    assert re.search(r'receipt</td>.*?<span class="pre">7</span>', technical, re.DOTALL)
+    assert re.search(r'receipt</span></td>.*?<span class="pre">7</span>', technical, re.DOTALL)
     assert "ท่านเลือกเอง" in chosen
     assert "ท่านเลือกเอง" not in usual
     assert "ทดลองกระบวนการ" in trial.page("/system/nothing")

@@ -4,7 +4,16 @@ from __future__ import annotations
 
 import pytest
 
-from engine import ExpressionError, HandlerContext, RepairAct, RepairPlan, RepairStep
+from engine import (
+    ExpressionError,
+    HandlerContext,
+    InvalidArgument,
+    InvalidVariables,
+    JobNotLocked,
+    RepairAct,
+    RepairPlan,
+    RepairStep,
+)
 from tests.support.bpmn import process
 from tests.support.driver import Driver
 
@@ -96,3 +105,20 @@ def test_a_run_that_a_verb_returns_has_the_variables_that_hold(memory_driver: Dr
 
     assert run.variables == {"n": 1, "m": 2}
     assert driver.engine.suspend(run.id).variables == run.variables
+
+
+def test_slips_of_a_worker_s_author_are_told_in_words(memory_driver: Driver) -> None:
+    engine = memory_driver.engine
+    memory_driver.deploy(process("order").start().service_task("charge", "charge").end())
+    run = engine.start("order")
+    with pytest.raises(InvalidArgument, match="`lock` as a timedelta, but got int"):
+        engine.fetch_jobs("charge", lock=2)
+    (job,) = engine.fetch_jobs("charge", worker="till")
+
+    with pytest.raises(JobNotLocked, match="locked by `till`"):
+        engine.finish_job(job.id)
+    with pytest.raises(InvalidVariables, match="mapping of names, but got str"):
+        engine.finish_job(job.id, "ok", worker="till")
+    engine.fail_job(job.id, ValueError("no money"), retries=0, worker="till")
+
+    assert [one.message for one in engine.incidents(instance_id=run.id)] == ["no money"]

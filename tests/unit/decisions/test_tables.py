@@ -217,3 +217,13 @@ def test_an_input_that_nobody_gives_is_null_though_a_function_is_called_so() -> 
 
     assert answer(body, "d") == "nothing"
     assert answer(body, "d", {"count": 2}) == "many"
+
+
+@pytest.mark.parametrize(("attribute", "name"), [('c:inputVariable="x"', "x"), ("", "cellInput")])
+def test_a_cell_calls_its_input_as_camunda_does(attribute: str, name: str) -> None:
+    rules = [[f'{name} > 10 and string({name}) != "{name}"', '"high"'], [f"{name} <= 10", '"low"']]
+    logic = table(["amount"], ["band"], rules).replace(
+        "<input>", f'<input xmlns:c="http://camunda.org/schema/1.0/dmn" {attribute}>'
+    )
+
+    assert [answer(decision("d", logic), "d", {"amount": amount}) for amount in (20, 5)] == ["high", "low"]

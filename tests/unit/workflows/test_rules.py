@@ -44,6 +44,7 @@ def problems(form: object = FORM, **changes: str) -> list[tuple[str | None, str]
 def test_a_known_diagram_has_no_problems() -> None:
     assert problems() == []
     assert problems(due="cycle:draft:working-days:-5") == []
+    assert problems(work="external.reserve-budget") == []
 
 
 @pytest.mark.parametrize(
