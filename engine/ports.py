@@ -221,12 +221,14 @@ class AsksWhen(Protocol):
 
 @dataclass(frozen=True, slots=True)
 class LeftOut:
-    """A decision that a run goes on without: whose it was, why and by which rule, and who asked another for that."""
+    """A step that a run goes on without: whose it was, why and by which rule, and who asked another for that."""
 
-    instance: Instance
-    task: Task  # with what is known there
+    instance: Instance  # of a step that calls a process: the run that it has begun
+    element_id: str
+    name: str
+    tasks: tuple[Task, ...]  # that end by it, with what is known there
     reason: str  # empty while somebody only looks what would happen
-    basis: str
+    basis: str  # empty where nobody decides there and no law asks for it
     asked_by: str
     actor: Actor  # who approves it
 
@@ -241,6 +243,14 @@ class Reserved(Protocol):
 
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which somebody decides, each with the variables that only it writes."""
+        ...
+
+    def required(self, process: Process) -> Collection[str]:
+        """Return the other steps of a version that a run goes on without only by a law or rule."""
+        ...
+
+    def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
+        """Keep that a step which needs no law for that was not done."""
         ...
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:

@@ -38,6 +38,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         privacy,
         processes,
         rights,
+        signers,
         staffing,
         substitutes,
         tasks,
@@ -102,7 +103,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (*rooms, audit, rights, privacy, first_steps, health, metrics):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
-    for_two.register(app)
-    effects.register(app)
+    for part in (for_two, signers, effects):
+        part.register(app)
     enforce_access(app)
     return app

@@ -344,6 +344,18 @@ def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_
     return label(kinds, kind)
 
 
+def is_left_by_caller(reason: object) -> bool:
+    """Tell whether a called process has ended because the one that called it went on, or ended."""
+    return reason == "caller_left"
+
+
+def end_words(state: str, reason: str | None) -> str:
+    """Return how a run has ended."""
+    if is_left_by_caller(reason):
+        return str(_("This part ended early, because the main process no longer waits for it"))
+    return label(INSTANCE_STATES, state)
+
+
 def outcome_word(details: Mapping[str, object]) -> str:
     """Return the outcome of a line of history in the word that was chosen; empty where there is none."""
     outcome, words = details.get("outcome"), details.get("words")

@@ -18,7 +18,7 @@ from workflows.organization.geography import clusters, provinces, regions
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.REPEAT: (_l("Do a step again"), _l("The plan goes back to a step where it has been before.")),
-    RepairAct.SKIP: (_l("Skip a step"), _l("The step counts as done, and the plan goes on behind it.")),
+    RepairAct.SKIP: (_l("Skip a step"), _l("The plan goes on behind it, and shows who has skipped the step.")),
     RepairAct.MOVE: (_l("Move it to another step"), _l("The plan goes on at a step that you choose.")),
     RepairAct.DROP: (_l("Stop one way"), _l("The step ends and nothing follows it; what goes on beside it stays.")),
     RepairAct.SET: (_l("Correct data"), _l("One entry gets another value; whatever is stuck tries again.")),
@@ -56,8 +56,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NOTHING_TO_RETRY: _l("There is nothing left to try again."),
     ObstacleCode.IS_CALLED: _l("To end it, end the run that it is part of."),
     ObstacleCode.DECIDED_THERE: _l(
-        "What comes of “%(step)s” is said only by those who decide there. If the plan has to go on without them, skip "
-        "that step itself."
+        "A body decides at “%(step)s”, or the law asks for it. If the plan has to go on without it, skip that step "
+        "itself."
     ),
     ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
     ObstacleCode.NOT_ALONE: _l("Ending the plan goes with nothing else."),
@@ -178,7 +178,7 @@ def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Name
     said = {
         RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=here, there=there),
         RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),
-        RepairAct.SKIP: _("%(here)s counts as done", here=here),
+        RepairAct.SKIP: _("%(here)s is skipped", here=here),
         RepairAct.LEAVE_OUT: _("The plan goes on without the decision at %(here)s: %(basis)s", here=here, basis=basis),
         RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=here),
         RepairAct.SET: _("Data corrected: %(data)s", data=data),

@@ -33,6 +33,18 @@ class Ways:
         missed = (stop for stop in stops if stop != there and stop not in entered)
         return next((stop for stop in missed if there not in {*begins, *self._reach(begins, without=stop)}), None)
 
+    def gone_around(self, here: str, there: str, stops: Collection[str], entered: Collection[str]) -> str | None:
+        """Return a stop to which the run has never come and that is the first on a way between two elements.
+
+        A gateway may lead around it, but only by what its conditions say.
+        """
+        if here not in self._reach(self._begins(self._process.id), without=there):
+            return None
+        ahead = self._reach([here], without=there)
+        between = (stop for stop in stops if stop in ahead and stop not in entered and there in self._reach([stop]))
+        first = (stop for stop in between if not any(self._parts(one, here, stop) for one in stops if one != stop))
+        return next((stop for stop in first if self._ends_without(stop, there)), None)
+
     def inside(self, scope: str) -> Iterator[str]:
         """Yield all that lies in an element, however deep."""
         for element_id in self._process.children.get(scope, ()):

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from typing import Final
 
 from engine.bpmn import correspondence
 from engine.bpmn.model import ElementKind, Process
@@ -14,18 +14,11 @@ from engine.execution.migration_rows import entered
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
 from engine.migration import MigrationPlan, Obstacle, ObstacleCode
-from engine.ports import LeftOut, Reserved
+from engine.ports import Reserved
 from engine.repair import RepairAct, RepairStep
-from engine.views import Instance, Task, Token
+from engine.views import Token
 
-
-@dataclass(frozen=True, slots=True)
-class LeavingOut:
-    """Why decisions are left out in a repair, and who asked for it."""
-
-    instance: Instance
-    reason: str
-    asked_by: str
+_LEFT_OUT: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
 
 
 def expect_free(tx: Transaction, process: Process, names: Mapping[str, object]) -> None:
@@ -44,35 +37,31 @@ def in_the_way(run: Run, steps: Sequence[RepairStep]) -> Iterator[Obstacle]:
     if reserved is None:
         yield from (_obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops, ways, tokens = reserved.steps(process), Ways(process), _tokens(run)
+    stops, ways, tokens = _stops(reserved, process), Ways(process), _tokens(run)
     visited = entered(run.tx, run.id) if stops else {}
     for step in steps:
         at = [tokens[token].element_id for token in step.tokens if token in tokens]
         if step.act is RepairAct.SET and (decided := _writer(reserved, process, step.variables)):
             yield _obstacle(ObstacleCode.DECIDED_THERE, decided)
-        elif step.act is RepairAct.SKIP:
+        elif step.act in (RepairAct.SKIP, RepairAct.DROP):
             within = (one for here in at for one in (here, *ways.inside(here)) if one in stops)
             yield from (_obstacle(ObstacleCode.DECIDED_THERE, one) for one in within)
             if decided := _writer(reserved, process, step.variables):
                 yield _obstacle(ObstacleCode.DECIDED_THERE, decided)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
-            passed = (ways.passed_by(here, step.to, stops, visited) for here in at)
+            required = reserved.required(process)
+            passed = (
+                ways.passed_by(here, step.to, stops, visited) or ways.gone_around(here, step.to, required, visited)
+                for here in at
+            )
             yield from (_obstacle(ObstacleCode.DECIDED_THERE, one, step.to) for one in passed if one is not None)
         elif step.act is RepairAct.LEAVE_OUT:
-            tasks = (one for one in at if one in stops and process.elements[one].kind is ElementKind.USER_TASK)
+            tasks = (one for one in at if one in stops and process.elements[one].kind in _LEFT_OUT)
             if len(at) != 1 or not list(tasks):
                 is_over = len(at) < len(step.tokens)
                 yield _obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
             elif not step.basis.strip():
                 yield _obstacle(ObstacleCode.NO_BASIS, *at)
-
-
-def left_out(run: Run, step: RepairStep, task: Task, why: LeavingOut) -> RepairStep:
-    """Return a step that leaves a decision out with what the host lets it say; the host keeps that it was."""
-    tx = run.tx
-    assert tx.ports.reserved is not None
-    told = LeftOut(why.instance, task, why.reason, step.basis.strip(), why.asked_by, tx.actor)
-    return replace(step, variables=tx.ports.reserved.leave_out(tx.session, told, tx.now))
 
 
 def led_past(
@@ -87,7 +76,11 @@ def led_past(
     chosen = [(before, after) for before, after in steps if before != after] if reserved is not None else []
     if reserved is None or not chosen:
         return
-    stops, ways, visited = reserved.steps(new), Ways(new), {plan.elements.get(one, one) for one in entered(tx, run_id)}
+    stops, ways, visited = (
+        _stops(reserved, new),
+        Ways(new),
+        {plan.elements.get(one, one) for one in entered(tx, run_id)},
+    )
     proposed = correspondence.propose(old, new)
     for before, after in chosen:
         here = proposed.get(before)
@@ -98,6 +91,10 @@ def led_past(
             passed = before
         if passed is not None:
             yield _obstacle(ObstacleCode.DECIDED_THERE, passed, after)
+
+
+def _stops(reserved: Reserved, process: Process) -> list[str]:
+    return list(dict.fromkeys([*reserved.steps(process), *reserved.required(process)]))
 
 
 def _writer(reserved: Reserved, process: Process, names: Mapping[str, object]) -> str:

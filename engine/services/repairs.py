@@ -13,7 +13,7 @@ from engine.execution import stepper
 from engine.execution.jobs import offer_failed_work
 from engine.execution.migration_rows import Beside
 from engine.execution.repairing import REPAIRED, carry_out, items_at, only_in
-from engine.execution.reserved import LeavingOut, in_the_way, left_out
+from engine.execution.reserved import in_the_way
 from engine.execution.rows import instance_view
 from engine.execution.run import Run, lock_run
 from engine.execution.transaction import Transaction
@@ -24,6 +24,7 @@ from engine.services.checked_variables import checked_variables
 from engine.services.ids import number
 from engine.services.incidents import Incidents
 from engine.services.instances import Instances
+from engine.services.leaving_out import LeavingOut
 from engine.services.task_lists import TaskLists
 from engine.states import InstanceState
 from engine.store import InstanceRow
@@ -98,8 +99,10 @@ class Repairs:
         if any(step.act is RepairAct.END for step in steps):
             return self._end(run, plan, reason, approval)
         revision = run.revision
-        why = LeavingOut(instance_view(row, run.deployed.definition), reason, str(approval.get("asked_by", "")))
-        steps = tuple(self._left_out(run, step, why) if step.act is RepairAct.LEAVE_OUT else step for step in steps)
+        why = LeavingOut(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
+        steps = tuple(
+            replace(one, variables=checked_variables(self._tx, one.variables)) for one in map(why.tell, steps)
+        )
         for step in steps:
             if step.act is RepairAct.RETRY:
                 self._retry(run, step)
@@ -108,13 +111,6 @@ class Repairs:
         verdict = carry_out(run, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict
-
-    def _left_out(self, run: Run, step: RepairStep, why: LeavingOut) -> RepairStep:
-        (task_id,) = (one.task for one in stepper.tokens(self._tx, run.id) if one.id in step.tokens)
-        if task_id is None:
-            raise _refused(run, ObstacleCode.MOVED_ON)
-        answered = left_out(run, step, self._tasks.get(task_id), why)
-        return replace(answered, variables=checked_variables(self._tx, answered.variables))
 
     def _expect_repairable(self, run: Run, plan: RepairPlan) -> None:
         if run.state is InstanceState.SUSPENDED:

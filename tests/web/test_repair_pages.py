@@ -144,14 +144,14 @@ def test_of_a_step_done_for_each_of_several_one_picks_asks_approves_and_reads_fo
     seen = admin.post(address, form).text
     assert "ให้ความเห็น: หอการค้าจังหวัดลำปาง (งาน)" in seen
     request = admin.post(address, {**form, **hidden(seen), "reason": WHY, "do": "repair"}).location
-    words = "ถือว่า “ให้ความเห็น: หอการค้าจังหวัดลำปาง” เสร็จแล้ว"
+    words = "ข้ามขั้นตอน “ให้ความเห็น: หอการค้าจังหวัดลำปาง”"
     assert words in admin.get(request).text
     again = admin.get(f"{address}?again={request.rpartition('/')[2]}").text
     assert re.findall(r'name="token"[^>]* value="([^"]+)"[^>]* checked', again) == [token.id]
 
     with office.engine.unit_of_work(SYSTEM) as uow:  # as it was written before items were
         uow.session.execute(text("UPDATE repair_request SET places = :old"), {"old": f'{{"{token.id}": "ask"}}'})
-    assert "ถือว่า “ให้ความเห็น” เสร็จแล้ว" in admin.get(request).text
+    assert "ข้ามขั้นตอน “ให้ความเห็น”" in admin.get(request).text
 
     second.post(f"{request}/approved", hidden(second.get(request).text))
     history = admin.get(f"/processes/runs/{run}").text

@@ -78,7 +78,7 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
 
 
 def _left_out(page: PlanPage) -> Iterator[Happening]:
-    """Yield what was left out and is no decision on the plan itself: letters and invitations to be signed."""
+    """Yield what was left out and is no decision on the plan itself."""
     told = {decision.left_out for decision in page.decisions}
     for one in page.left_out:
         if one not in told:

@@ -9,7 +9,6 @@ from functools import cache
 
 from flask import render_template
 from flask_babel import LazyString
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
@@ -31,7 +30,7 @@ from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafters_of, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
-from workflows.plans.queries import DueView, HandedIn, LeftOutView, ObservationView, PlanPage, handed_in, plan_page
+from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
@@ -122,11 +121,6 @@ class PlanView:
         current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]
         pressing = self.waits[0].stage if self.waits else ""
         return pressing if pressing in current else (current[-1] if current else "")
-
-    def skipped_by(self, one: LeftOutView) -> str:
-        """Return what stands where a signature would: who let the plan go on without it."""
-        names = ", ".join(self.names.at(person, one.at) or person for person in one.people)
-        return str(_("Skipped by %(names)s", names=names))
 
 
 def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -15,6 +16,7 @@ from engine import (
     ElementKind,
     Incident,
     Instance,
+    InstanceState,
     Job,
     ObstacleCode,
     Process,
@@ -174,12 +176,24 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
     return Told(
         possible=verdict.possible,
         reasons=list(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles)),
-        ended=[waits(one, one.due_at) for one in verdict.ended],
+        ended=[*(waits(one, one.due_at) for one in verdict.ended), *_cancelled_inside(read, run, verdict)],
         opened=[waits(one, None if one.element_id in times else one.due_at) for one in verdict.opened],
         times=told_times(verdict.times, names),
         data=[words for step in plan.steps for words in _data(read, run, step, verdict)],
         ends=not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"},
     )
+
+
+def _cancelled_inside(read: Reading, run: Instance, verdict: RepairVerdict) -> Iterator[str]:
+    """Yield the tasks that are cancelled in the processes which a run calls, where all runs of such a step end."""
+    calls = Counter(one.element_id for one in verdict.ended if one.kind == "child")
+    children = read.instances.find(parent_id=run.id, state=InstanceState.ACTIVE, limit=MOST_SHOWN) if calls else []
+    running = Counter(one.parent_element_id for one in children)
+    for child in children:
+        if calls[child.parent_element_id or ""] >= running[child.parent_element_id]:
+            for task in read.tasks.open_in(child.id, limit=MOST_SHOWN):
+                whose = ", ".join(directory().group_titles(read.session, task.candidate_groups).values())
+                yield " · ".join(filter(None, (_("The task “%(task)s” is cancelled", task=task.name), whose)))
 
 
 def _data(read: Reading, run: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:

@@ -102,6 +102,8 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS)
     about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
+    if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):
+        text, ended_so = labels.end_words("cancelled", str(reason)), True
     step = known.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
     return RunLine(
@@ -165,7 +167,12 @@ _BY_HAND: Final[Mapping[str, Callable[[Mapping[str, Any], _Known], str]]] = {
 
 
 def _who(entry: HistoryEntry, names: NamesThen) -> str:
-    return str(_("the system")) if entry.actor == SYSTEM.id else names.at(entry.actor, entry.at) or entry.actor
+    if entry.actor == SYSTEM.id:
+        return str(_("the system"))
+    asked_by = entry.details.get("asked_by")
+    if isinstance(asked_by, str) and asked_by:
+        return names.both(asked_by, entry.actor, entry.at)
+    return names.at(entry.actor, entry.at) or entry.actor
 
 
 def _capacity(read: Reading, entry: HistoryEntry) -> str:

@@ -10,15 +10,17 @@ import re
 from collections.abc import Collection, Mapping
 from typing import Final
 
-from sqlalchemy import update
+from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
 from engine import LeftOut, Process, Variables
+from workflows.definitions import required_by
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.directory import holders_of_any
 from workflows.plans.models import LeftOutStep, Step
 from workflows.plans.states import Body, Outcome
 from workflows.plans.values import mapping, rows, text
+from workflows.required_steps import laws_of
 
 SAYS: Final[Mapping[str, str]] = {
     "cycle.record_decision": "decision",
@@ -64,44 +66,70 @@ class BodiesDecide:
                 found[element.id] = said  # what its form asks becomes variables by the same names
         return found
 
+    def required(self, process: Process) -> Collection[str]:
+        """Return the steps that the law asks for, and those that call a process which has such steps."""
+        calls = (one for one in process.elements.values() if one.call and required_by(one.call.process_id.text))
+        return [*laws_of(process), *(one.id for one in calls)]
+
     def tasks(self, process: Process) -> frozenset[str]:
-        """Return those of them that a person does: where nobody comes to it, only they can be left out."""
-        return frozenset(one for one in self.steps(process) if process.elements[one].user_task is not None)
+        """Return the steps that are left out only by a law or rule: those of people, and those that call a process."""
+        found = (process.elements[one] for one in (*self.steps(process), *self.required(process)))
+        return frozenset(one.id for one in found if one.user_task is not None or one.call is not None)
+
+    def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
+        """Keep that tasks of a plan were not done, and who let it go on without them."""
+        of_a_plan = select(Step.id).where(_steps_of(left_out), Step.document_id.is_not(None))
+        if session.scalar(of_a_plan.limit(1)) is not None:
+            _keep(session, left_out, now)
 
     def leave_out(self, session: Session, left_out: LeftOut, now: dt.datetime) -> Variables:
         """Keep that a body's decision was left out and by whom, tell the body, and return what stands instead of it."""
-        task = left_out.task
-        known = task.variables or {}
-        about = text(known, "plan_key") or text(mapping(known.get("plan")), "plan_key")
-        group = next(iter(task.candidate_groups), "")
-        row = LeftOutStep(
-            business_key=about or task.business_key or "",
-            instance_id=int(task.instance_id),
-            task_id=task.id,
-            element_id=task.element_id,
-            name=task.name or task.element_id,
-            body=group,
-            reason=left_out.reason,
-            legal_basis=left_out.basis,
-            asked_by=left_out.asked_by or left_out.actor.id,
-            approved_by=left_out.actor.id,
-            capacity=left_out.actor.capacity,
-            at=now,
-        )
-        session.add(row)
-        session.flush()
-        session.execute(
-            update(Step)
-            .where(Step.task_id == task.id)
-            .values(outcome=str(Outcome.SKIPPED), actor=left_out.actor.id, capacity=left_out.actor.capacity)
-        )
-        _tell(session, row, task.candidate_groups, now)
+        known = _known(left_out)
+        groups = {group for task in left_out.tasks for group in task.candidate_groups}
+        convener = text(known, "convener") or text(left_out.instance.variables, "convener")
+        _tell(session, _keep(session, left_out, now), sorted({*groups, convener} - {""}), now)
+        if not left_out.tasks:
+            return {}
         said = {"decision": str(Outcome.SKIPPED), "comment": left_out.reason, "observations": None}
         return {
             "outcome": str(Outcome.SKIPPED),
             "comment": left_out.reason,
             "outcomes": [{**plan, **said} for plan in rows(known.get("plans"))],
         }
+
+
+def _known(left_out: LeftOut) -> Mapping[str, object]:
+    """Return what is known at the step itself; tasks of a process that it calls may be about single plans."""
+    own = (task.variables or {} for task in left_out.tasks if task.element_id == left_out.element_id)
+    return next(own, left_out.instance.variables)
+
+
+def _steps_of(left_out: LeftOut) -> ColumnElement[bool]:
+    return Step.task_id.in_([task.id for task in left_out.tasks])
+
+
+def _keep(session: Session, left_out: LeftOut, now: dt.datetime) -> LeftOutStep:
+    known, actor = _known(left_out), left_out.actor
+    about = text(known, "plan_key") or text(mapping(known.get("plan")), "plan_key")
+    row = LeftOutStep(
+        business_key=about or left_out.instance.business_key or "",
+        instance_id=int(left_out.instance.id),
+        task_id=" ".join(task.id for task in left_out.tasks),
+        element_id=left_out.element_id,
+        name=left_out.name,
+        body=next((group for task in left_out.tasks for group in task.candidate_groups), ""),
+        reason=left_out.reason,
+        legal_basis=left_out.basis,
+        asked_by=left_out.asked_by or actor.id,
+        approved_by=actor.id,
+        capacity=actor.capacity,
+        at=now,
+    )
+    session.add(row)
+    session.flush()
+    skipped = {"outcome": str(Outcome.SKIPPED), "actor": actor.id, "capacity": actor.capacity}
+    session.execute(update(Step).where(_steps_of(left_out)).values(skipped))
+    return row
 
 
 def _tell(session: Session, row: LeftOutStep, groups: Collection[str], now: dt.datetime) -> None:

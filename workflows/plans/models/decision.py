@@ -43,19 +43,19 @@ STANDS: Final = ~exists().where(_LATER.c.corrects == Decision.id)
 
 
 class LeftOutStep(Base):
-    """A step in which a body decides, and that a plan went on without; append-only by trigger."""
+    """A step that a plan went on without; append-only by trigger."""
 
     __tablename__ = "plan_left_out"
 
     id: Mapped[Key]
     business_key: Mapped[Txt] = mapped_column(index=True)  # the plan, or the cycle where it is about all: the plan page
-    instance_id: Mapped[Ref]
-    task_id: Mapped[Txt]
+    instance_id: Mapped[Ref]  # of a step that calls a process: the run that it had begun
+    task_id: Mapped[Txt]  # of all that ended by it, blanks between
     element_id: Mapped[Txt]
     name: Mapped[Txt]  # of the step
     body: Mapped[Txt]  # role@unit
     reason: Mapped[Txt]
-    legal_basis: Mapped[Txt]
+    legal_basis: Mapped[Txt]  # empty where nobody decides there and no law asks for it
     asked_by: Mapped[Txt]
     approved_by: Mapped[Txt]  # the same person where there is one administrator
     capacity: Mapped[Txt]

@@ -9,8 +9,8 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import func, or_, select
-from sqlalchemy.orm import Session
+from sqlalchemy import case, exists, func, or_, select
+from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import late_from
 from workflows.plans.cycles import get_cycle
@@ -31,7 +31,7 @@ class CellState(StrEnum):
     NONE = "none"  # the unit has no such stage
     UPCOMING = "upcoming"
     SKIPPED = "skipped"  # the path went on, or ended, without it
-    LEFT_OUT = "left_out"  # a body was to decide, and the plan went on without that
+    LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
     RETURNED = "returned"  # the national review rests: the plan is with its unit, to be corrected
     REFUSED = "refused"  # the same, because it was not approved
     ON_TIME = "on_time"
@@ -204,23 +204,32 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
 def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], _Finished]:
     """Return what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
     of_plans = (Step.cycle_id == cycle.id, Step.document_id.in_(documents))
+    done_too = aliased(Step)
+    made_up = exists().where(  # it was done after all, or others have done the same
+        done_too.document_id == Step.document_id,
+        done_too.element_id == Step.element_id,
+        done_too.state == StepState.DONE,
+        or_(done_too.id > Step.id, done_too.done_at > Step.opened_at),
+    )
+    missing = case((Step.outcome == Outcome.SKIPPED, case((made_up, 0), else_=1)), else_=0)
     finished = (
         select(
             Step.document_id,
             Step.stage,
             func.max(Step.working_days_late).label("late"),
             func.max(Step.id).label("last"),
+            func.max(missing).label("missing"),
         )
         .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
         .group_by(Step.document_id, Step.stage)
         .subquery()
     )
-    done = select(finished.c.document_id, finished.c.stage, finished.c.late, Step.name, Step.outcome).join(
+    done = select(finished.c.document_id, finished.c.stage, finished.c.late, Step.name, finished.c.missing).join(
         Step, Step.id == finished.c.last
     )
     return {
-        (document_id, stage): _Finished(name, late or 0, outcome == Outcome.SKIPPED)
-        for document_id, stage, late, name, outcome in session.execute(done)
+        (document_id, stage): _Finished(name, late or 0, bool(is_missing))
+        for document_id, stage, late, name, is_missing in session.execute(done)
     }
 
 

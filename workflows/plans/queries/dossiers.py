@@ -12,6 +12,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
+from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
@@ -52,6 +53,7 @@ class Heard:
     came: int
     answers: Mapping[str | None, int]
     notice: MeetingNotice | None
+    left_out: RoundLeftOut
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,8 +173,12 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
         answers[consultation][disposition] = count
     notices = notices_of(session, ids)
     found: dict[int, list[Heard]] = defaultdict(list)
-    for row in session.scalars(rounds.order_by(Consultation.round).limit(MOST_OF_A_PLAN * len(ids))):
-        heard = Heard(row.round, row.held_on, row.summary, came[row.id], answers[row.id], notices.get(row.id))
+    held = session.scalars(rounds.order_by(Consultation.round).limit(MOST_OF_A_PLAN * len(ids))).all()
+    left_out = left_out_of_rounds(session, held)
+    for row in held:
+        heard = Heard(
+            row.round, row.held_on, row.summary, came[row.id], answers[row.id], notices.get(row.id), left_out[row.id]
+        )
         found[row.document_id].append(heard)
     return found
 

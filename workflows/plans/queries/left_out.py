@@ -3,26 +3,41 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Cycle, Decision, Document, LeftOutStep
+from workflows.definitions import stages
+from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep
 from workflows.plans.states import Outcome
+
+_MEETING: Final = "hold_meeting"
 
 
 @dataclass(frozen=True, slots=True)
 class LeftOutView:
     """One decision that was left out, to be shown where the signature would stand."""
 
-    task_id: str
+    task_ids: tuple[str, ...]
     name: str  # of the step
     body: str  # role@unit
     people: tuple[str, ...]  # who asked for it, and who approved it; one where there is one administrator
     reason: str
     legal_basis: str
     at: dt.datetime
+    run: int
+    element_id: str
+
+
+@dataclass(frozen=True, slots=True)
+class RoundLeftOut:
+    """The steps that a round of consultation went without; `whole` is the one by which it was not carried out."""
+
+    steps: tuple[LeftOutView, ...] = ()
+    whole: LeftOutView | None = None
 
 
 def left_out_of(session: Session, document: Document) -> tuple[LeftOutView, ...]:
@@ -44,12 +59,34 @@ def instead_of(decision: Decision, left_out: tuple[LeftOutView, ...]) -> LeftOut
     return max(found, key=lambda one: one.at, default=None)
 
 
+def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
+    """Return the same for a decision that a list shows without its plan."""
+    decision = session.get_one(Decision, decision_id)
+    if decision.document_id is None:
+        return instead_of(decision, left_out_in(session, session.get_one(Cycle, decision.cycle_id)))
+    return instead_of(decision, left_out_of(session, session.get_one(Document, decision.document_id)))
+
+
+def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundLeftOut]:
+    """Return what each of some rounds of consultation has gone without, by its id."""
+    plans = select(Document.plan_key).where(Document.id.in_({one.document_id for one in rounds}))
+    found = _read(session, LeftOutStep.business_key.in_(plans)) if rounds else ()
+    told = {}
+    for one in rounds:
+        own = tuple(step for step in found if str(step.run) == str(one.process_instance_id))
+        from_outside = (step for step in own if step.legal_basis and ("consultation", step.element_id) not in stages())
+        ended_it = next(from_outside, None) if one.closed_at is None else None
+        unheld = next((step for step in own if step.element_id == _MEETING and one.held_on is None), None)
+        told[one.id] = RoundLeftOut(own, ended_it or unheld)
+    return told
+
+
 def _read(session: Session, wanted: ColumnElement[bool]) -> tuple[LeftOutView, ...]:
     rows = session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))
     return tuple(
         LeftOutView(
-            row.task_id, row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])), row.reason,
-            row.legal_basis, row.at,
+            tuple(row.task_id.split()), row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])),
+            row.reason, row.legal_basis, row.at, row.instance_id, row.element_id,
         )
         for row in rows
     )  # fmt: skip

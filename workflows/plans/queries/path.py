@@ -33,7 +33,7 @@ class StageState(StrEnum):
     CURRENT = "current"
     UPCOMING = "upcoming"
     SKIPPED = "skipped"  # the path went on without it
-    LEFT_OUT = "left_out"  # a body was to decide, and the plan went on without that
+    LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,9 +111,9 @@ def path_of(
     dues = {row.step: row for row in rows}
     found = []
     for stage in stages:
-        standing = _standing(session, document, stage, steps, {one.task_id: one for one in left_out})
-        due = dues.get(stage.due_step)
         cell = cells[stage.code]
+        standing = _standing(session, document, stage, steps, left_out, cell=cell)
+        due = dues.get(stage.due_step)
         found.append(
             StageView(
                 code=stage.code,
@@ -182,19 +182,22 @@ def _standing(
     document: Document,
     stage: Stage,
     steps: Sequence[StepView],
-    left_out: Mapping[str, LeftOutView],
+    left_out: Sequence[LeftOutView],
+    *,
+    cell: BoardCell,
 ) -> _Standing:
     if stage.code == REVIEW:
-        return _review(session, document, tuple(left_out.values()))
+        return _review(session, document, tuple(left_out))
     if stage.code == INPUTS and document.level == Level.CLUSTER:
         return _inputs(document)
     mine = [step for step in steps if step.stage == stage.code]
     started = min((step.opened_at for step in mine), default=None)
     if any(step.state == StepState.OPEN for step in mine):
         return _Standing(StageState.CURRENT, started)
-    last = max(mine, key=lambda step: step.done_at or step.opened_at, default=None)
-    if last is not None and last.task_id in left_out:
-        return _Standing(StageState.LEFT_OUT, started, left_out=left_out[last.task_id])
+    own = {step.task_id for step in mine}
+    skipped = [one for one in left_out if not own.isdisjoint(one.task_ids)]
+    if skipped and cell.state is CellState.LEFT_OUT:
+        return _Standing(StageState.LEFT_OUT, started, left_out=skipped[-1])
     finished = max((step.done_at for step in mine if step.done_at is not None), default=None)
     return _Standing(StageState.DONE if mine else StageState.UPCOMING, started, finished)
 

@@ -18,6 +18,7 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
+from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.states import Presence, Sector
 
@@ -74,6 +75,7 @@ class ConsultationView:
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
     opinions: tuple[OpinionView, ...]
+    left_out: RoundLeftOut
     notice: MeetingNotice | None = None
 
 
@@ -82,11 +84,14 @@ def consultations_of(session: Session, document: Document) -> tuple[Consultation
     notices = notices_of(session, [document.id])
     found = session.scalars(
         select(Consultation).where(Consultation.document_id == document.id).order_by(Consultation.round)
-    )
-    return tuple(_consultation(session, row, notices.get(row.id)) for row in found)
+    ).all()
+    left_out = left_out_of_rounds(session, found)
+    return tuple(_consultation(session, row, notices.get(row.id), left_out[row.id]) for row in found)
 
 
-def _consultation(session: Session, row: Consultation, notice: MeetingNotice | None) -> ConsultationView:
+def _consultation(
+    session: Session, row: Consultation, notice: MeetingNotice | None, left_out: RoundLeftOut
+) -> ConsultationView:
     asked = session.scalars(
         select(Invitation).where(Invitation.consultation_id == row.id).order_by(Invitation.id)
     ).all()
@@ -109,6 +114,7 @@ def _consultation(session: Session, row: Consultation, notice: MeetingNotice | N
         summary=row.summary,
         closed_at=row.closed_at,
         notice=notice,
+        left_out=left_out,
         sectors=tuple(
             SectorCount(sector, invited[sector], came[sector]) for sector in Sector if invited[sector] or came[sector]
         ),
