@@ -25,6 +25,8 @@ from workflows.plans.steps import CALENDAR_NAMES
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that began the cycle"),
     PlanDay.NOTICE: _l("the first day for which a consultative meeting can be called"),
+    PlanDay.INVITED: _l("the day on which the invitation was signed here"),
+    PlanDay.EDITION: _l("the day on which the files of this edition were uploaded"),
     PlanDay.CONSULTED: _l("the day of the consultative meeting"),
     PlanDay.COMMITTEE: _l("the day on which the committee of the province or cluster resolved"),
     PlanDay.SUBMITTED: _l("the day on which the plan was submitted"),

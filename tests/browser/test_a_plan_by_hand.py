@@ -89,12 +89,11 @@ class Exchange:
     def fails(self, edition: int) -> None:
         """Try to take the plan book out of an edition that was sent on: it stays, in words, and no page offers it."""
         hashed = self._page.locator(f"#edition-{edition} > .hash-fold code").text_content()
-        self._page.locator(f"#edition-{edition} .remove-fold > summary").first.click()
-        self._page.locator(f"#edition-{edition} .remove-fold button[type=submit]").first.click()
+        self._page.locator(f"#edition-{edition} .remove-file button[type=submit]").first.click()
         expect(self._page.get_by_text("จึงเปลี่ยนไฟล์ไม่ได้")).to_be_visible()
         sealed = self._page.locator(f"#edition-{edition}")
         expect(sealed.locator("> .hash-fold code")).to_have_text(hashed or "")
-        expect(sealed.locator(".remove-fold")).to_have_count(0)
+        expect(sealed.locator(".remove-file")).to_have_count(0)
 
 
 def write_date(form: Locator, legend: str, day: dt.date) -> None:

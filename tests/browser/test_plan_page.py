@@ -211,3 +211,23 @@ def test_a_browser_without_the_check_still_gets_the_page_with_the_limit(
 
     expect(page.get_by_role("heading", name="ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")).to_be_visible()
     context.close()
+
+
+def test_a_file_that_is_chosen_and_not_added_holds_the_task_back(product: Product, site: str, phone: Page) -> None:
+    task = product.engine.claim(product.task(LAMPANG, "draft").id, product.holder("province_strategy@TH-52").actor)
+    sign_in(phone, site, PLANNER)
+    phone.goto(f"{site}/tasks/{task.id}")
+    choose(phone, ("เล่มแผน.pdf", A_PDF))
+    expect(phone.get_by_label("ฉบับของแผน")).to_have_value("1")
+    send, told = phone.locator(".outcome button"), phone.locator("[data-chosen]")
+
+    phone.locator("#upload-file").set_input_files({"name": "แผน_v4.pdf", "mimeType": "application/pdf", "buffer": A_PDF})
+    send.click()
+
+    expect(told).to_contain_text("“แผน_v4.pdf” ที่ท่านเลือกไว้ยังไม่ได้เพิ่ม")
+    expect(told).to_be_in_viewport()
+    assert product.task(LAMPANG, "draft").id == task.id
+    phone.screenshot(path="/tmp/planner1.png"); phone.set_viewport_size({"width":1280,"height":1100}); phone.screenshot(path="/tmp/planner2.png")  # LOOK
+    phone.get_by_role("button", name="ไม่ใช้ไฟล์นี้").click()
+    send.click()
+    expect(phone.get_by_text("เลขอ้างอิง")).to_be_visible()

@@ -136,3 +136,35 @@ def test_one_answer_goes_to_the_ticked_or_the_unanswered_and_is_seen_first(
     assert table(bound, "answers") == expected
     assert not bound.values
     assert not any(error.filled for error in shipped("answers").submit(KNOWN, bound.typed).errors)
+
+
+@pytest.mark.parametrize(
+    ("pasted", "expected", "told"),
+    [
+        ("ลำดับ\tผู้เสนอ\tหน่วยงาน\tภาคส่วน\tความคิดเห็น\n1\tนายดี\tหอการค้า\tเอกชน\tขอฝาย",
+         ["business", "นายดี · หอการค้า", "", "ขอฝาย"],
+         ["The pasted table has no column for “เรื่องหรือส่วนของร่างแผน”: please fill it in."]),
+        ("No.\tประเด็น\tความคิดเห็น/ข้อเสนอแนะต่อร่างแผน\tชื่อ - สกุล\tภาคส่วน\tหมายเหตุ\n1\tน้ำ\tขอฝาย\tนายดี\tอปท.\tด่วน",
+         ["local", "นายดี", "น้ำ", "ขอฝาย"], ["Row 1: there is no column for “ด่วน”."]),
+        ("ประชาชน\tหน่วยงานในพื้นที่\tเรื่องน้ำ\tข้อเสนอให้สร้างฝาย",
+         ["citizen", "หน่วยงานในพื้นที่", "เรื่องน้ำ", "ข้อเสนอให้สร้างฝาย"], []),
+    ],
+)  # fmt: skip
+def test_headings_are_read_as_offices_write_them(pasted: str, expected: list[str], told: list[str]) -> None:
+    bound = minutes({"opinions:pasted": pasted})
+
+    assert table(bound, "opinions") == [expected]
+    assert remarks(bound) == told
+
+
+def test_a_paste_is_taken_back_and_what_was_typed_stays() -> None:
+    pasted = minutes({"opinions:n0:on_what": "น้ำ", "opinions:pasted": "ความเห็น\nก\nข\nค", "attendance:pasted": "ไม่มา"})
+    back = {f"{one.field.name}:unpaste": [one.filled.way_back] for one in pasted.controls if one.filled}
+    since = typed(**{"opinions:row": ["n0", "n1", "n2", "n3"], "opinions:n3:text": "พิมพ์ทีหลัง"})
+
+    bound = shipped("record").submit(KNOWN, {**pasted.typed, **since, **back})
+
+    assert (len(table(pasted, "opinions")), table(pasted, "attendance")[0]) == (3, ["absent"])
+    assert table(bound, "opinions") == [["", "", "น้ำ", ""], ["", "", "", "พิมพ์ทีหลัง"]]
+    assert table(bound, "attendance") == [["attended"]] * 3
+    assert not any(error.filled for error in minutes({"opinions:unpaste": '{"added": 1}'}).errors)

@@ -74,18 +74,18 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         if coming.problems:
             return _refused(key, wanted, coming.problems, status=503 if coming.unavailable else 422)
 
-        def attach(uow: UnitOfWork) -> list[Uploaded]:
+        def attach(uow: UnitOfWork) -> tuple[list[Uploaded], str]:
             commands.ensure_room(uow, key, coming=coming.size, quota=composition().settings.plan_quota)
-            kind = role if wanted.replaces is None else commands.give_way(uow, key, wanted.replaces)
+            kind, gone = (role, "") if wanted.replaces is None else commands.give_way(uow, key, wanted.replaces)
             uploaded = [
                 commands.attach_file(uow, key, file.stored, name=name, role=kind, to_edition=not whole)
                 for name, file in coming.files
             ]
             coming.keep()
-            return uploaded
+            return uploaded, gone
 
         try:
-            uploaded = transact(attach)
+            uploaded, replaced = transact(attach)
         except PlanClosed:
             told = _("This plan is finished and takes no more files.")
             return _refused(key, wanted, [UploadProblem("upload-file", told)])
@@ -95,7 +95,7 @@ def upload(cycle: str, unit: str) -> AnyResponse:
         except FileRefused as refused:
             return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
         coming.stay()
-    return _accepted(key, uploaded)
+    return _accepted(key, uploaded, replaced)
 
 
 @files.post("/<cycle>/<unit>/editions")
@@ -205,10 +205,13 @@ def _to_draft(document: Document) -> None:
         raise NotAuthorized
 
 
-def _accepted(key: str, uploaded: Sequence[Uploaded]) -> AnyResponse:
+def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyResponse:
     edition = uploaded[-1].edition
     if edition is None:
         told = ngettext("%(num)d file is with the plan now.", "%(num)d files are with the plan now.", len(uploaded))
+    elif replaced:
+        names = ", ".join(one.name for one in uploaded)
+        told = _("“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition)
     else:
         told = ngettext(
             "%(num)d file is in edition %(edition)s now.",

@@ -18,6 +18,7 @@ from web.formatting import file_size
 from workflows.files.errors import FileRefused, ScannerUnavailable, StoreFull
 from workflows.files.kinds import chosen_kinds
 from workflows.files.store import FileStore, IncomingFile
+from workflows.plans.package import ALSO_OF_THE_PLAN
 from workflows.plans.states import FileRole
 
 log = structlog.get_logger("web.plans")
@@ -67,7 +68,7 @@ class Wanted:
     """What was chosen beside the files; kept when they are refused."""
 
     role: FileRole | None = FileRole.PLAN
-    whole_plan: bool = False
+    keep: str = ""  # `plan` or `edition`; else by its kind
     replaces: int | None = None  # the file that gives way; those that come are of its kind
 
     @classmethod
@@ -77,9 +78,15 @@ class Wanted:
         replaces = request.form.get("replaces", "")[:18]
         return cls(
             FileRole(role) if role in set(FileRole) else None,
-            request.form.get("keep") == "plan",
+            request.form.get("keep", ""),
             int(replaces) if replaces.isdecimal() else None,
         )
+
+    @property
+    def whole_plan(self) -> bool:
+        """Whether the files stay with the plan as a whole: minutes and reports do, unless somebody says otherwise."""
+        by_kind = self.keep != "edition" and self.replaces is None and self.role in ALSO_OF_THE_PLAN
+        return self.keep == "plan" or by_kind
 
     def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
         """Return what is missing or does not go together."""

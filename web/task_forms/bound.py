@@ -26,6 +26,7 @@ class FormError:
     searched: bool = False  # no error yet: the page was sent to search, and now one can choose
     filled: bool = False  # no error either: what was pasted stands in its rows now
     asked: bool = False  # it may be right, which the person has to say
+    sure_id: str = ""  # the box in which that is said
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,6 +176,17 @@ class BoundForm:
             if control.error:
                 name = rows.get(id(control))
                 yield control, f"{name}: {control.error}" if name else control.error
+
+    @property
+    def sure_id(self) -> str:
+        """The id of the box by which somebody says that what is asked about is right."""
+        return f"sure-{self.controls[0].field.index}"
+
+    @property
+    def last_asked(self) -> Control | None:
+        """The control below which that box stands; None where it stands at the end."""
+        asked = [control for control in self.controls if any(one.asked for one in control.walk())]
+        return asked[-1] if self.to_confirm and asked and not any(one.field.folded for one in asked) else None
 
     @property
     def outcome_control(self) -> Control | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from flask_babel import gettext as _
@@ -12,6 +12,7 @@ from flask_babel import ngettext
 from web.task_forms.schema import Field, FieldType, Option
 from web.task_forms.table_pasting import put_cells, takes_cells
 from web.task_forms.tree import MAX_ROWS, Node, Tree
+from web.task_forms.unpasting import UNPASTE, go_back, way_back
 from web.task_forms.values import Raw, plain_digits, show_value
 from workflows.lists.dates import read_cell, writes_month_first
 from workflows.lists.pasted import Line, place, read_lines, without_name
@@ -33,6 +34,7 @@ class Filled:
     message: str
     left: Sequence[str]
     is_done: bool = True  # else something is wrong, and nothing was put anywhere
+    way_back: str = ""  # what the button sends that takes it back
 
 
 def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
@@ -49,8 +51,11 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
             continue
         is_asked = bool(now.pop(f"{name}:{FILL}", ()))
         text = "".join(now.pop(f"{name}:{PASTED}", ()))
-        if text.strip():
-            filled[node.id] = _fill(node, read_lines(text), now, options)
+        if go_back(name, "".join(now.pop(f"{name}:{UNPASTE}", ())), now):
+            filled[node.id] = Filled(_("The paste is taken back."), ())
+        elif text.strip():
+            before = dict(now)
+            filled[node.id] = replace(_fill(node, read_lines(text), now, options), way_back=way_back(name, before, now))
         elif is_asked:
             filled[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
     return now, filled

@@ -8,10 +8,10 @@ from typing import Final
 
 from flask_babel import gettext as _
 
+from web.task_forms.headings import columns_of, is_heading
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import MAX_ROWS, Node
 from workflows.lists.pasted import Line, row_named
-from workflows.thai import tidy
 
 AT: Final = "pasted-at"
 """Part of the name under which a list is told in which of its inputs somebody pasted."""
@@ -19,7 +19,6 @@ Typed = dict[str, Sequence[str]]
 Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
 """Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
-_COUNTING: Final = frozenset({"ที่", "ลำดับ", "ลำดับที่", "ข้อ", "#", "no", "no."})
 
 
 @dataclass(slots=True)
@@ -90,7 +89,8 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
     """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
     parent, put = node.field, Put()
     if lines and _is_heading(lines[0], parent.children, written):
-        columns, lines = _headed(lines[0], _asked(parent)), lines[1:]
+        columns, lines = columns_of(lines[0].cells, _asked(parent)), lines[1:]
+        put.remarks += [_no_column(entry) for entry in _asked(parent) if entry.required and entry not in columns]
     else:
         columns = _in_order(lines, _asked(parent), written, first=start[1])
     rows = [row.row for row in node.children]
@@ -105,7 +105,7 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
             rows.append(f"n{number}")
         row = free.pop(0) if free else rows[-1]
         put.count += 1
-        for place, cell in enumerate(line.written):
+        for place, cell in enumerate(_joined(line.written, columns)):
             column = columns[place] if place < len(columns) else None
             entry = written(column.in_row(parent, row), cell) if column and cell else {}
             now.update(entry)
@@ -115,16 +115,14 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
     return put
 
 
-def _headed(line: Line, asked: Sequence[Field]) -> list[Field | None]:
-    """Return the field of each column by its heading; one that is worded otherwise is the field in its place."""
-    named = [next((entry for entry in asked if _heads(cell, entry)), None) for cell in line.cells]
-    named = [entry if entry not in named[:place] else None for place, entry in enumerate(named)]
-    unknown = [place for place, cell in enumerate(line.cells) if named[place] is None and cell.lower() not in _COUNTING]
-    missing = [entry for entry in asked if entry not in named]
-    if len(unknown) == len(missing):
-        for place, entry in zip(unknown, missing, strict=True):
-            named[place] = entry
-    return named
+def _joined(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
+    """Return the cells of a line with those that are for one field, as a name and its office, together in the first."""
+    joined = list(cells)
+    for place, column in enumerate(columns[: len(cells)]):
+        if column is not None and (first := columns.index(column)) < place:
+            between = "\n" if column.type is FieldType.TEXTAREA else " · "
+            joined[first], joined[place] = between.join(dict.fromkeys(filter(None, [joined[first], cells[place]]))), ""
+    return joined
 
 
 def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *, first: int) -> list[Field | None]:
@@ -143,13 +141,9 @@ def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *
 def _is_heading(line: Line, fields: Sequence[Field], written: Written) -> bool:
     """Tell whether half of a line's cells are what columns are called, and none is a choice that heads none."""
     cells = [cell for cell in line.cells if cell]
-    called = [cell for cell in cells if cell.lower() in _COUNTING or any(_heads(cell, entry) for entry in fields)]
+    called = [cell for cell in cells if is_heading(cell, fields)]
     chosen = [cell for cell in cells for entry in fields if entry.type in _CHOICES and written(entry, cell)]
     return 2 * len(called) >= len(cells) and set(chosen) <= set(called) and (not chosen or len(called) == len(cells))
-
-
-def _heads(cell: str, entry: Field) -> bool:
-    return cell == tidy(entry.label)
 
 
 def _counts(cell: str) -> bool:
@@ -163,6 +157,10 @@ def _is_free(parent: Field, row: str, columns: Sequence[Field | None], now: Type
 
 def _asked(parent: Field) -> list[Field]:
     return [child for child in parent.children if child.has_value]
+
+
+def _no_column(entry: Field) -> str:
+    return str(_("The pasted table has no column for “%(label)s”: please fill it in.", label=entry.label))
 
 
 def _not_taken(number: int, cell: str, column: Field | None) -> str:

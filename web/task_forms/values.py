@@ -126,7 +126,7 @@ def _number(ask: Ask) -> Decimal | None:
     if _asks_for_year(field):
         return _year(field, text)
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
-        raise Wrong(_("%(label)s must be a number, like 1,250.50.", label=field.label))
+        raise Wrong(_("%(label)s must be a number, like %(example)s.", label=field.label, example=_example(field)))
     number = Decimal(text)
     places = -int(number.as_tuple().exponent)
     if field.decimal_digits is not None and places > field.decimal_digits:
@@ -140,6 +140,14 @@ def _number(ask: Ask) -> Decimal | None:
     if field.maximum is not None and number > field.maximum:
         raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=f"{field.maximum:,}"))
     return number
+
+
+def _example(field: Field) -> str:
+    """Return a number that the field would take: people are not counted in fractions."""
+    number = round(Decimal("1250.50"), 2 if field.decimal_digits is None else min(max(field.decimal_digits, 0), 2))
+    if field.maximum is not None:
+        number = min(number, field.maximum)
+    return f"{number if field.minimum is None else max(number, field.minimum):,}"
 
 
 def _year(field: Field, text: str) -> Decimal:

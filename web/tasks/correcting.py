@@ -38,7 +38,7 @@ from web.tasks.views import blueprint
 from workflows.organization.authority import CORRECTS
 from workflows.plans.corrections import correct, goes_the_same_way
 from workflows.plans.errors import NotCorrectable, ObservationRequired, ReasonRequired
-from workflows.plans.known_days import DAYS_BEFORE, PLAN_DAY
+from workflows.plans.known_days import DAYS_BEFORE, ON_PAPER, PLAN_DAY, PlanDay
 from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.recalls import can_recall, recall
@@ -179,7 +179,9 @@ def _meeting_number(first: Field | None, *, hint: str) -> dict[str, object]:
 def _limits(body: str) -> Within:
     """Return between which days a body can have resolved."""
     before = [f"{PLAN_DAY}{day}" for day in DAYS_BEFORE.get(body, ())]
-    return {"earliest": [*before, years_away(-5), years_away(-1, ask=True)], "latest": TODAY}
+    edition = f"{PLAN_DAY}{PlanDay.EDITION}"
+    uploaded = [{"day": edition, "days": -ON_PAPER}, {"day": edition, "ask": True}]
+    return {"earliest": [*before, *uploaded, years_away(-5), years_away(-1, ask=True)], "latest": TODAY}
 
 
 def _page(

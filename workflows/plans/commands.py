@@ -202,8 +202,8 @@ def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
     return copies.begin_as_copy(uow.session, _at_work(uow, plan_key), actor=uow.actor, now=uow.now).number
 
 
-def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> FileRole:
-    """Take a file, or its copy, out of the working edition for another to come; returns what kind it is.
+def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> tuple[FileRole, str]:
+    """Take a file, or its copy, out of the working edition for another to come; returns its kind and name.
 
     Raises:
         PlanNotFound: There is no such plan, or the working edition holds no such file.
@@ -215,9 +215,9 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> FileRole:
     file = copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
     if file is None:
         raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)
-    role = FileRole(file.role)
+    gone = FileRole(file.role), file.name
     files.remove_file(uow.session, file, now=uow.now)
-    return role
+    return gone
 
 
 def ensure_room(uow: UnitOfWork, plan_key: str, *, coming: int, quota: int) -> None:

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.plans.cycles import due_row, find_cycle
-from workflows.plans.documents import find_document
-from workflows.plans.models import STANDS, Consultation, Cycle, Decision, Document
+from workflows.plans.documents import find_document, find_edition
+from workflows.plans.models import STANDS, Consultation, Cycle, Decision, Document, Invitation
 from workflows.plans.states import Body, Outcome, Subject
 from workflows.plans.values import as_day, mapping, rows, text
 
@@ -26,7 +26,9 @@ class PlanDay(StrEnum):
 
     CIRCULAR = "circular"
     NOTICE = "notice"  # the first day for which a consultative meeting can be called today
+    INVITED = "invited"
     CONSULTED = "consulted"
+    EDITION = "edition"  # when the files of the edition that the task is about became what they are
     COMMITTEE = "committee"
     SUBMITTED = "submitted"
     REGIONAL = "regional"
@@ -48,6 +50,8 @@ DAYS_BEFORE: Final[Mapping[str, tuple[PlanDay, ...]]] = {
     Body.CABINET: (PlanDay.SUBMITTED, PlanDay.REGIONAL, PlanDay.NATIONAL),
 }
 """What has happened by the day on which a body resolves."""
+ON_PAPER: Final = 60
+"""How many days before its edition reached the system a committee may have resolved."""
 
 
 def first_meeting_day(cycle: Cycle, today: dt.date) -> dt.date:
@@ -62,6 +66,7 @@ class TaskDays:
         """`plans` are named where the task does not know them any more."""
         self._session, self._today = session, today
         key = task.business_key or ""
+        self._edition = text(task.variables, "edition")
         self._own = find_document(session, key)
         self.cycle = session.get(Cycle, self._own.cycle_id) if self._own else find_cycle(session, key)
         listed = [*rows(task.variables.get("plans")), mapping(task.variables.get("plan"))]
@@ -85,9 +90,9 @@ class TaskDays:
         if what is PlanDay.CIRCULAR:
             return cycle.circular_date
         named = Document.plan_key.in_(self._plans)
-        if what is PlanDay.SUBMITTED:
-            sent = self._session.scalar(select(func.max(Document.submitted_at)).where(named))
-            return as_day(sent) if sent is not None else None
+        if what in {PlanDay.SUBMITTED, PlanDay.INVITED, PlanDay.EDITION}:
+            moment = self._moment(what, named)
+            return as_day(moment) if moment is not None else None
         documents = select(Document.id).where(named)
         if what is PlanDay.CONSULTED:
             held = select(func.max(Consultation.held_on)).where(Consultation.document_id.in_(documents))
@@ -98,3 +103,16 @@ class TaskDays:
         counts = (STANDS, Decision.body.in_(_BODIES[what]), Decision.outcome != Outcome.RECALLED)
         last_of_each = select(func.max(Decision.id)).where(about, *counts).group_by(Decision.document_id)
         return self._session.scalar(select(func.max(Decision.meeting_date)).where(Decision.id.in_(last_of_each)))
+
+    def _moment(self, what: PlanDay, named: ColumnElement[bool]) -> dt.datetime | None:
+        """Return when something was done here; on paper it may have been earlier."""
+        if what is PlanDay.SUBMITTED:
+            return self._session.scalar(select(func.max(Document.submitted_at)).where(named))
+        if what is PlanDay.INVITED:
+            rounds = select(Consultation.id).where(Consultation.document_id.in_(select(Document.id).where(named)))
+            invited = select(func.max(Invitation.invited_at)).where(Invitation.consultation_id.in_(rounds))
+            return self._session.scalar(invited)
+        if self._own is None or not self._edition.isdecimal():
+            return None
+        edition = find_edition(self._session, self._own, int(self._edition))
+        return (edition.changed_at or edition.created_at) if edition is not None else None

@@ -31,12 +31,14 @@ def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, langu
     """
     from openpyxl import Workbook
     from openpyxl.cell import WriteOnlyCell
-    from openpyxl.styles import Font
+    from openpyxl.styles import Alignment, Font
     from openpyxl.utils import get_column_letter
 
     def as_text(text: str, *, is_head: bool = False) -> WriteOnlyCell:
         cell = WriteOnlyCell(sheet, text)
         cell.data_type, cell.quotePrefix = "s", not is_head  # it stays a text when somebody edits it
+        if "\n" in text:
+            cell.alignment = Alignment(wrap_text=True, vertical="top")
         if is_head:
             cell.font = Font(bold=True)
         return cell
@@ -55,7 +57,7 @@ def as_workbook(lines: Sequence[StaffLine], reasons: Mapping[int, str], *, langu
         sheet.column_dimensions[get_column_letter(column)].width = min(max(widest + 2, _NARROWEST), _WIDEST)
     sheet.append([as_text(head, is_head=True) for head in heads])
     for row in rows[1:]:
-        sheet.append([as_text(text) if text.startswith(_READ_OTHERWISE) else text for text in row])
+        sheet.append([as_text(text) if text.startswith(_READ_OTHERWISE) or "\n" in text else text for text in row])
     written = io.BytesIO()
     book.save(written)
     return written.getvalue()

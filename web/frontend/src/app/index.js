@@ -3,6 +3,7 @@ import htmx from "htmx.org";
 import { startBegin } from "./begin.js";
 import { startBell } from "./bell.js";
 import { startBoard } from "./board.js";
+import { startChosenFiles } from "./chosen-files.js";
 import { startClaiming } from "./claiming.js";
 import { startCountedBoxes } from "./counted-boxes.js";
 import { startDialogs } from "./dialogs.js";
@@ -63,6 +64,7 @@ document.addEventListener("htmx:afterOnLoad", () => {
   if (notice) notice.hidden = true;
 });
 
+startChosenFiles();
 startLengths();
 startPasswords();
 startProgress();

@@ -1,5 +1,5 @@
-// No limit cuts in silence. A browser drops what is pasted beyond `maxlength` without a word, so the limit is lifted
-// when a field is entered: all of the text stays, the field says that it is too long, and the form waits.
+// No limit cuts in silence. A browser drops what is pasted beyond `maxlength` without a word, so texts have `data-longest`
+// instead, and searches get it when they are entered: all stays, the field says that it is too long, and the form waits.
 
 const SHORT = 10; // days, years and codes: what does not fit there is seen at once
 

@@ -1,0 +1,112 @@
+"""Slips beside a task: days that cannot be, papers that belong to the plan, and texts that must stay whole."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+import re
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+
+import pytest
+from lxml import html
+from openpyxl import load_workbook
+
+import web
+from tests.support.product import Product
+from tests.support.task_forms import form, typed
+from tests.web.test_acts_that_others_feel import PLANNER, begin, filled
+from tests.web.test_date_limits import parts
+from tests.web.test_plan_files import A_PDF, files_of, send
+from tests.web.test_shown_editions import to_the_draft
+from web.deadlines.sheets import Sheet, as_file
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(sqlite_url, tmp_path / "files")
+    yield product
+    product.close()
+
+
+def to_the_meeting(product: Product) -> str:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    invited = [{"sector": "regional", "name": "สำนักงานสมมติ"}]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    return key
+
+
+def said_of(product: Product, key: str, element: str, field: str, day: dt.date, more: Mapping[str, str]) -> str:
+    """Send a task with a day; returns whether it is refused or asked about, and why."""
+    planner, task = begin(product, key, element, PLANNER)
+    sent = filled(planner.get(f"/tasks/{task}").text) | parts(field, day) | dict(more)
+    page = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
+    (told,) = page.xpath("//fieldset/p[@class='field-error' or @class='field-question']")
+    for box in page.xpath("//input[@name='sure']"):
+        assert page.xpath("//*[@data-error-summary]//a[@href=$to]", to=f"#{box.get('id')}"), "the summary leads to it"
+        assert not box.xpath("preceding::*[@data-entry-table]"), "it stands at the question"
+    return f"{told.get('class')}: {' '.join(told.text_content().split())}"
+
+
+def test_what_was_on_paper_shortly_before_is_asked_about_and_what_cannot_be_is_refused(product: Product) -> None:
+    key, summary = to_the_meeting(product), {"v:summary": "สรุป"}
+    near, far = product.day(-5), product.day(-61)
+
+    assert re.match("field-error.*หนังสือเชิญ.*60 วัน", said_of(product, key, "hold_meeting", "held_on", far, summary))
+    assert re.match("field-question.*ลงนามหนังสือเชิญ", said_of(product, key, "hold_meeting", "held_on", near, summary))
+
+    product.act(key, "hold_meeting", {"held_on": product.day(-90), "summary": "สรุป", "opinions": []})
+    approved = {"v:meeting_no": "3/2569", "v:outcome": "approve"}
+    told = [said_of(product, key, "committee_resolution", "meeting_date", day, approved) for day in (far, near)]
+    assert re.match("field-error.*ไฟล์ของแผนฉบับนี้.*60 วัน", told[0])
+    assert told[1].startswith("field-question")
+    assert "ไฟล์ของแผนฉบับนี้" in told[1]
+
+
+def test_minutes_begin_no_edition_and_a_replaced_book_is_named(product: Product) -> None:
+    key = to_the_meeting(product)
+    planner, address = begin(product, key, "hold_meeting", PLANNER)[0], f"/plans/{key}"
+    book, part = next(file for file in files_of(product) if file.role == "plan"), {"HX-Request": "true"}
+
+    minutes = send(planner, name="รายงาน.pdf", address=address, role="minutes", headers=part)
+    assert files_of(product)[-1].edition_id is None
+    assert 'id="edition-2"' not in minutes.text
+
+    replaced = send(planner, A_PDF + b"4", "แผน_v4.pdf", address=address, replaces=str(book.id), headers=part)
+    assert f"ใช้ “แผน_v4.pdf” แทน “{book.name}” ในฉบับที่ 2 แล้ว" in replaced.text
+    send(planner, name="เฉพาะฉบับ.pdf", address=address, role="minutes", keep="edition")
+    assert files_of(product)[-1].edition_id is not None
+
+
+@pytest.mark.usefixtures("english")
+@pytest.mark.parametrize(
+    ("own", "example"),
+    [({}, "1,250.50"), ({"decimalDigits": 0}, "1,250"), ({"decimalDigits": 0, "validate": {"max": 30}}, "30")],
+)
+def test_the_example_of_a_number_is_one_that_the_field_takes(own: dict[str, object], example: str) -> None:
+    (error,) = form({"type": "number", "key": "people", "label": "People", **own}).submit({}, typed(people="x")).errors
+
+    assert error.message.endswith(f"like {example}.")
+
+
+def test_no_field_for_a_text_lets_the_browser_cut_it() -> None:
+    cutting = [
+        path.name
+        for path in Path(web.__file__).with_name("templates").rglob("*.html")
+        for longest in re.findall(r' maxlength="([^"]+)"', path.read_text())
+        if path.name not in {"sign_in.html", "entries.html"}  # passwords and codes
+        if not longest.isdecimal() or int(longest) > 100  # searches and parts of dates
+    ]
+
+    assert cutting == []
+
+
+def test_a_spreadsheet_shows_the_lines_of_a_text(product: Product) -> None:
+    with product.app.test_request_context():
+        answer = as_file(Sheet(name="x", headings=["เหตุผล"], rows=[["ข้อ ๑\nข้อ ๒"]]), "xlsx")
+
+    cell = load_workbook(io.BytesIO(answer.get_data())).worksheets[0]["A2"]
+    assert (cell.value, cell.alignment.wrap_text) == ("ข้อ ๑\nข้อ ๒", True)

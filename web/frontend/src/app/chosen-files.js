@@ -1,0 +1,49 @@
+// A file that is chosen and not added yet is never left behind in silence: whatever would leave it waits, and says why.
+
+export function startChosenFiles() {
+  document.addEventListener(
+    "submit",
+    (event) => {
+      if (event.target.method === "dialog" || !holdsBack(event.target, document)) return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    },
+    true,
+  );
+  document.addEventListener("htmx:beforeRequest", (event) => {
+    if (event.detail.target && holdsBack(event.detail.elt, event.detail.target)) event.preventDefault();
+  });
+  window.addEventListener("beforeunload", (event) => chosenIn(document) && event.preventDefault());
+
+  document.addEventListener("click", ({ target }) => {
+    const form = target.closest("[data-chosen-drop]")?.form;
+    if (!form) return;
+    form.dispatchEvent(new Event("htmx:abort", { bubbles: true }));
+    const input = form.querySelector("[type=file]");
+    input.value = "";
+    form.querySelector("[data-chosen]").hidden = true;
+    input.focus();
+  });
+  document.addEventListener("change", ({ target }) => {
+    if (target.matches("form:has([data-chosen]) [type=file]")) target.form.querySelector("[data-chosen]").hidden = true;
+  });
+}
+
+function chosenIn(part, besides) {
+  return [...part.querySelectorAll("form:has([data-chosen]) [type=file]")].find((input) => input.files.length > 0 && input.form !== besides);
+}
+
+// Says at the file that it is not added, where `sender` would replace the `part` of the page that holds it.
+function holdsBack(sender, part) {
+  const input = !sender.matches("form[data-upload]") && chosenIn(part, sender);
+  if (!input) return false;
+  const notice = input.form.querySelector("[data-chosen]");
+  const names = [...input.files].map((file) => file.name).join(", ");
+  notice.querySelector("p").textContent = notice.dataset.chosen.replace("{name}", () => names);
+  notice.hidden = false;
+  document.querySelector("dialog[open]")?.close();
+  for (let fold = notice.closest("details"); fold; fold = fold.parentElement.closest("details")) fold.open = true;
+  notice.focus({ preventScroll: true });
+  notice.scrollIntoView({ block: "center", behavior: "instant" });
+  return true;
+}
