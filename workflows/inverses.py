@@ -11,6 +11,7 @@ from typing import Final
 
 from engine import HandlerContext, Inverse
 from workflows.plans import bundles, consultations, cycles, review
+from workflows.plans.models import Consultation
 from workflows.plans.values import mapping, number, text
 
 
@@ -18,9 +19,22 @@ def _nothing(_context: HandlerContext) -> None:
     """Take back what only reads."""
 
 
+def _consultation(context: HandlerContext) -> Consultation:
+    return consultations.get_consultation(context.session, number(context.variables, "consultation") or 0)
+
+
 def _drop_minutes(context: HandlerContext) -> None:
-    found = consultations.get_consultation(context.session, number(context.variables, "consultation") or 0)
-    consultations.drop_minutes(context.session, found)
+    consultations.drop_minutes(context.session, _consultation(context))
+
+
+def _drop_answers(context: HandlerContext) -> None:
+    for opinion in consultations.opinions_of(context.session, _consultation(context)):
+        opinion.disposition, opinion.reason, opinion.answered_at, opinion.answered_by = None, "", None, None
+
+
+def _consult_again(context: HandlerContext) -> None:
+    consultation = _consultation(context)
+    consultation.amended_number, consultation.closed_at = None, None
 
 
 def _drop_bundle(context: HandlerContext) -> None:
@@ -36,6 +50,8 @@ def _gather_again(context: HandlerContext) -> None:
 
 INVERSES: Final[Mapping[str, Inverse]] = {
     "consultation.keep_minutes": _drop_minutes,
+    "consultation.keep_answers": _drop_answers,
+    "consultation.close": _consult_again,
     "review.form_bundle": _gather_again,
     "review.make_bundle": _nothing,
     "review.national_item": _nothing,

@@ -2,6 +2,7 @@
 
 What stood before is kept beside the run's state, as for a migration: the parts that were written, under `before-step:`
 and their names, and what stood in rows. It goes when the run ends, migrates, or another task is kept in its place.
+A step that ends a called run is kept beside its caller's state, with the called run's under `before-step-called:`.
 """
 
 from __future__ import annotations
@@ -9,7 +10,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 
 from sqlalchemy import Connection, bindparam, select, update
@@ -24,7 +25,7 @@ from engine.execution.facts import run_facts, task_facts
 from engine.execution.incidents import resolve_settled
 from engine.execution.migration_rows import Beside
 from engine.execution.rows import Columns
-from engine.execution.run import Run
+from engine.execution.run import Run, lock_run
 from engine.execution.stepper import save_state
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM, HandlerContext
@@ -34,13 +35,14 @@ from engine.store import HistoryRow, InstanceRow, JobRow, StatePartRow, TaskRow
 
 _BEFORE: Final = "before"  # as what migrations keep begins, too
 _STEP: Final = "before-step"
+_CALLED: Final = "before-step-called:"
 _P: Final = StatePartRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _T: Final = TaskRow.__table__.c
 _J: Final = JobRow.__table__.c
 _H: Final = HistoryRow.__table__.c
 _PARTS: Final = select(_P.part, _P.data).where(_P.instance_id == bindparam("run")).order_by(_P.part)
-_STATE: Final = select(_I.state).where(_I.id == bindparam("run"))
+_STATE: Final = select(_I.state, _I.parent_id).where(_I.id == bindparam("run"))
 _TASKS: Final = select(_T.id, _T.element_id, _T.assignee, _T.claimed_at).where(
     _T.id.in_(bindparam("tasks", expanding=True))
 )
@@ -77,6 +79,21 @@ class Followed:
     at: Any = None
 
 
+@dataclass(frozen=True, slots=True)
+class _Stood:
+    """A run before a step, and how much the transaction had heard and worked by then."""
+
+    rows: Beside
+    parts: Mapping[str, bytes]
+    heard: int
+    worked: int
+
+    @classmethod
+    def read(cls, run: Run) -> _Stood:
+        tx = run.tx
+        return cls(Beside.read(tx, run.id), _parts(tx, run.id), len(tx.happened), len(tx.worked))
+
+
 @contextmanager
 def keeping(run: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Iterator[None]:
     """Keep how a run stands before a task of it is finished inside, if that can be taken back at all.
@@ -84,43 +101,64 @@ def keeping(run: Run, task_id: int, *, go_on: Callable[[Run], bool]) -> Iterator
     Args:
         run: The locked instance.
         task_id: The task.
-        go_on: Does in this transaction what the step has sent to its own run; False where that fails.
+        go_on: Does in this transaction what the step has sent to a run; False where that fails.
     """
-    tx = run.tx
-    stood, parts = Beside.read(tx, run.id), _parts(tx, run.id)
-    heard, worked = len(tx.happened), len(tx.worked)
+    stood, ended_with = _Stood.read(run), {"end_reason": run.end_reason, "variables": run.variables}
     yield
-    if not go_on(run):
+    done = _done_since(run, stood) if go_on(run) else None
+    if done is None:
         return
-    now = Beside.read(tx, run.id)
-    work = tx.worked[worked:]
-    if run.state is not InstanceState.ACTIVE or not _can_go_back(run, stood, now, heard, [kind for kind, _ in work]):
-        return
-    after = _parts(tx, run.id)
-    written = [name for name in {**parts, **after} if not _is_kept(name) and parts.get(name) != after.get(name)]
-    journal = {
-        "task": task_id,
-        "seq": run.revision,
-        "by": tx.actor.id,
-        "state": _digest(after),
-        "written": written,
-        "tasks": _gone(stood.tasks, now.tasks),
-        "jobs": [job["id"] for job in _gone(stood.jobs, now.jobs)],
-        "dropped": [{**row, "message_id": None} for row in _gone(stood.subscriptions, now.subscriptions)],
-        "opened": [*_waits(stood, now)],
-        "opened_tasks": [row["id"] for row in _gone(now.tasks, stood.tasks)],
+    if run.state is InstanceState.ACTIVE:
+        _keep(run, stood, {"task": task_id, **done}, {})
+    elif run.state is InstanceState.COMPLETED and run.parent_id is not None:
+        caller = lock_run(run.tx, run.parent_id)
+        waited = _Stood.read(caller)
+        # The end of the called run is on its way to it; that does not come again.
+        waiting = [job for job in waited.rows.jobs if not _tells_of(run, job)]
+        waited = replace(waited, rows=replace(waited.rows, jobs=waiting))
+        followed = _done_since(caller, waited) if waited.rows.at_rest and go_on(caller) else None
+        if followed is not None and caller.state is InstanceState.ACTIVE:
+            called = {_CALLED + name: data for name, data in stood.parts.items() if not _is_kept(name)}
+            _keep(caller, waited, {"task": task_id, **followed, "called": done | ended_with}, called)
+
+
+def _tells_of(called: Run, job: Columns) -> bool:
+    return bool(job["kind"] == JobKind.CHILD_DONE and job["wait_id"] == called.parent_wait_id)
+
+
+def _done_since(run: Run, stood: _Stood) -> dict[str, Any] | None:
+    """Return what a step has done to the rows of a run and by its handlers; None where that cannot be taken back."""
+    then, now, work = stood.rows, Beside.read(run.tx, run.id), run.tx.worked[stood.worked :]
+    if not _can_go_back(run, then, now, stood.heard, [kind for kind, _ in work]):
+        return None
+    return {
+        "tasks": _gone(then.tasks, now.tasks),
+        "jobs": [job["id"] for job in _gone(then.jobs, now.jobs)],
+        "dropped": [{**row, "message_id": None} for row in _gone(then.subscriptions, now.subscriptions)],
+        "opened": [*_waits(then, now)],
+        "opened_tasks": [row["id"] for row in _gone(now.tasks, then.tasks)],
         "worked": [[kind, told.element_id, dict(told.variables), dict(told.headers)] for kind, told in work],
     }
+
+
+def _keep(run: Run, stood: _Stood, done: Mapping[str, Any], called: Mapping[str, bytes]) -> None:
+    tx, parts, after = run.tx, stood.parts, _parts(run.tx, run.id)
+    written = [name for name in {**parts, **after} if not _is_kept(name) and parts.get(name) != after.get(name)]
+    journal = {**done, "seq": run.revision, "by": tx.actor.id, "state": _digest(after), "written": written}
     kept = {_STEP: codec.dumps(journal)} | {f"{_STEP}:{name}": parts[name] for name in written if name in parts}
     earlier = tuple(name for name in after if name.startswith(_STEP))
-    save_state(tx, run.id, StateChange(kept, earlier), ())
+    save_state(tx, run.id, StateChange({**kept, **called}, earlier), ())
 
 
 def in_the_way(tx: Transaction, run_id: int, task_id: int) -> Followed | None:
     """Return why a finished task cannot open again, None where it can."""
+    run = tx.connection.execute(_STATE, {"run": run_id}).one()
+    if run.state == InstanceState.COMPLETED and run.parent_id is not None:
+        run_id = run.parent_id
+        run = tx.connection.execute(_STATE, {"run": run_id}).one()
     parts = _parts(tx, run_id)
     kept = _read(parts, task_id)
-    if kept is None or tx.connection.execute(_STATE, {"run": run_id}).scalar() != InstanceState.ACTIVE:
+    if kept is None or run.state != InstanceState.ACTIVE:
         return Followed()
     for row in tx.connection.execute(_TASKS, {"tasks": kept["opened_tasks"]}):
         if row.claimed_at is not None and row.assignee not in (None, kept["by"]):
@@ -143,11 +181,26 @@ def reopen(run: Run, task_id: int, *, reason: str) -> None:
         TaskFollowed: Something has come of it, or it was never kept.
     """
     tx = run.tx
+    keeper = lock_run(tx, run.parent_id) if run.state is InstanceState.COMPLETED and run.parent_id else run
     if (followed := in_the_way(tx, run.id, task_id)) is not None:
         raise error_of(task_id, followed)
-    parts = _parts(tx, run.id)
+    parts = _parts(tx, keeper.id)
     kept = _read(parts, task_id)
     assert kept is not None
+    stood = {name: parts[f"{_STEP}:{name}"] for name in kept["written"] if f"{_STEP}:{name}" in parts}
+    gone = [name for name in parts if name.startswith(_STEP) or name in kept["written"]]
+    _bring_back(keeper, kept, StateChange(stood, tuple(gone)), task_id, reason)
+    if keeper is not run:
+        keeper.save()
+        called = kept["called"]
+        run.state, run.ended_at = InstanceState.ACTIVE, None
+        run.end_reason, run.variables = called["end_reason"], called["variables"]
+        stood = {name.removeprefix(_CALLED): data for name, data in parts.items() if name.startswith(_CALLED)}
+        _bring_back(run, called, StateChange(stood, ()), task_id, reason)
+
+
+def _bring_back(run: Run, kept: Mapping[str, Any], state: StateChange, task_id: int, reason: str) -> None:
+    tx = run.tx
     pairs = [(row["name"], row["correlation_key"]) for row in kept["dropped"] if row["kind"] == WaitKind.MESSAGE]
     correlation.lock_correlation(tx, pairs)
     run.ends_because = reason
@@ -161,9 +214,7 @@ def reopen(run: Run, task_id: int, *, reason: str) -> None:
     add_candidates(tx, *kept["tasks"])
     tx.connection.execute(_WAIT_AGAIN, {"jobs": kept["jobs"]})
     correlation.subscribe(tx, kept["dropped"])
-    stood = {name: parts[f"{_STEP}:{name}"] for name in kept["written"] if f"{_STEP}:{name}" in parts}
-    gone = [name for name in parts if name.startswith(_STEP) or name in kept["written"]]
-    save_state(tx, run.id, StateChange(stood, tuple(gone)), ())
+    save_state(tx, run.id, state, ())
     _tell(run, kept["tasks"], task_id, reason)
 
 

@@ -22,7 +22,7 @@ _OPEN = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 
 
 def _is_for(job: Job, run: Run) -> bool:
-    return job.kind is JobKind.MESSAGE and job.instance_id == str(run.id)
+    return job.kind in {JobKind.MESSAGE, JobKind.CHILD_DONE} and job.instance_id == str(run.id)
 
 
 class Reopenings:
@@ -36,8 +36,8 @@ class Reopenings:
     def keeping(self, task_id: str) -> Iterator[None]:
         """Keep how the run of a task stands, so that the task, which is finished inside, can open again.
 
-        Where that cannot be (it sends messages, begins or ends other runs, or has work done that the host cannot take
-        back) nothing is kept, and `refusal` says so.
+        Where that cannot be (it sends messages, begins or calls off other runs, or has work done that the host cannot
+        take back) nothing is kept, and `refusal` says so.
 
         Raises:
             TaskNotFound: No task has this id.
@@ -84,7 +84,7 @@ class Reopenings:
         return self._tasks.get(task_id)
 
     def _go_on(self, run: Run) -> bool:
-        """Do what a step has sent to its own run, which else comes after the commit; what fails is left to that."""
+        """Do what a step has sent to its own run or its caller, else done after the commit; what fails is left."""
         tx, jobs = self._tx, Jobs(self._tx)
         marks = [(noted, len(noted)) for noted in (tx.happened, tx.worked, tx.woken)]
         done: set[int] = set()

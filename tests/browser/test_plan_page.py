@@ -221,13 +221,14 @@ def test_a_file_that_is_chosen_and_not_added_holds_the_task_back(product: Produc
     expect(phone.get_by_label("ฉบับของแผน")).to_have_value("1")
     send, told = phone.locator(".outcome button"), phone.locator("[data-chosen]")
 
-    phone.locator("#upload-file").set_input_files({"name": "แผน_v4.pdf", "mimeType": "application/pdf", "buffer": A_PDF})
+    phone.locator("#upload-file").set_input_files(
+        {"name": "แผน_v4.pdf", "mimeType": "application/pdf", "buffer": A_PDF}
+    )
     send.click()
 
     expect(told).to_contain_text("“แผน_v4.pdf” ที่ท่านเลือกไว้ยังไม่ได้เพิ่ม")
     expect(told).to_be_in_viewport()
     assert product.task(LAMPANG, "draft").id == task.id
-    phone.screenshot(path="/tmp/planner1.png"); phone.set_viewport_size({"width":1280,"height":1100}); phone.screenshot(path="/tmp/planner2.png")  # LOOK
     phone.get_by_role("button", name="ไม่ใช้ไฟล์นี้").click()
     send.click()
     expect(phone.get_by_text("เลขอ้างอิง")).to_be_visible()

@@ -39,8 +39,9 @@ def to_the_meeting(product: Product) -> str:
     return key
 
 
-def said_of(product: Product, key: str, element: str, field: str, day: dt.date, more: Mapping[str, str]) -> str:
+def said_of(product: Product, key: str, element: str, day: dt.date, more: Mapping[str, str]) -> str:
     """Send a task with a day; returns whether it is refused or asked about, and why."""
+    field = "held_on" if element == "hold_meeting" else "meeting_date"
     planner, task = begin(product, key, element, PLANNER)
     sent = filled(planner.get(f"/tasks/{task}").text) | parts(field, day) | dict(more)
     page = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
@@ -55,12 +56,12 @@ def test_what_was_on_paper_shortly_before_is_asked_about_and_what_cannot_be_is_r
     key, summary = to_the_meeting(product), {"v:summary": "สรุป"}
     near, far = product.day(-5), product.day(-61)
 
-    assert re.match("field-error.*หนังสือเชิญ.*60 วัน", said_of(product, key, "hold_meeting", "held_on", far, summary))
-    assert re.match("field-question.*ลงนามหนังสือเชิญ", said_of(product, key, "hold_meeting", "held_on", near, summary))
+    assert re.match("field-error.*หนังสือเชิญ.*60 วัน", said_of(product, key, "hold_meeting", far, summary))
+    assert re.match("field-question.*ลงนามหนังสือเชิญ", said_of(product, key, "hold_meeting", near, summary))
 
     product.act(key, "hold_meeting", {"held_on": product.day(-90), "summary": "สรุป", "opinions": []})
     approved = {"v:meeting_no": "3/2569", "v:outcome": "approve"}
-    told = [said_of(product, key, "committee_resolution", "meeting_date", day, approved) for day in (far, near)]
+    told = [said_of(product, key, "committee_resolution", day, approved) for day in (far, near)]
     assert re.match("field-error.*ไฟล์ของแผนฉบับนี้.*60 วัน", told[0])
     assert told[1].startswith("field-question")
     assert "ไฟล์ของแผนฉบับนี้" in told[1]

@@ -8,10 +8,12 @@ from pathlib import Path
 
 import pytest
 from lxml import html
+from sqlalchemy import select
 
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_shown_editions import to_the_draft
+from workflows.plans.models import Consultation
 
 LAMPHUN = "TH-51"
 PLANNER, DESK = f"province_strategy@{LAMPHUN}", "nesdc@TH"
@@ -160,3 +162,35 @@ def test_the_day_of_a_meeting_has_come_and_another_than_the_invited_is_asked_abo
     assert product.open(key) == ["hold_meeting"]
     held(0, html.fromstring(asked).xpath('string(//input[@name="sure"]/@value)'))
     assert "hold_meeting" not in product.open(key)
+
+
+def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    with product.engine.reading() as read:
+        invited = read.tasks.get(product.task(key, "plan_meeting").id).variables["suggested"]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    before = product.open(key)
+    planner, task = begin(product, key, "hold_meeting", PLANNER)
+    minutes = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "ไม่มีความเห็น"}
+
+    def end() -> None:
+        asked = planner.post(f"/tasks/{task}/complete", minutes).text
+        assert planner.post(f"/tasks/{task}/complete", filled(asked)).status_code == 303
+        assert product.open(key) == ["committee_resolution"]
+
+    end()
+    assert "/take-back" in planner.get(f"/tasks/{task}").text
+    assert planner.confirm(f"/tasks/{task}/take-back", {"reason": "ปิดเร็วไป"}).status_code == 303
+
+    assert "give_opinion" in before
+    assert product.open(key) == before
+    with product.engine.reading() as read:
+        assert read.session.execute(select(Consultation.held_on, Consultation.closed_at)).one() == (None, None)
+    minutes = filled(planner.get(f"/tasks/{task}").text)
+    assert minutes["v:summary"] == "ไม่มีความเห็น"
+    end()
+    assert planner.get(f"/plans/{key}").status_code == 200

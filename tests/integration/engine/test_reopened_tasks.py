@@ -186,3 +186,37 @@ def test_what_a_step_sends_to_its_own_run_comes_back_too_and_what_others_get_doe
             assert seen(driver, run) == before
         driver.engine.cancel(run.id, reason="seen")
     look(driver.engine)
+
+
+def test_a_called_run_that_a_task_has_ended_goes_on_again_until_its_caller_has(driver: Driver) -> None:
+    called = process("called").start().parallel("split").user_task("answer", groups="office").end("answered")
+    called.at("split").catch("nag", timer="P3D").user_task("nagged").end("heard")
+    called.at("split").user_task("close", groups="desk").end("closed", terminate="y")
+    driver.deploy(called)
+    driver.deploy(process("caller").start().call("call", "called").user_task("judge", groups="office").end())
+    run = driver.start("caller")
+    driver.engine.run_due()
+    answer, stood = driver.task("answer").id, state_of(driver, run)
+
+    for _again in range(2):
+        closed = finish(driver, "close")
+        assert driver.open(run) == ["judge"]
+        driver.restart()
+        with driver.engine.unit_of_work(DESK) as uow:
+            uow.reopenings.reopen(closed, reason="too early")
+        driver.engine.run_due()
+        assert (driver.task("answer").id, state_of(driver, run)) == (answer, stood)
+        assert "judge" not in driver.open(run)
+        look(driver.engine)
+
+    driver.clock.advance(days=4)
+    driver.engine.run_due()
+    assert driver.task("nagged"), "its time runs on"
+    closed = finish(driver, "close")
+    driver.engine.claim(driver.task("judge").id, OTHER)
+    with pytest.raises(TaskFollowed) as followed, driver.engine.unit_of_work(DESK) as uow:
+        uow.reopenings.reopen(closed)
+    assert followed.value.facts["by"] == "other"
+    driver.complete("judge")
+    assert driver.state(run) == "completed"
+    assert driver.engine.verify_audit().verified
