@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
 
 from flask_babel import gettext as _
@@ -9,10 +10,16 @@ from flask_babel import gettext as _
 from engine import Task
 from web.composition import Reading
 from web.formatting import long_date, period
-from web.preferences import select_locale
+from web.texts import language
+from workflows.organization.acting import ActingKind
 from workflows.organization.directory import Holder, names_of
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.titles import order_words
+
+
+def order_in_words(kind: ActingKind, number: str, dated: dt.date | None) -> str:
+    """Return how and by which order somebody acts; of number and date what was given."""
+    return order_words(kind, number, long_date(dated) if dated else "", language=language())
 
 
 def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
@@ -27,7 +34,6 @@ def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
     time = period(order.valid_from, order.valid_to)
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:
-        words = order_words(mine[0].kind, order.number, long_date(order.dated), language=select_locale())
-        return f"{words} · {time}"
+        return f"{order_in_words(mine[0].kind, order.number, order.dated)} · {time}"
     away = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
     return str(_("for %(person)s (%(reason)s) · %(time)s", person=away, reason=absence.reason, time=time))

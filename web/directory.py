@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import SYSTEM
+from web.acting import order_in_words
 from web.formatting import long_date
 from web.identity import Capacity
 from web.names_then import NamesThen
@@ -28,7 +29,7 @@ from workflows.organization.finding import Among, Candidate
 from workflows.organization.geography import NATION, areas_or_nation, province_of
 from workflows.organization.models import ActingOrder
 from workflows.organization.roles import split_group
-from workflows.organization.titles import acting_title, order_words, position_title, position_titles, unit_name
+from workflows.organization.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.units import unit_names
 
 
@@ -79,7 +80,7 @@ class OrganizationDirectory(Directory):
         order = session.get(ActingOrder, order_id) if order_id is not None else None
         if order is None:
             return title
-        words = _order_words(ActingKind(order.kind), order.number, order.dated)
+        words = order_in_words(ActingKind(order.kind), order.number, order.dated)
         issuer = self.names_of(session, [order.recorded_by]).get(order.recorded_by)
         if order.recorded_by == SYSTEM.id or not issuer:
             return f"{title} ({words})"
@@ -143,15 +144,14 @@ def _standing(person: Candidate, titles: Mapping[str, str]) -> Iterator[str]:
 
 def _capacity(holder: Holder, title: str) -> Capacity:
     role, unit = split_group(holder.position)
-    acting = ""
-    if holder.kind is not None and holder.dated is not None:
-        acting = _order_words(holder.kind, holder.number, holder.dated)
+    acting = in_place = ""
+    if holder.kind is not None:
+        acting = order_in_words(holder.kind, holder.number, holder.dated)
+        in_place = acting_title(holder.kind, title, language=language())
     groups = frozenset({holder.position})
-    return Capacity(id=holder.capacity, role=role, unit=unit, title=title, acting=acting, groups=groups)
-
-
-def _order_words(kind: ActingKind, number: str, dated: dt.date) -> str:
-    return order_words(kind, number, long_date(dated), language=language())
+    return Capacity(
+        id=holder.capacity, role=role, unit=unit, title=title, acting=acting, groups=groups, in_place=in_place
+    )
 
 
 def _present_unit() -> str:

@@ -20,6 +20,12 @@ class Capacity:
     title: str  # "ผู้ว่าราชการจังหวัดลำปาง"
     acting: str = ""  # "ปฏิบัติราชการแทน ตามคำสั่งที่ …"
     groups: frozenset[str] = frozenset()
+    in_place: str = ""  # "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"
+
+    @property
+    def called(self) -> str:
+        """As what the person acts: nobody is called by the title of one for whom they stand in."""
+        return self.in_place or self.title
 
 
 @dataclass(frozen=True, slots=True)

@@ -36,7 +36,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
     MessageKind.TAKEN_BACK: _l("A task of yours was taken back"),
-    MessageKind.ACTED_FOR: _l("Somebody acts in your position by an order"),
+    MessageKind.ACTED_FOR: _l("An order to act for another that concerns you"),
     MessageKind.WAY_IN: _l("Somebody else has changed your name or your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),
     MessageKind.NEW_PASSWORD: _l("A link for a new password"),
@@ -160,7 +160,7 @@ DELAY_CAUSES: dict[str, LazyString] = {
     "system": _l("A system or the line did not work"),
     "other": _l("Another cause"),
 }
-COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("The date had passed before the task came")}
+COUNTED_CAUSES: dict[str, LazyString] = DELAY_CAUSES | {"came_late": _l("past its date before it came")}
 CLOCK_STATES: dict[str, LazyString] = {
     "running": _l("open"),
     "paused": _l("Paused by order"),

@@ -20,6 +20,7 @@ class Panel:
     context: Mapping[str, Any] = field(default_factory=dict)
     open: bool = False
     first: bool = False  # above the form, not beside it
+    warns: str = ""  # a template of what stands once more beside the button that decides
 
 
 @dataclass(frozen=True, slots=True)

@@ -128,15 +128,15 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     story.engine.run_due()
     story.pass_days(2)
     story.engine.run_due()
-    words, task = "มาถึงหลังกำหนด · รอมา 2 วันทำการ", story.task("work_plan", "TH-52")
+    words, task = "พ้นกำหนดก่อนงานมาถึง · รอมา 2 วันทำการ", story.task("work_plan", "TH-52")
 
     sentence, path, board, listed = everywhere(story, "work_plan")
     assert "พ้นกำหนดก่อนงานมาถึง" in sentence
-    assert board == "มาถึงหลังกำหนด รอมา 2 วันทำการ"
+    assert board == "พ้นกำหนดก่อนงานมาถึง รอมา 2 วันทำการ"
     pages = ("/tasks?tab=takeable", f"/tasks/{task.id}", "/notifications", "/deadlines")
     shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
     assert [one for one in shown if words not in one] == []
-    assert "1 งาน · มาถึงหลังกำหนด" in part(story, "/deadlines", r"<main.*?</main>")
+    assert "1 งาน · พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own

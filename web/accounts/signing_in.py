@@ -173,7 +173,7 @@ def capacity() -> Response:
         return sessions.renew(uow.session, session_id, now=uow.now)
 
     entering.give_renewed(transact(act))
-    flash(_("You now act as %(title)s.", title=chosen.title), "done")
+    flash(_("You now act as %(title)s.", title=chosen.called), "done")
     return redirect(own_page(request.form.get("next"), "/"), code=303)
 
 

@@ -12,7 +12,7 @@ from markupsafe import Markup
 
 from web import labels
 from web.assets import icon
-from web.formatting import short_date
+from web.formatting import came_late_words, short_date
 from workflows.plans.queries import BoardCell, CellState, Standing
 
 ICONS = {
@@ -71,7 +71,7 @@ class CellWords:
 def _say(cell: BoardCell) -> tuple[str, str]:
     days = cell.working_days
     if cell.came_late:
-        return _("Came late"), ngettext(
+        return came_late_words(0), ngettext(
             "here for %(num)d working day", "here for %(num)d working days", days
         ) if days else ""
     said: dict[CellState, Callable[[], tuple[str, str]]] = {

@@ -13,6 +13,7 @@ from flask_babel import ngettext
 from markupsafe import Markup
 
 from web.assets import icon
+from web.formatting import came_late_words
 from web.texts import language
 from workflows.deadlines import Lateness, Rate, Row
 from workflows.plans.steps import Stage
@@ -63,7 +64,7 @@ def _say(_language: str, column: str, lateness: Lateness, days: int, count: int,
     return Said(
         KINDS[Lateness.SOON if came_late else lateness],
         head,
-        " · ".join([steps, _("Came late")]) if came_late else steps,
+        " · ".join([steps, came_late_words(0)]) if came_late else steps,
         query,
     )
 

@@ -17,6 +17,8 @@ from web.texts import language
 from workflows.notifications import Message, MessageKind
 from workflows.notifications.kinds import WayIn
 from workflows.organization.acting import ActingKind
+from workflows.organization.directory import split_capacity
+from workflows.organization.models import ActingOrder
 from workflows.organization.titles import acting_title
 
 IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
@@ -35,6 +37,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
 
 def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
     """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
+    messages = [_with_substitute(read, one) for one in messages]
     facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
     if not facts:
         return list(messages)
@@ -48,6 +51,20 @@ def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
     return [replace(one, facts=named(one.facts)) if one.kind in IN_ONES_NAME else one for one in messages]
 
 
+def _with_substitute(read: Reading, message: Message) -> Message:
+    """Return a result with who decided it for another, and by which order."""
+    capacity, person = message.facts.get("capacity"), str(message.facts.get("by"))
+    if message.kind is not MessageKind.PLAN_RESULT or not capacity:
+        return message
+    order = read.session.get(ActingOrder, split_capacity(str(capacity))[1])
+    if order is None:
+        return message
+    name = directory().names_then(read.session, [person]).at(person, message.created_at)
+    title = directory().group_titles(read.session, [order.position])[order.position]
+    substitute = f"{name} {acting_title(ActingKind(order.kind), title, language=language())}"
+    return replace(message, facts={**message.facts, "substitute": substitute})
+
+
 def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     """Say who acts in a position, how, from when to when, and by whose order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
@@ -55,6 +72,8 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     how = acting_title(ActingKind(str(facts.get("how") or ActingKind.AWAY)), title, language=language())
     time = period(start, end) if start is not None else "–"
     said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
+    if facts.get("own"):
+        said = [_("You stand in: %(how)s, %(time)s.", how=how, time=time)]
     if facts.get("name"):
         said.append(_("By order %(number)s.", number=facts["name"]))
     if facts.get("by_name"):

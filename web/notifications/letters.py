@@ -183,6 +183,8 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.TAKEN_BACK: _("You are told because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
     }
+    if message.kind is MessageKind.ACTED_FOR and message.facts.get("own"):
+        return str(_("You are told because this lets you act for somebody else."))
     if message.kind in by_kind:
         return str(by_kind[message.kind])
     by = str(message.facts.get("by") or "")

@@ -9,9 +9,10 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web import labels
+from web.formatting import weekday_date
 from workflows.plans.results import Next
 from workflows.plans.states import DocumentState, InputState, Outcome
-from workflows.plans.values import number, text
+from workflows.plans.values import day, number, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
@@ -36,12 +37,12 @@ _NEXT: dict[str, LazyString] = {
 }
 
 
-def name_result(facts: Mapping[str, object], unit: str) -> str:
-    """Return the result alone, short enough for the subject of a letter."""
+def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
+    """Return the result alone, short enough for the subject of a letter; `who` has decided in the place of the body."""
     body, outcome = text(facts, "body"), text(facts, "outcome")
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
-    said = {"body": labels.label(labels.BODIES, body), "unit": unit}
+    said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
     said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
     if outcome == Outcome.RECALLED:
         return str(_("%(body)s has taken back its result on the plan of %(unit)s.", **said))
@@ -54,4 +55,12 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
     """Return the result with what follows from it."""
     count = number(facts, "remarks")
     remarks = ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count or 0)
-    return " ".join([name_result(facts, unit), str(_NEXT[text(facts, "next")]), *([remarks] if count else [])])
+    edition, back = number(facts, "edition"), day(facts, "fix_by")
+    said = [
+        name_result(facts, unit, who=text(facts, "substitute")),
+        _("(edition %(number)s)", number=edition) if edition else "",
+        _NEXT[text(facts, "next")],
+        _("It is to be handed in again by %(date)s.", date=weekday_date(back)) if back else "",
+        remarks if count else "",
+    ]
+    return " ".join(str(part) for part in said if part)

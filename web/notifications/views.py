@@ -17,6 +17,7 @@ from engine import TaskList
 from web.access import background, signed_in
 from web.composition import Reading, composition, reading, unit_of_work
 from web.formatting import bangkok_date
+from web.identity import Capacity
 from web.notifications.in_ones_name import with_names
 from web.notifications.words import Said, act_of, is_owner, say, say_together
 from web.panels import Subject
@@ -49,8 +50,12 @@ def index() -> str:
         shown = found[:PAGE]
         said = _once_a_day(shown, _say_all(read, shown))
         days = [(day, list(inside)) for day, inside in groupby(said, lambda one: bangkok_date(one.at))]
+        asked = _id(request.args.get("elsewhere", ""))
+        elsewhere = _own_message(read, asked) if asked else None
         return render_template(
             "notifications/index.html",
+            elsewhere=elsewhere,
+            seat=_other_capacity(elsewhere) if elsewhere else None,
             days=days,
             today=bangkok_date(read.now),
             yesterday=bangkok_date(read.now - dt.timedelta(days=1)),
@@ -76,13 +81,15 @@ def bell() -> Response:
 def follow(message_id: int) -> AnyResponse:
     """Go to what a message is about, or to all new tasks that stand with it; it counts as read from then on."""
     with unit_of_work() as uow:
-        found = page(uow.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1)
-        if not found or found[0].id != message_id:
+        message = _own_message(uow, message_id)
+        if message is None:
             abort(404)
         mark_read(uow.session, current_user.person_id, message_id, now=uow.now)
-    place = _place_of(found[0], whole=request.args.get("all") is not None)
+    place = _place_of(message, whole=request.args.get("all") is not None)
+    if not place and _other_capacity(message) is not None:
+        return redirect(url_for("notifications.index", elsewhere=message_id), code=303)
     if not place:
-        flash(_away(found[0]), "due")
+        flash(_("What this message is about cannot be opened in your present capacity."), "due")
     return redirect(place or url_for("notifications.index"), code=303)
 
 
@@ -106,6 +113,11 @@ def read_all() -> AnyResponse:
     return redirect(url_for("notifications.index"), code=303)
 
 
+def _own_message(read: Reading, message_id: int) -> Message | None:
+    found = page(read.session, current_user.person_id, limit=1, before=min(message_id, LARGEST_ID - 1) + 1)
+    return found[0] if found and found[0].id == message_id else None
+
+
 def _place_of(message: Message, *, whole: bool) -> str:
     """Return where a message leads, empty where it leads nowhere in the present capacity.
 
@@ -115,7 +127,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
     if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK}:
-        return _place_of_position(facts)
+        return _place_of_substitute(message) if facts.get("own") else _place_of_position(facts)
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not _administers())):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
     if not is_owner(message):
@@ -126,6 +138,12 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if whole and may_see:
         return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _place_of_substitute(message: Message) -> str:
+    """Return the inbox, unless the reader has to switch to the position in which they stand in."""
+    is_there = message.facts["group"] in current_user.actor.groups
+    return url_for("tasks.inbox") if is_there or _other_capacity(message) is None else ""
 
 
 def _place_of_position(facts: Mapping[str, object]) -> str:
@@ -157,14 +175,11 @@ def _may_see_task(message: Message) -> bool:
     return whose == current_user.person_id or is_by_name or group in current_user.actor.groups
 
 
-def _away(message: Message) -> str:
-    """Say in which other capacity the task can be opened, where there is one."""
+def _other_capacity(message: Message) -> Capacity | None:
+    """Return the other capacity in which what a message is about can be opened, where there is one."""
     group = message.facts.get("group")
     others = (held for held in current_user.capacities if held != current_user.capacity)
-    other = next((held for held in others if group in held.groups), None)
-    if other is None:
-        return str(_("What this message is about cannot be opened in your present capacity."))
-    return str(_("This is work of another capacity of yours: switch to “%(title)s” at the top.", title=other.title))
+    return next((held for held in others if group in held.groups), None)
 
 
 def _say_all(read: Reading, messages: Sequence[Message]) -> list[Said]:

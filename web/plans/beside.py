@@ -106,7 +106,9 @@ def decided_panel(read: Reading, task: Task) -> Panel | None:
         return None
     context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
     title = _("The edition of this task: edition %(number)s", number=decided.number)
-    return Panel("decided", str(title), "plans/_panel_decided.html", context, first=True)
+    return Panel(
+        "decided", str(title), "plans/_panel_decided.html", context, first=True, warns="plans/_warns_decided.html"
+    )
 
 
 def returned_panel(read: Reading, task: Task) -> Panel | None:

@@ -22,4 +22,11 @@ def notice_panel(read: Reading, task: Task) -> Panel | None:
     if document is None or meeting_date is None:
         return None
     notice = notice_if_signed(read.session, document, meeting_date, read.now)
-    return Panel("notice", str(_("Invitation")), "plans/_panel_notice.html", {"notice": notice}, first=True)
+    return Panel(
+        "notice",
+        str(_("Invitation")),
+        "plans/_panel_notice.html",
+        {"notice": notice},
+        first=True,
+        warns="plans/_warns_notice.html",
+    )

@@ -13,7 +13,6 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.access import signed_in
 from web.composition import Reading, directory, reading, transact
-from web.formatting import bangkok_date
 from web.page_forms import (
     ON_A_PAPER,
     add_error,
@@ -28,12 +27,14 @@ from web.page_forms import (
 )
 from web.picking import holders_of
 from web.preferences import select_locale
+from web.staffing.done_meanwhile import done_meanwhile
 from web.staffing.periods import begins, ends
 from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.limits import YEAR
 from web.task_forms.schema import FormSchema
-from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone
+from workflows.notifications.orders import tell_of_order
+from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone, orders_of
 from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_from_now_on
@@ -73,9 +74,11 @@ def go() -> str | tuple[str, int] | Response:
         absence = go_away(
             uow.session, me, str(values["substitute"]), start=start, end=ends(values["end"]),
             reason=str(values["reason"]), number=str(values.get("number") or ""),
-            dated=as_day(values["dated"]) if values.get("dated") else bangkok_date(uow.now),
+            dated=as_day(values["dated"]) if values.get("dated") else None,
             actor=current_user.actor, now=uow.now,
         )  # fmt: skip
+        for order in orders_of(uow.session, [absence.id]):
+            tell_of_order(uow.session, order, now=uow.now)
         alone = left_alone(uow.session, absence, max(start, uow.now))
         return list(directory().group_titles(uow.session, alone).values()) if alone else []
 
@@ -118,7 +121,8 @@ def back(absence_id: int) -> Response:
 def _page(read: Reading, bound: BoundForm) -> str:
     mine = absences_of(read.session, current_user.person_id)
     names = directory().names_of(read.session, {absence.substitute_id for absence in mine}) if mine else {}
-    return render_template("staffing/away.html", absences=mine, names=names, now=read.now, form=bound)
+    done = done_meanwhile(read, mine)
+    return render_template("staffing/away.html", absences=mine, names=names, now=read.now, form=bound, done=done)
 
 
 def _form(read: Reading) -> TaskForm:

@@ -11,13 +11,12 @@ from flask_babel import gettext as _
 
 from engine import SYSTEM
 from web import labels
+from web.acting import order_in_words
 from web.composition import Reading, directory
 from web.formatting import bangkok_date, long_date, short_date
-from web.preferences import select_locale
 from workflows.organization.acting import ActingKind
 from workflows.organization.corrections import UNTOLD
 from workflows.organization.models import ActingOrder, Correction, Holding
-from workflows.organization.titles import order_words
 
 _ENDS: Final = frozenset({"valid_to", "left_at"})
 _MOMENTS: Final = _ENDS | {"valid_from", "closed_at"}
@@ -55,9 +54,7 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
         over = never or (row.valid_to is not None and row.valid_to <= read.now)
         by_order = isinstance(row, ActingOrder)
         words = (
-            order_words(ActingKind(row.kind), row.number, long_date(row.dated), language=str(select_locale()))
-            if isinstance(row, ActingOrder)
-            else row.title
+            order_in_words(ActingKind(row.kind), row.number, row.dated) if isinstance(row, ActingOrder) else row.title
         )
         terms.append(
             Term(

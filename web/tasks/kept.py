@@ -38,6 +38,18 @@ def told_unsent(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Line
     return told(form.answered({**task.variables, **(given_in(read, task) or {})}, typed))
 
 
+def not_recorded(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Lines:
+    """Return what was typed into a task that is over, but for what it was finished with."""
+    given = given_in(read, task)
+    answers = told(form.answered({**task.variables, **given})) if given else []
+    recorded = {(label, canonical(text)) for label, text in answers}
+    return [
+        (label, text)
+        for label, text in told_unsent(read, task, form, typed)
+        if (label, canonical(text)) not in recorded
+    ]
+
+
 def went_with_it(read: Reading, task: Task, form: TaskForm, typed: Typed) -> bool:
     """Tell whether a task was finished with all that is typed: a save may arrive after its own form."""
     given = given_in(read, task)

@@ -29,7 +29,7 @@ from web.tasks.answers import Answers, answers_of
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
-from web.tasks.kept import given_in, is_unsent, told_unsent
+from web.tasks.kept import given_in, is_unsent, not_recorded
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
 from workflows.calendar import late_from
@@ -203,7 +203,7 @@ def _answers(read: Reading, task: Task) -> Answers | None:
 
 def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
     form = _readable(read, task) if is_unsent(task, draft) else None
-    return told_unsent(read, task, form, draft.typed) if form else []
+    return not_recorded(read, task, form, draft.typed) if form else []
 
 
 def _readable(read: Reading, task: Task) -> TaskForm | None:

@@ -18,8 +18,6 @@ from engine import (
     PART_LIMIT,
     NotAuthorized,
     StateConflict,
-    Task,
-    TaskFilter,
     TaskList,
     TaskNotActive,
     TaskNotFound,
@@ -32,13 +30,14 @@ from web.composition import Reading, composition, directory, reading, unit_of_wo
 from web.effects import MARK, NotShown, told_effects, transact_shown
 from web.errors import status_of
 from web.formatting import Urgency
-from web.holders import NAMED, holders_of, with_the_rest
+from web.holders import NAMED, holders_of
 from web.intake import takes_long_form
 from web.ladder_words import present_names
 from web.repeats import was_done
 from web.sight import task_filter, visible_task
 from web.task_forms import BoundForm
 from web.tasks import drafts
+from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.inbox import Wish, read_inbox
 from web.tasks.kept import UNSENT, told_end
@@ -171,7 +170,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     typed = request.form.to_dict(flat=False)
     with reading() as read:
         task = visible_task(read, current_user, task_id)
-        decides = bool(shown_by(read.session, task))
+        decides = shown_by(read.session, task)
         form = read_form(read, task)
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
     if bound and bound.errors:
@@ -212,7 +211,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
-        flash(_done_message(read, task), "done")
+        flash(confirmation(read, task, decides), "done")
         return following
 
 
@@ -307,16 +306,6 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
         if form and task.ended_at is None:
             page.kept = describe_typed(form, task.variables, kept)
         return _render_whole(read, page), 409
-
-
-def _done_message(read: Reading, task: Task) -> str:
-    following = read.tasks.open_in(task.instance_id, limit=NAMED)
-    holders = holders_of(read, following, reader=current_user)
-    named = [f"{other.name} ({holders[other.id]})" for other in following]
-    steps = with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
-    if not steps:
-        return str(_("“%(name)s” is finished. Reference %(id)s.", name=task.name, id=task.id))
-    return str(_("“%(name)s” is finished. Reference %(id)s. Next: %(steps)s.", name=task.name, id=task.id, steps=steps))
 
 
 def _to_next(read: Reading) -> AnyResponse:

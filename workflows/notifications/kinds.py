@@ -33,7 +33,8 @@ class MessageKind(StrEnum):
     `exists`.
 
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
-    decision also `body`, its own `word`, `remarks` (how many came with it) and whether it is `corrected`.
+    decision also `body`, its own `word`, `remarks` (how many came with it), whether it is `corrected`, its
+    `edition`, `fix_by` (a day, or null) and, where somebody decided by an order, `by` whom in which `capacity`.
 
     `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
     opinion, the `reason` of its answer.
@@ -42,7 +43,8 @@ class MessageKind(StrEnum):
     `count` says how many, `how` what has become of them (`Loss`), `reason` why.
 
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
-    down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end).
+    down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end), and whether
+    it is the reader's `own`.
 
     `way_in` has `what` (`WayIn`), `by` (a person id; empty for the operator) and `approved_by` (the same, where one
     person did it).
@@ -64,7 +66,7 @@ class MessageKind(StrEnum):
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
     TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
-    ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds
+    ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds, or this person in one
     WAY_IN = "way_in"  # somebody else has opened a way into the account of this person
     INVITATION = "invitation"  # this person has an account, and a link by which to begin
     NEW_PASSWORD = "new_password"  # noqa: S105 (a kind): a link by which this person sets another password

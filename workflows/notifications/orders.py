@@ -1,4 +1,4 @@
-"""Tells whoever holds a position that an order lets somebody else act in it."""
+"""Tells whoever holds a position that an order lets somebody else act in it, and who acts by it."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from workflows.organization.models import Absence, ActingOrder, Holding
 
 
 def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:
-    """Tell at once all who hold the position while the order lasts, but for who acts by it and who wrote it.
+    """Tell at once all who hold the position while the order lasts, and who acts by it; not who wrote it.
 
-    Of an order for somebody who is away only that person hears. Nobody is told twice.
+    Of an order for somebody who is away only that person and the substitute hear. Nobody is told twice.
     """
     facts = {
         "name": order.number,
@@ -27,9 +27,15 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
         "from": order.valid_from.isoformat(),
         "until": order.valid_to.isoformat() if order.valid_to is not None else None,
     }
-    people = set(session.scalars(_whose(order, now))) - {order.person_id, order.recorded_by}
+    people = {*session.scalars(_whose(order, now)), order.person_id} - {order.recorded_by}
     notices = [
-        Notice(person_id=one, kind=MessageKind.ACTED_FOR, key=f"order:{order.id}", facts=facts, urgent=True)
+        Notice(
+            person_id=one,
+            kind=MessageKind.ACTED_FOR,
+            key=f"order:{order.id}",
+            facts=facts | {"own": one == order.person_id},
+            urgent=True,
+        )
         for one in sorted(people)
     ]
     notify(session, notices, now=now)

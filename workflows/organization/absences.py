@@ -36,7 +36,7 @@ def go_away(
     end: dt.datetime,
     reason: str,
     number: str = "",
-    dated: dt.date,
+    dated: dt.date | None,
     actor: Actor,
     now: dt.datetime,
 ) -> Absence:
@@ -50,7 +50,7 @@ def go_away(
         end: Until when.
         reason: Why, as colleagues may read it.
         number: Of the order; who heads an office needs one.
-        dated: Of the order or the note.
+        dated: Of the order or the note, where somebody has given it.
         actor: Who writes it.
         now: When.
 
@@ -111,6 +111,11 @@ def come_back(session: Session, absence_id: int, *, at: dt.datetime, reason: str
             bring_to_end(order, max(moment, order.valid_from), reason, actor)
     session.flush()
     return absence
+
+
+def orders_of(session: Session, absence_ids: Collection[int]) -> list[ActingOrder]:
+    """Return the orders by which others act during these absences."""
+    return list(session.scalars(select(ActingOrder).where(ActingOrder.absence_id.in_(absence_ids))))
 
 
 def held_by(session: Session, person_id: str, at: dt.datetime) -> list[str]:

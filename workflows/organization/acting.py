@@ -46,7 +46,7 @@ def make_order(
     *,
     kind: ActingKind,
     number: str,
-    dated: dt.date,
+    dated: dt.date | None,
     start: dt.datetime,
     end: dt.datetime | None = None,
     actor: Actor,

@@ -51,10 +51,11 @@ def split_capacity(capacity: str) -> tuple[str, int | None]:
     return position, int(order) if mark else None
 
 
-def capacities_by_order(position: str) -> Select[str]:
-    """Return the question for the capacities of all acting orders that a position ever had."""
+def capacities_by_order(position: str, *, absence_id: int | None = None) -> Select[str]:
+    """Return the question for the capacities of all acting orders that a position ever had, or for one absence."""
     capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
-    return select(capacity).where(ActingOrder.position == position)
+    found = select(capacity).where(ActingOrder.position == position)
+    return found if absence_id is None else found.where(ActingOrder.absence_id == absence_id)
 
 
 class Directory:

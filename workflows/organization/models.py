@@ -185,7 +185,7 @@ class ActingOrder(Base, Term):
     position: Mapped[Txt] = mapped_column(ForeignKey("org_position.code"))
     kind: Mapped[Txt]
     number: Mapped[Txt]  # ที่ 2145/2567
-    dated: Mapped[Day]
+    dated: Mapped[Day | None]  # of an absence, only where somebody gave it
     absence_id: Mapped[Ref | None] = mapped_column(index=True)  # of who is away, where that is the reason
     recorded_at: Mapped[Moment]
     recorded_by: Mapped[Txt]

@@ -48,10 +48,8 @@ def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
 
 def order_words(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
     """Return how somebody acts for an office: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
-    if not number:
-        if language == THAI:
-            return f"{KIND_NAMES[kind]} ตามบันทึกลงวันที่ {dated}"
-        return f"{KIND_NAMES_EN[kind]} the holder, by a note of {dated}"
     if language == THAI:
-        return f"{KIND_NAMES[kind]} ตามคำสั่งที่ {number} ลงวันที่ {dated}"
-    return f"{KIND_NAMES_EN[kind]} the holder, by order {number} of {dated}"
+        paper = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "") if number else ""
+        return KIND_NAMES[kind] + (paper or (f" ตามบันทึกลงวันที่ {dated}" if dated else ""))
+    paper = f", by order {number}" if number else ", by a note" if dated else ""
+    return f"{KIND_NAMES_EN[kind]} the holder{paper}" + (f" of {dated}" if dated else "")

@@ -102,6 +102,7 @@ def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mappin
     old = recorded.standing
     new = Decision(
         **{name: getattr(old, name) for name in _SAME} | dict(changes),
+        fix_by=old.fix_by if changes.get("outcome", old.outcome) == old.outcome else None,
         corrects=old.id,
         correction=why.strip(),
         actor=uow.actor.id,

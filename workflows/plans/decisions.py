@@ -87,6 +87,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         word=text(mapping(values.get("words")), outcome),
         remarks="\n".join(remarks),
         task_id=text(values, "task_id") or None,
+        fix_by=day(values, "fix_by") if outcome is Outcome.RETURN else None,
     )
     session.add(kept)
     if edition is not None:

@@ -10,13 +10,21 @@ from sqlalchemy import bindparam, or_, select
 from sqlalchemy.orm import Session
 
 from engine import DueDateCalendar, Prepared, SpelledDueDates, Variables
-from workflows.calendar import THAT_DAY, CountedDate, Period, Unit, day_of, end_of
+from workflows.calendar import THAT_DAY, CountedDate, Period, Unit, day_of, end_of, read_period
 from workflows.plans.cycle_dates import CycleDate, read_cycle_date
 from workflows.plans.models import Cycle, CycleDue
+from workflows.plans.set_dates import date_to_be_back, last_day_of_notice
+from workflows.plans.values import day as day_in
 from workflows.plans.values import text
 
 WITHOUT_DATE: Final = Period(10, Unit.WORKING)
 """Before the calendar is issued nothing is promised; a task without any date would never be looked at."""
+
+NOTICE_OF: Final = "gives_notice_of"
+"""A variable of a task: the day of a meeting of which it gives notice. It is due in time for that."""
+
+_BESIDE_THE_WAY_BACK: Final = frozenset({"cluster_inputs", "announcement"})
+_DAY_BEFORE: Final = str(Period(-1, Unit.WORKING))
 
 # The unit's own date of a step, else that of all.
 _DUE: Final = Prepared(
@@ -40,6 +48,37 @@ class CycleDueDates:
 
         The calendar of the cycle is not read again for a date that was spelled.
         """
+        return self._resolve(session, self._bound(session, value, now, variables) or value, now, variables)
+
+    def _bound(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> str | None:
+        """Return the day that holds in the place of a due date, where one does.
+
+        The date that a body has set replaces those of the calendar until the plan is handed in again. A period ends
+        on that date at the latest, and in time for the notice of a meeting.
+        """
+        named, plan = read_cycle_date(value), text(variables, "plan_key")
+        is_on_the_way = named.step not in _BESIDE_THE_WAY_BACK if named else read_period(value) is not None
+        if not plan or not is_on_the_way:
+            return None
+        back = date_to_be_back(session, plan)
+        last = min(filter(None, (back, self._notice(session, now, variables))), default=None)
+        if last is None:
+            return None
+        if (named and back) or last < day_of(self._resolve(session, value, now, variables)):
+            return last.isoformat()
+        return None
+
+    def _notice(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
+        """Return the last working day that gives notice of a meeting; today, where only days off are left for it."""
+        meeting = day_in(variables, NOTICE_OF)
+        last = last_day_of_notice(session, text(variables, "cycle"), meeting) if meeting else None
+        if last is None:
+            return None
+        after = end_of(last + dt.timedelta(days=1))
+        working = day_of(self._otherwise.resolve(session, _DAY_BEFORE, now=after, variables=variables))
+        return max(working, min(day_of(now), last))
+
+    def _resolve(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> dt.datetime:
         if isinstance(value, CountedDate):
             now = end_of(value.since)
             value = str(value.period)
@@ -53,6 +92,8 @@ class CycleDueDates:
 
     def spell(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> object:
         """Return a due date with what it was counted by, where the calendars tell that."""
+        if (bound := self._bound(session, value, now, variables)) is not None:
+            return bound
         named = read_cycle_date(value)
         if named is not None:
             day, period = _read(session, named, now, variables)

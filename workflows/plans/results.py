@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.notifications import MessageKind, Notice, notify
-from workflows.organization.directory import holders_of_any
+from workflows.organization.directory import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
@@ -78,7 +78,11 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         "corrected": decision.corrects is not None,
         "remarks": remarks,
         "next": then,
+        "edition": decision.edition_number,
+        "fix_by": decision.fix_by.isoformat() if decision.fix_by else None,
     }
+    if split_capacity(decision.capacity)[1] is not None:
+        said |= {"by": decision.actor, "capacity": decision.capacity}
     role = _OPENS_A_TASK.get(then, {}).get(document.level) if decision.corrects is None else None
     _tell(
         session,

@@ -30,14 +30,16 @@ def count_done_by_order(session: Session, position: str) -> int:
     return session.scalar(select(func.count()).select_from(Step).where(_by_order(position))) or 0
 
 
-def done_by_order(session: Session, position: str, *, limit: int, skip: int) -> list[DoneByOrder]:
+def done_by_order(
+    session: Session, position: str, *, limit: int, skip: int, absence_id: int | None = None
+) -> list[DoneByOrder]:
     """Return the steps that were done by the acting orders of a position, the latest first."""
     whose = func.coalesce(Document.plan_key, Cycle.code)
     found = (
         select(Step.name, whose, Step.actor, Step.capacity, Step.outcome, Step.done_at)
         .join(Cycle, Cycle.id == Step.cycle_id)
         .outerjoin(Document, Document.id == Step.document_id)
-        .where(_by_order(position))
+        .where(_by_order(position, absence_id))
         .order_by(Step.done_at.desc(), Step.id.desc())
     )
     return [
@@ -47,5 +49,5 @@ def done_by_order(session: Session, position: str, *, limit: int, skip: int) -> 
     ]
 
 
-def _by_order(position: str) -> ColumnElement[bool]:
-    return and_(Step.capacity.in_(capacities_by_order(position)), Step.state == StepState.DONE)
+def _by_order(position: str, absence_id: int | None = None) -> ColumnElement[bool]:
+    return and_(Step.capacity.in_(capacities_by_order(position, absence_id=absence_id)), Step.state == StepState.DONE)

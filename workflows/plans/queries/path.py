@@ -10,11 +10,12 @@ from enum import StrEnum
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import late_from
+from workflows.calendar import came_late, end_of, late_from
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
+from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, StepState
 from workflows.plans.steps import Stage, stages_of
 
@@ -23,6 +24,8 @@ REVIEW = "review"
 _AFTER_MENDING = {"correct": "submission", "amend": "committee"}
 """Where a plan that was returned goes from the step in which it is mended, unless its substance changes."""
 _OBJECTING = "answer_rejection"
+_WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submission": True}
+"""The stages from a return to the next submission, and whether every returned plan goes through them."""
 _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
 
 
@@ -73,6 +76,7 @@ class StageView:
     left_out: LeftOutView | None = None
     runs_until: dt.datetime | None = None  # the date of what presses most in it now; `due` is that of the calendar
     came_late: bool = False
+    set_by: str = ""  # the body whose date `due` is, since it returned the plan
     may_consult_first: bool = False  # of the next one after a return
 
 
@@ -129,7 +133,27 @@ def path_of(
                 came_late=cell.came_late,
             )
         )
+    back = last_return(session, document) if document.submitted_at is not None else None
+    found = [_with_lateness(_with_set_date(stage, steps, back), steps) for stage in found]
     return _with_skipped(found, ended=document.state in FINAL_STATES)
+
+
+def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision | None) -> StageView:
+    """Give the date that a body has set to the stages through which the plan goes back to it."""
+    if back is None or back.fix_by is None or stage.code not in _WAY_BACK:
+        return stage
+    again = any(one.stage == stage.code and (one.state == StepState.OPEN or one.opened_at > back.at) for one in steps)
+    return replace(stage, due=end_of(back.fix_by), set_by=back.body) if again or _WAY_BACK[stage.code] else stage
+
+
+def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
+    """Mark a finished stage whose date had passed before its work came: it was neither in time nor at fault."""
+    if stage.state is not StageState.DONE:
+        return stage
+    came = [stage.started_at]
+    if not stage.working_days_late:
+        came += [one.opened_at for one in steps if one.stage == stage.code]
+    return replace(stage, came_late=any(came_late(stage.due, moment) for moment in came))
 
 
 def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageView | None:

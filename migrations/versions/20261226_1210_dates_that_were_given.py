@@ -1,0 +1,34 @@
+"""A decision keeps the date by which the plan is to be back; an order has a date only where somebody gave one."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20261226_1210"
+down_revision = "20261226_0810"
+branch_labels = None
+depends_on = None
+
+
+def upgrade() -> None:
+    op.add_column("plan_decision", sa.Column("fix_by", sa.Date(), nullable=True))
+    _dated(nullable=True)
+
+
+def downgrade() -> None:
+    op.execute("UPDATE org_acting_order SET dated = date(recorded_at) WHERE dated IS NULL")
+    _dated(nullable=False)
+    op.drop_column("plan_decision", "fix_by")
+
+
+def _dated(*, nullable: bool) -> None:
+    if op.get_bind().dialect.name != "sqlite":
+        op.alter_column("org_acting_order", "dated", nullable=nullable)
+        return
+    # The column is exchanged in its table: a copy of the table would lose its triggers.
+    op.execute("ALTER TABLE org_acting_order RENAME COLUMN dated TO dated_before")
+    default = None if nullable else "0001-01-01"  # SQLite adds no such column without one; no row keeps it
+    op.add_column("org_acting_order", sa.Column("dated", sa.Date(), nullable=nullable, server_default=default))
+    op.execute("UPDATE org_acting_order SET dated = dated_before")
+    op.execute("ALTER TABLE org_acting_order DROP COLUMN dated_before")

@@ -1,0 +1,162 @@
+"""What a governor meets: the dates that bind a signature, the letter, the warnings, and a deputy who stands in."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+
+from tests.support.product import Product
+from tests.web.test_data_and_invitation import at, words
+from tests.web.test_shown_editions import GOVERNOR, mark_of, to_the_draft, upload
+from web.formatting import bangkok_date
+
+LETTER = {"document_number": "ลพ 0017.2/1"}
+
+
+@pytest.fixture
+def product(database_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(database_url, tmp_path / "files")
+    yield product
+    product.close()
+
+
+def due(product: Product, key: str, element: str) -> dt.date:
+    moment = product.task(key, element).due_at
+    assert moment is not None
+    return bangkok_date(moment)
+
+
+def plan_meeting(product: Product, key: str, days: int, place: str = "หอประชุม") -> None:
+    invited = [{"sector": "local", "name": "เทศบาล"}]
+    meeting = {"meeting_date": product.day(days), "place": place, "channel": "onsite", "invitations": invited}
+    product.act(key, "plan_meeting", meeting)
+
+
+def to_the_signature(product: Product) -> str:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    plan_meeting(product, key, 10)
+    day = product.day(10)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.act(key, "hold_meeting", {"held_on": day, "attendance": [], "opinions": [], "summary": "สรุป"})
+    product.act(key, "committee_resolution", {"meeting_no": "2/2569", "meeting_date": day}, "approve")
+    return key
+
+
+def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    plan_meeting(product, key, 20, "ศาลากลาง")
+    assert due(product, key, "sign_invitation") == dt.date(2026, 3, 5), "two working days; the 3rd is a day off"
+    returned = product.task(key, "sign_invitation").id
+    product.act(key, "sign_invitation", {"comment": "เปลี่ยนสถานที่"}, "return")
+    plan_meeting(product, key, 4)
+    assert due(product, key, "sign_invitation") == dt.date(2026, 3, 2), "three days before the 6th is that day off"
+
+    task = product.task(key, "sign_invitation").id
+    product.clock.advance(days=2)
+    governor = at(product, GOVERNOR)
+    governor.post(f"/tasks/{task}/claim")
+    page = governor.get(f"/tasks/{task}").text
+    (warning,) = words(page, "//form//*[@data-warning]")
+    assert "2 วัน" in warning
+    sent = {"v:outcome": "sign", "shown": mark_of(page)}
+    assert governor.post(f"/tasks/{task}/complete", sent | {"once": "a"}).status_code == 303
+    again = governor.post(f"/tasks/{task}/complete", sent | {"once": "b"})
+    assert again.status_code == 409
+    for shown in (again.text, governor.get(f"/tasks/{task}").text):
+        assert words(shown, "//*[@data-kept]") == []
+        (letter,) = words(shown, "//*[@data-letter]")
+        assert [said for said in ("6 มีนาคม 2569 ณ หอประชุม", "ฉบับที่ 1", "เทศบาล") if said not in letter] == []
+    assert "22 มีนาคม 2569 ณ ศาลากลาง" in words(governor.get(f"/tasks/{returned}").text, "//*[@data-letter]")[0]
+    other = governor.post(f"/tasks/{task}/complete", sent | {"once": "c", "v:comment": "ข้อความใหม่"})
+    assert words(other.text, "//*[@data-kept]//dd") == ["ข้อความใหม่"]
+
+    product.act(key, "hold_meeting", {"held_on": product.day(), "attendance": [], "opinions": [], "summary": "สรุป"})
+    assert "จัดแล้วเมื่อ 4 มีนาคม 2569" in governor.get(f"/plans/{key}?tab=consultations").text
+
+
+def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Product) -> None:
+    key = to_the_signature(product)
+    back = dt.date(2026, 3, 10)
+    assert due(product, key, "sign_submission") > back
+    product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")
+    product.act(key.split("/")[0], "screen", {"fix_by": back, "comment": "ขาดตัวชี้วัด"}, "return")
+    upload(product, key, "ร่างที่สอง.pdf")
+    product.act(key, "correct", {"edition": 2, "substance_changed": False})
+
+    assert due(product, key, "sign_submission") == back
+    governor, task = at(product, GOVERNOR), product.task(key, "sign_submission").id
+    assert "ภายในวันอังคารที่ 10 มีนาคม 2569" in governor.get("/notifications").text
+    (row,) = words(governor.get(f"/plans/{key}?tab=dates").text, "//tr[th='ส่งแผน']/td[2]")
+    assert row.startswith("10 มี.ค. 69 กำหนดโดย")
+
+    governor.post(f"/tasks/{task}/claim")
+    page = governor.get(f"/tasks/{task}").text
+    (beside,) = words(page, "//form//div[contains(@class, 'outcome ')]")
+    assert "ฉบับที่ 2" in beside
+    assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in beside
+    sent = {"v:outcome": "sign", "shown": mark_of(page), "v:document_number": "ลพ 0017.2/2", **on("document_date", 2)}
+    assert governor.post(f"/tasks/{task}/complete", sent).status_code == 303
+    (said,) = words(governor.get("/tasks").text, "//*[contains(@class, 'notice-done')]")
+    assert "(ฉบับที่ 2)" in said
+    assert "ทีมบูรณาการกลางกลั่นกรอง" in said
+
+    product.act(key.split("/")[0], "screen", {"fix_by": dt.date(2026, 3, 4), "comment": "ยังขาด"}, "return")
+    upload(product, key, "ร่างที่สาม.pdf")
+    product.act(key, "correct", {"edition": 3, "substance_changed": True})
+    assert due(product, key, "plan_meeting") == dt.date(2026, 3, 4), "its three working days would end later"
+
+
+def test_a_stage_that_came_after_its_date_is_not_called_in_time(product: Product) -> None:
+    key = f"{product.open_cycle(['TH-51'])}/TH-51"
+    product.clock.advance(days=30)
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    product.act(key, "close_collection", {})
+
+    page = at(product, GOVERNOR).get(f"/plans/{key}?tab=dates").text
+    assert words(page, "//tr[th='รวบรวมข้อมูล']/td[4]") == ["พ้นกำหนดก่อนงานมาถึง"]
+    assert words(page, "//tr[th='วางแผนงาน']/td[4]")[0].startswith("เกินกำหนด")
+
+
+def on(field: str, day: int) -> dict[str, str]:
+    return {f"v:{field}:day": str(day), f"v:{field}:month": "3", f"v:{field}:year": "2569"}
+
+
+def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_it(product: Product) -> None:
+    key = to_the_signature(product)
+    deputy, governor = product.holder("province_office_head@TH-51"), at(product, GOVERNOR)
+    away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "12/2569"}
+    assert governor.post("/away", away | on("start", 2) | on("end", 6)).status_code == 303
+    instead = "ปฏิบัติหน้าที่แทนผู้ว่าราชการจังหวัดลำพูน"
+
+    hers = product.browser(deputy.actor.id, deputy.actor.capacity)
+    (link,) = html.fromstring(hers.get("/notifications").text).xpath(
+        f"//a[contains(., 'ท่านได้รับมอบหมายให้{instead}')]/@href"
+    )
+    (form,) = html.fromstring(hers.get(hers.get(link).location).text).xpath("//*[@data-elsewhere]//form")
+    switched = hers.post(form.action, {"next": link, "capacity": form.xpath("string(.//button/@value)")})
+    assert (form.fields["next"], hers.get(switched.location).location) == (link, "/tasks")
+    task = product.task(key, "sign_submission").id
+    hers.post(f"/tasks/{task}/claim")
+    page = hers.get(f"/tasks/{task}").text
+    assert words(page, "//*[@class='capacity']/strong") == [instead]
+    assert words(page, "//*[@class='capacity']/span")[0].endswith("ตามคำสั่งที่ 12/2569")
+    sent = {"v:outcome": "sign", "shown": mark_of(page), "v:document_number": "ลพ 0017.2/2", **on("document_date", 2)}
+    assert hers.post(f"/tasks/{task}/complete", sent).status_code == 303
+
+    (told,) = words(governor.get("/notifications").text, "//a[contains(., 'ลงนามแล้ว')]")
+    assert told.startswith(f"{deputy.name} {instead}")
+    assert "(ฉบับที่ 1)" in told
+    history = governor.get(f"/plans/{key}?tab=history").text
+    assert "ตามคำสั่งที่ 12/2569" in history
+    assert "12/2569 ลงวันที่" not in history
+    product.clock.advance(minutes=5)
+    governor.post("/away/1/end", {})
+    (done,) = words(governor.get("/away").text, "//*[@data-meanwhile]//li")
+    assert done.startswith("ลงนามส่งแผน")
+    assert deputy.name in done

@@ -1,0 +1,40 @@
+"""Dates that bind a task more than its diagram: that of a body which returned the plan, the notice of a meeting."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.plans.models import STANDS, Cycle, Decision, Document
+from workflows.plans.states import NATIONAL, DocumentState, Outcome
+
+
+def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
+    """Return by when a body wants a plan back; None where it has set no date, or has the plan again."""
+    return session.scalar(
+        select(Decision.fix_by)
+        .join(Document, Document.id == Decision.document_id)
+        .where(Document.plan_key == plan_key, Document.state != DocumentState.SUBMITTED)
+        .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
+        .order_by(Decision.id.desc())
+        .limit(1)
+    )
+
+
+def last_return(session: Session, document: Document) -> Decision | None:
+    """Return the last decision by which a national body has returned a plan."""
+    return session.scalar(
+        select(Decision)
+        .where(Decision.document_id == document.id, Decision.outcome == Outcome.RETURN)
+        .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
+        .order_by(Decision.id.desc())
+        .limit(1)
+    )
+
+
+def last_day_of_notice(session: Session, cycle: str, meeting: dt.date) -> dt.date | None:
+    """Return the last day on which an invitation gives the notice that a cycle asks for."""
+    days = session.scalar(select(Cycle.notice_days).where(Cycle.code == cycle))
+    return meeting - dt.timedelta(days=days) if days is not None else None
