@@ -132,7 +132,7 @@ def test_work_of_another_capacity_names_the_capacity(office: Office) -> None:
     away = browser.get(f"/notifications/{message}", follow_redirects=True).text
     browser.post("/capacity", {"capacity": GOVERNOR})
 
-    assert "เปลี่ยนเป็น “ผู้ว่าราชการจังหวัดลำปาง” ที่ด้านบน" in away
+    assert f'value="{GOVERNOR}">ดำเนินการต่อในตำแหน่ง ผู้ว่าราชการจังหวัดลำปาง</button>' in away
     assert browser.get(f"/notifications/{message}").location.startswith("/tasks/")
 
 

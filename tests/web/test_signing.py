@@ -14,7 +14,8 @@ from tests.web.test_data_and_invitation import at, words
 from tests.web.test_shown_editions import GOVERNOR, mark_of, to_the_draft, upload
 from web.formatting import bangkok_date
 
-LETTER = {"document_number": "ลพ 0017.2/1"}
+LETTER = {"document_number": "ลพ 0017.2/1", "comment": "เอกสารประกอบจะส่งตามไป"}
+TYPED = {f"v:{name}": text for name, text in LETTER.items()}
 
 
 @pytest.fixture
@@ -100,7 +101,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     (beside,) = words(page, "//form//div[contains(@class, 'outcome ')]")
     assert "ฉบับที่ 2" in beside
     assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in beside
-    sent = {"v:outcome": "sign", "shown": mark_of(page), "v:document_number": "ลพ 0017.2/2", **on("document_date", 2)}
+    sent = {"v:outcome": "sign", "shown": mark_of(page), **TYPED, **on("document_date", 2)}
     assert governor.post(f"/tasks/{task}/complete", sent).status_code == 303
     (said,) = words(governor.get("/tasks").text, "//*[contains(@class, 'notice-done')]")
     assert "(ฉบับที่ 2)" in said
@@ -129,7 +130,7 @@ def on(field: str, day: int) -> dict[str, str]:
 
 def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_it(product: Product) -> None:
     key = to_the_signature(product)
-    deputy, governor = product.holder("province_office_head@TH-51"), at(product, GOVERNOR)
+    deputy, governor = product.holder("deputy_governor@TH-51"), at(product, GOVERNOR)
     away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "12/2569"}
     assert governor.post("/away", away | on("start", 2) | on("end", 6)).status_code == 303
     instead = "ปฏิบัติหน้าที่แทนผู้ว่าราชการจังหวัดลำพูน"
@@ -146,11 +147,11 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     page = hers.get(f"/tasks/{task}").text
     assert words(page, "//*[@class='capacity']/strong") == [instead]
     assert words(page, "//*[@class='capacity']/span")[0].endswith("ตามคำสั่งที่ 12/2569")
-    sent = {"v:outcome": "sign", "shown": mark_of(page), "v:document_number": "ลพ 0017.2/2", **on("document_date", 2)}
+    sent = {"v:outcome": "sign", "shown": mark_of(page), **TYPED, **on("document_date", 2)}
     assert hers.post(f"/tasks/{task}/complete", sent).status_code == 303
 
     (told,) = words(governor.get("/notifications").text, "//a[contains(., 'ลงนามแล้ว')]")
-    assert told.startswith(f"{deputy.name} {instead}")
+    assert f"{deputy.name} {instead} พิจารณา" in told
     assert "(ฉบับที่ 1)" in told
     history = governor.get(f"/plans/{key}?tab=history").text
     assert "ตามคำสั่งที่ 12/2569" in history
