@@ -188,6 +188,11 @@ class TaskOffered(TaskEvent):
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
+class TaskRenamed(TaskEvent):
+    """The name of a task was worked out again."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
 class TaskPriorityChanged(TaskEvent):
     """A task has another priority."""
 

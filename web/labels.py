@@ -216,6 +216,7 @@ PLAN_STATES: dict[str, LazyString] = {
 PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
     "resolved": _l("passed, waiting for the circular"),
     "refused": _l("not approved, back with its unit"),
+    "deferred": _l("postponed to the next meeting"),
 }
 CYCLE_STATES: dict[str, LazyString] = {
     "preparing": _l("being prepared"),

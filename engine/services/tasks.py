@@ -42,6 +42,7 @@ from engine.services.commands import Commands
 from engine.services.due_moves import DueMove, lock_tasks, move_due
 from engine.services.ids import number
 from engine.services.task_lists import WORK, TaskLists
+from engine.services.task_names import name_anew
 from engine.states import TASK_TRANSITIONS, TaskState
 from engine.store import JobRow, TaskRow
 from engine.store.prepared import Prepared
@@ -190,6 +191,11 @@ class Tasks(TaskLists):
         facts = {**run_facts(self._tx, run), **task_facts(changed)}
         self._tx.emit(TaskPriorityChanged(**facts, previous_priority=row["priority"], reason=reason))
         return self._saved(run, changed)
+
+    def name_anew(self, task_id: str, variables: Mapping[str, object]) -> Task:
+        """Work out the name of an open task again over these variables; only the system may (`NotAuthorized`)."""
+        run, row = self._lock(task_id)
+        return self._saved(run, name_anew(self._tx, run, row, variables))
 
     def offer(self, task_id: str, groups: Collection[str], *, reason: str = "") -> Task:
         """Let further groups take a task, beside those who may already.

@@ -120,6 +120,8 @@ def test_heads_stay_and_arrows_walk_from_cell_to_cell(address: str, desk: Page) 
     desk.goto(f"{address}/cycles/{CYCLE}")
     unit = desk.locator(".board-row .board-unit").first
     before = unit.bounding_box()
+    expect(desk.locator("[data-board-more]")).to_be_visible()
+    assert desk.evaluate("document.documentElement.scrollWidth") <= 1000
 
     desk.locator(".board-row .board-unit a").first.focus()
     for _ in range(13):
@@ -131,6 +133,7 @@ def test_heads_stay_and_arrows_walk_from_cell_to_cell(address: str, desk: Page) 
     assert before
     assert after
     assert abs(before["x"] - after["x"]) < 2  # the first column stays where it was
+    expect(desk.locator(".board-row").filter(has_text="เชียงใหม่").locator(".board-now")).to_have_text("รอ: วางแผนงาน")
     desk.keyboard.press("ArrowDown")
     expect(focused).to_have_attribute("href", re.compile(r"TH-50#stage-announcement$"))
 

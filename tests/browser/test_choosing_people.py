@@ -71,6 +71,18 @@ def test_a_person_is_typed_and_picked_by_keyboard(address: str, phone: Page) -> 
     assert complaints.serious() == []
 
 
+def test_enter_saves_a_form_that_has_a_search(address: str, desk: Page) -> None:
+    sign_in(desk, address, person=ADMINISTRATOR)
+    desk.goto(f"{address}/offices/TH-52/people/new?position=province_strategy@TH-52")
+    desk.locator("[name='v:name']").fill("นายใหม่ สมมติ")
+    desk.locator("[name='v:email']").fill("mai@example.org")
+
+    desk.keyboard.press("Enter")
+
+    expect(desk).to_have_url(f"{address}/offices/TH-52")
+    expect(desk.locator("main")).to_contain_text("นายใหม่ สมมติ")
+
+
 def test_a_task_is_handed_over_in_its_dialog_and_without_script(
     address: str, product: Product, chromium: Browser, desk: Page
 ) -> None:

@@ -14,6 +14,7 @@ from tests.support.bodies import MEETING, Bodies, fields_of
 from tests.support.by_forms import Clerks, words
 from tests.support.product import NESDC, Product
 from tests.web.test_what_bodies_record import BOTH, agenda, screened, text_of
+from web.tasks.history import IN_VIEW
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 
@@ -69,6 +70,14 @@ def test_a_late_plan_joins_the_agenda_of_its_region_with_what_was_typed(bodies: 
     assert [typed[f"v:outcomes:s{row}:comment"].strip() for row in (0, 1)] == ["", "ของลำปาง"]
     assert typed["v:meeting_no"] == "7/2569"
     assert ("2 แผน" in united.name, united.due_at, bool(united.assignee)) == (True, first.due_at, True)
+    history = html.fromstring(bodies.page(united).text)
+    lines = [line.text for line in history.xpath("//ol[@class='timeline']/li/div[1]")]
+    (uniting,) = (line for line in lines if line.startswith("รวมแผน"))
+    assert [name in uniting for name in ("เชียงใหม่", "ลำปาง")] == [True, True]
+    assert [line for line in lines if "ถอนผล" in line] == []
+    assert {"เชียงใหม่" in line or "ลำปาง" in line for line in lines if "กลั่นกรอง" in line.split(" · ")[0]} == {True}
+    assert len(history.xpath("//ol[@class='timeline'][not(ancestor::details)]/li")) <= IN_VIEW
+    assert history.xpath("//*[@data-earlier]//li")
     assert "รวม" in text_of(bodies.page(first).text, "//*[@data-withdrawn]")
     bodies.decide("regional_review", "agree", "agree")
     assert agenda(bodies, "policy_resolution") == [list(BOTH)]
@@ -93,6 +102,27 @@ def test_postponed_plans_meet_the_others_again_at_every_body_and_in_the_circular
     bodies.do("circulate", LETTER)
 
     assert [bodies.open(unit) for unit in (None, *BOTH)] == [[], ["announce"], ["announce"]]
+    assert "/intake" not in bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}").text
+
+
+def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodies: Bodies) -> None:
+    bodies.open_cycle(*BOTH)
+    screened(bodies)
+    bodies.decide("regional_review", "defer", "return", comment="เหตุผล")
+    clerks = Clerks(bodies.product)
+
+    board, listed = clerks.read(NESDC, f"/cycles/{bodies.cycle}"), clerks.read(NESDC, "/plans")
+
+    said = ["เลื่อนการพิจารณา", "ส่งกลับแก้ไข"]
+    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == said
+    assert [one.text_content().strip() for one in listed.xpath("//*[@class='plan-chips']/*[1]")] == said
+    assert board.xpath("//*[@data-set-back]/span/text()") == [
+        "รอ: หน่วยงานแก้ไขแผนที่ส่งกลับแก้ไข (1 แผน) · ลำปาง",
+        "รอ: การประชุมครั้งถัดไปสำหรับแผนที่เลื่อนการพิจารณา (1 แผน) · เชียงใหม่",
+    ]
+    decide(bodies, "regional_review", "TH-50", "agree")
+    board = clerks.read(NESDC, f"/cycles/{bodies.cycle}")
+    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == ["รอ: มติ ก.น.บ.", "ส่งกลับแก้ไข"]
 
 
 def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: Bodies) -> None:

@@ -50,7 +50,12 @@ def test_one_outcome_for_all_is_seen_before_it_is_recorded_and_leaves_what_was_c
 
     for_all = {"v:outcomes:all": "approve_with_observations", "v:outcomes:all-observations": "เพิ่มค่าฐาน"}
     bodies.send(task, {"v:outcomes:all": "agree"})
-    assert "ให้ 2 จาก 2 แผนแล้ว" in bodies.send(task, {"v:outcomes:all": "agree_in_principle"}).text
+    for pressed in ({}, {"v:outcomes:set-all": "1"}, {}):
+        again = bodies.send(task, MEETING | {"v:outcomes:all": "agree_in_principle"} | pressed)
+        assert [fields_of(again)[f"{row}:decision"] for row in (FIRST, SECOND)] == ["agree", "agree"]
+    assert 'name="v:outcomes:set-all" value="replace"' in again.text
+    replaced = bodies.send(task, {"v:outcomes:all": "agree_in_principle", "v:outcomes:set-all": "replace"})
+    assert [fields_of(replaced)[f"{row}:decision"] for row in (FIRST, SECOND)] == ["agree_in_principle"] * 2
     seen = bodies.send(task, MEETING | for_all | {f"{FIRST}:decision": "", f"{SECOND}:decision": "return"})
 
     assert "ให้ 1 จาก 2 แผนแล้ว" in seen.text

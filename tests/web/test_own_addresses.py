@@ -22,7 +22,7 @@ from web.notifications.settings import LINE_CODE_LIVES
 from workflows.calendar import day_of, end_of_business
 from workflows.clocks.orders import Order, Orders
 from workflows.notifications import Channel, MessageKind
-from workflows.notifications.own_settings import addresses_of, wishes_of
+from workflows.notifications.own_settings import MOST_ADDRESSES, add_address, addresses_of, wishes_of
 from workflows.organization.areas import areas_of
 
 PLANNER = "province_strategy@TH-52"
@@ -186,3 +186,18 @@ def test_what_is_not_set_up_is_not_there(browser: Browser) -> None:
 
     assert "ระบบยังไม่ได้ตั้งค่าช่องทางนี้" in answer.text
     assert browser.get("/push-worker.js").content_type.startswith("text/javascript")
+
+
+def test_one_address_too_many_is_refused_on_the_page_and_at_its_field(prepared: Product) -> None:
+    person = prepared.holder("governor@TH-52").actor.id
+    with prepared.engine.unit_of_work(SYSTEM) as uow:
+        for number in range(MOST_ADDRESSES):
+            add_address(uow.session, person, Channel.PUSH, lookup=f"full {number}", address="", now=uow.now)
+    full, url = prepared.browser(person, "governor@TH-52"), "https://hooks.example.org/plans"
+
+    answers = [full.post(f"{PAGE}/{way}", {"url": url}) for way in ("feed", "line", "webhook")]
+
+    assert [(one.status_code, 'id="mute-title"' in one.text) for one in answers] == [(422, True)] * 3
+    assert re.search(rf'id="url-error".*{MOST_ADDRESSES}', answers[-1].text)
+    assert f'value="{url}"' in answers[-1].text
+    assert len(channels_of(prepared, person)) == MOST_ADDRESSES

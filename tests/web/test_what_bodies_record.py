@@ -170,8 +170,13 @@ def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_
     chosen = {"v:outcomes:s0:decision": "note", "v:outcomes:s1:decision": "approve"}
     sent = fields_of(bodies.page(task)) | MEETING | chosen
 
+    assert task.name.endswith("และแผนอื่น (2 แผน)")
+
     recall(bodies, policy, 0)
 
+    name = bodies.engine.task(task.id).name
+    assert ("ลำปาง" in name, "เชียงใหม่" in name, "แผน)" in name) == (True, False, False)
+    assert name in bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}").text
     assert bodies.post(task, "/complete", sent).status_code == 409
     assert bodies.send(task, {}).status_code == 303
     assert "อนุมัติ" in text_of(bodies.page(task).text, "//*[@data-recorded]")

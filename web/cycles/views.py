@@ -15,7 +15,7 @@ from web.access import signed_in
 from web.areas import cluster_name, region_name
 from web.composition import Reading, directory, reading
 from web.cycles.board import Wish, arrange, by_cluster
-from web.cycles.words import CHIPS, STANDING_ICONS, CellWords
+from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
 from web.holders import whom
 from web.sight import sight
 from workflows.organization.authority import who_may
@@ -38,6 +38,7 @@ from workflows.plans.queries import (
     next_dues,
     tally,
 )
+from workflows.plans.standing import SET_BACK
 from workflows.plans.states import CycleState, Level
 
 blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
@@ -101,6 +102,9 @@ def show(code: str) -> str:
             **frame_of(read, code),
             view=view,
             say=CellWords(),
+            present=present_words,
+            set_back=SET_BACK,
+            set_back_lines=set_back_lines(found.rows),
             active=ACTIVE,
             standings=list(Standing),
             standing_icons=STANDING_ICONS,
@@ -123,6 +127,7 @@ def overview(code: str) -> str:
             "cycles/overview.html",
             **frame_of(read, code),
             groups=groups,
+            set_back_lines=set_back_lines(found.rows),
             most=max(len(group.rows) for group in groups),
             units=len(found.rows),
             whole=tally(found.rows),

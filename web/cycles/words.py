@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -13,8 +13,14 @@ from markupsafe import Markup
 from web import labels
 from web.assets import icon
 from web.formatting import came_late_words, short_date
-from workflows.plans.queries import BoardCell, CellState, Standing
+from web.plans.standing import name_of
+from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
+from workflows.plans.standing import DEFERRED, REFUSED, SET_BACK
+from workflows.plans.states import DocumentState
+from workflows.plans.steps import BOARD_STAGES
 
+NAMED = 3  # units in one line
+_STAGES = {stage.code: stage.name for stage in BOARD_STAGES}
 ICONS = {
     CellState.LATE: "exclamation-circle-fill",
     CellState.DUE_SOON: "clock",
@@ -66,6 +72,31 @@ class CellWords:
             found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
             self._said[key] = found
         return found
+
+
+def present_words(row: BoardRow) -> str:
+    """Return where a plan stands now, for beside its name: the column of that step may be out of view."""
+    if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
+        return labels.label(labels.PLAN_STANDINGS, row.plan_state)
+    first = row.pending[0]
+    return str(_("Waiting for: %(step)s", step=name_of(first) if first.step else _STAGES.get(first.stage, first.name)))
+
+
+def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
+    """Return what is waited for because bodies have returned, refused or postponed plans, and of which units."""
+    awaited: dict[str, str] = {
+        DocumentState.RETURNED: _("correction of what was returned"),
+        REFUSED: _("the unit's answer to what was not approved"),
+        DEFERRED: _("the next meeting, for what was postponed"),
+    }
+    lines = []
+    for standing in SET_BACK:
+        if names := [row.name for row in rows if row.plan_state == standing]:
+            count = ngettext("%(num)d plan", "%(num)d plans", len(names))
+            named = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
+            what = _("Waiting for: %(step)s", step=awaited[standing])
+            lines.append(f"{what} ({count}) · {named}")
+    return lines
 
 
 def _say(cell: BoardCell) -> tuple[str, str]:

@@ -7,6 +7,7 @@ import hashlib
 import hmac
 import json
 import secrets
+from collections.abc import Callable
 from importlib.resources import files
 from typing import Any, Final
 
@@ -45,7 +46,7 @@ blueprint = Blueprint("own_addresses", __name__)
 
 @blueprint.post("/notifications/settings/feed")
 @signed_in
-def new_feed() -> str:
+def new_feed() -> str | tuple[str, int]:
     """Give the person's dates a new secret address; the one before leads nowhere from then on."""
     secret, person = secrets.token_urlsafe(32), current_user.person_id
 
@@ -53,7 +54,8 @@ def new_feed() -> str:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == FEED))
         add_address(uow.session, person, FEED, lookup=lookup_of(secret), address="", now=uow.now)
 
-    transact(act)
+    if not _added(act):
+        return _shown(Fresh()), 422
     return _shown(Fresh(feed=url_for("feeds.feed", secret=secret, _external=True)))
 
 
@@ -65,7 +67,9 @@ def new_webhook() -> str | tuple[str, int]:
     try:
         check(url, allowed.webhook_hosts)
     except AddressForbidden:
-        return _shown(Fresh(url=url, wrong_url=True)), 422
+        return _shown(
+            Fresh(url=url, url_error=_("Write an address with https:// that the operator of this system allows."))
+        ), 422
     secret = new_webhook_secret()
     sealed = present_sealer().seal(secret, purpose=SEALED_FOR[Channel.WEBHOOK])
 
@@ -75,13 +79,16 @@ def new_webhook() -> str | tuple[str, int]:
         add_address(uow.session, person, Channel.WEBHOOK, lookup=key, address=url, secret=sealed, now=uow.now)
         choose(uow, person, Channel.WEBHOOK)
 
-    transact(act)
+    try:
+        transact(act)
+    except TooManyAddresses:
+        return _shown(Fresh(url=url, url_error=_too_many())), 422
     return _shown(Fresh(webhook_secret=secret))
 
 
 @blueprint.post("/notifications/settings/line")
 @signed_in
-def new_line_code() -> str | AnyResponse:
+def new_line_code() -> str | tuple[str, int] | AnyResponse:
     """Give the person a code that they send to the LINE account, by which their LINE is known."""
     if not composition().settings.line_token:
         return _not_set_up()
@@ -91,7 +98,8 @@ def new_line_code() -> str | AnyResponse:
         uow.session.execute(delete(Address).where(Address.person_id == person, Address.channel == LINE_CODE))
         add_address(uow.session, person, LINE_CODE, lookup=lookup_of(code), address="", now=uow.now)
 
-    transact(act)
+    if not _added(act):
+        return _shown(Fresh()), 422
     account = composition().settings.line_account
     if not account:
         return _shown(Fresh(line_code=code))
@@ -121,11 +129,7 @@ def new_browser() -> AnyResponse:
         )  # fmt: skip
         choose(uow, person, Channel.PUSH)
 
-    try:
-        transact(act)
-    except TooManyAddresses:
-        flash(_("You have %(count)s addresses already: take one out first.", count=MOST_ADDRESSES), "due")
-    else:
+    if _added(act):
         flash(_("This browser tells you from now on."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 
@@ -170,6 +174,20 @@ def line_events() -> Response:
         replies = transact(lambda uow: [hear(uow, event) for event in events], actor=SYSTEM)
         answer(settings, filter(None, replies))
     return Response(status=200)
+
+
+def _added(act: Callable[[UnitOfWork], None]) -> bool:
+    """Add an address, or say that there is no room for another."""
+    try:
+        transact(act)
+    except TooManyAddresses:
+        flash(_too_many(), "due")
+        return False
+    return True
+
+
+def _too_many() -> str:
+    return str(_("You have %(count)s addresses already: take one out first.", count=MOST_ADDRESSES))
 
 
 def _not_set_up() -> AnyResponse:

@@ -74,7 +74,7 @@ class Fresh:
     line_friend: str = ""  # address that opens the account of the installation in LINE
     line_chat: str = ""  # the same, with the code ready for sending
     url: str = ""
-    wrong_url: bool = False
+    url_error: str = ""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

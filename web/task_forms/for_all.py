@@ -18,13 +18,15 @@ OUTCOME: Final = "all"
 REMARKS: Final = "all-observations"
 SET: Final = "set-all"
 """That of the button which puts it into the rows."""
+REPLACE: Final = "replace"
+"""The value of the button which says that it replaces what is chosen there."""
 
 
 def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
     """Return what is typed once the outcome for all stands in its rows, and what became of it, by node of the list.
 
     Whichever button sent it, such an outcome is never recorded unseen. Rows that have an outcome keep theirs, unless
-    all have the same.
+    the button was pressed which says that it replaces them.
     """
     now: dict[str, Sequence[str]] = dict(typed)
     told: dict[str, Filled] = {}
@@ -32,13 +34,13 @@ def set_for_all(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[s
         if node.row or not decides_many(node.field):
             continue
         name = node.field.name
-        is_asked = bool(now.pop(f"{name}:{SET}", ()))
-        if is_asked or _text(now, f"{name}:{OUTCOME}") or _text(now, f"{name}:{REMARKS}"):
-            told[node.id] = _set(node, now, options)
+        pressed = now.pop(f"{name}:{SET}", ())
+        if pressed or _text(now, f"{name}:{OUTCOME}") or _text(now, f"{name}:{REMARKS}"):
+            told[node.id] = _set(node, now, options, replaces=REPLACE in pressed)
     return now, told
 
 
-def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf) -> Filled:
+def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf, *, replaces: bool) -> Filled:
     name = node.field.name
     code, remarks = _text(now, f"{name}:{OUTCOME}"), _text(now, f"{name}:{REMARKS}")
     offered = options(next(child for child in node.field.children if child.key == DECISION))
@@ -46,9 +48,7 @@ def _set(node: Node, now: dict[str, Sequence[str]], options: OptionsOf) -> Fille
     if chosen is None or ASKS_FOR.get(code) == "comment":  # what needs a reason is decided plan by plan
         return Filled(_("Choose the outcome for all first, then put it into the rows."), (), is_done=False)
     rows = [{child.field.key: child.field.name for child in row.children} for row in node.children]
-    free = [row for row in rows if not _text(now, row[DECISION])]
-    if not free and len({_text(now, row[DECISION]) for row in rows}) == 1:
-        free = rows  # the wrong one was set for all
+    free = [row for row in rows if replaces or not _text(now, row[DECISION])]
     for row in free:
         now[row[DECISION]] = [code]
         if remarks and OBSERVATIONS in row and remarks not in _text(now, row[OBSERVATIONS]):

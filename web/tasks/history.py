@@ -8,13 +8,20 @@ from dataclasses import dataclass
 from itertools import groupby
 from typing import Final
 
+from flask_babel import gettext as _
+from sqlalchemy import select
+
 from engine import SYSTEM, HistoryEntry
 from web import labels
 from web.composition import Reading, directory
 from web.holders import NAMED, told_positions
 from workflows.organization.directory import split_capacity
+from workflows.plans.agendas import UNITED
+from workflows.plans.models import Document
+from workflows.plans.movers import REVIEW
 
 ENTRIES: Final = 300
+IN_VIEW: Final = 15  # lines; earlier ones are folded
 
 
 @dataclass(frozen=True, slots=True)
@@ -37,15 +44,27 @@ class History:
     lines: Sequence[HistoryLine]
     is_cut: bool
 
+    @property
+    def recent(self) -> Sequence[HistoryLine]:
+        """The lines that stand open."""
+        return self.lines[:IN_VIEW]
+
+    @property
+    def earlier(self) -> Sequence[HistoryLine]:
+        """The lines before those."""
+        return self.lines[IN_VIEW:]
+
 
 def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> History:
     """Return the last lines of a run; `names` are those of its steps."""
     entries = read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
-    shown = entries[:ENTRIES]
-    together = [list(group) for _same, group in groupby(shown, key=_alike)]
+    shown = _without_means_of_uniting(entries[:ENTRIES])
     known = directory().names_then(read.session, sorted({entry.actor for entry in shown}))
     asked = {str(entry.details["task"]) for entry in shown if "task" in entry.details}
-    offered = {task.id: task.candidate_groups for task in read.tasks.named(asked).values()}
+    found = read.tasks.named(asked).values()
+    offered = {task.id: task.candidate_groups for task in found}
+    of_plans = {task.id: task.name for task in found if task.process_id == REVIEW}  # one run is about many plans
+    together = [list(group) for _same, group in groupby(shown, key=lambda entry: _alike(entry, of_plans))]
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
     capacities = {one: directory().capacity_title(read.session, one) for one in {entry.capacity for entry in shown}}
     lines = []
@@ -56,16 +75,16 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
         if split_capacity(entry.capacity)[0] in positions:
             positions = []  # it stands beside who has acted
         step = names.get(entry.element_id or "", "")
-        about = [step, ", ".join(told_positions(positions, titles))]
+        about = [of_plans.get(tasks[0], step), _united(read, entry), ", ".join(told_positions(positions, titles))]
+        is_recall = _is_by_a_body(entry)
+        act = _("A decision was taken back") if is_recall else labels.history_words(entry.kind, entry.actor)
         who = [known.at(entry.actor, entry.at), capacities[entry.capacity]]
         outcome = labels.outcome_word(entry.details)
-        comment = str(entry.details.get("reason" if entry.kind == "task_cancelled" else "comment") or "")
+        comment = str(entry.details.get("reason" if is_recall or entry.kind == "task_cancelled" else "comment") or "")
         lines.append(
             HistoryLine(
                 at=entry.at,
-                text=": ".join(
-                    filter(None, [labels.history_words(entry.kind, entry.actor), " · ".join(filter(None, about))])
-                ),
+                text=": ".join(filter(None, [act, " · ".join(filter(None, about))])),
                 who=" · ".join(filter(None, who)),
                 outcome=outcome,
                 comment=comment,
@@ -76,8 +95,35 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
     return History(lines, len(entries) > ENTRIES)
 
 
-def _alike(entry: HistoryEntry) -> tuple[object, ...]:
+def _is_by_a_body(entry: HistoryEntry) -> bool:
+    """Tell whether the system has moved a run because a body took a decision back or put plans together."""
+    return entry.kind == "instance_repaired" and entry.actor == SYSTEM.id
+
+
+def _without_means_of_uniting(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
+    """Leave out the moves by which plans came into one task, up to its being taken: their own line tells of that."""
+    kept, is_uniting = [], False
+    for entry in reversed(entries):
+        if entry.actor != SYSTEM.id:
+            is_uniting = entry.kind == UNITED
+        if not (is_uniting and _is_by_a_body(entry)):
+            kept.append(entry)
+    return kept[::-1]
+
+
+def _united(read: Reading, entry: HistoryEntry) -> str:
+    """Return the plans that an entry has put into one task."""
+    keys = entry.details.get("plans")
+    if entry.kind != UNITED or not isinstance(keys, Sequence):
+        return ""
+    return ", ".join(
+        read.session.scalars(select(Document.title).where(Document.plan_key.in_(keys)).order_by(Document.unit))
+    )
+
+
+def _alike(entry: HistoryEntry, of_plans: Mapping[str, str]) -> tuple[object, ...]:
     """Return what entries of one line have in common; what a person has done is a line of its own."""
     if entry.actor != SYSTEM.id or "task" not in entry.details:
         return (entry.seq,)
-    return (entry.kind, entry.element_id, entry.details.get("outcome"), entry.details.get("comment"))
+    about = of_plans.get(str(entry.details["task"]))
+    return (entry.kind, entry.element_id, about, entry.details.get("outcome"), entry.details.get("comment"))

@@ -128,12 +128,8 @@ class ClockKeeper:
             return
         elif isinstance(event, engine.events.TaskCreated):
             self._open(session, event, now, started_by=TASK_OPENED, rule=_rule(event))
-        elif isinstance(event, engine.events.TaskOffered):
-            parameters = {"task": int(event.task_id), "all_groups": ",".join(event.candidate_groups)}
-            _OFFER.put(session.connection(), parameters)
-        else:  # claimed, released, assigned: the ladder speaks to whoever has it
-            parameters = {"task": int(event.task_id), "person": event.assignee}
-            _HAND_OVER.put(session.connection(), parameters)
+        else:
+            _keep_up(session, event)
 
     def ask_of(self, session: Session, task_id: int) -> None:
         """Ask whether a clock of the task stands still, before it ends (engine.AsksOfTasks)."""
@@ -346,6 +342,18 @@ def _place(
         "rung": first.step.days if first else None,
         "at": first.at if first else None,
     }
+
+
+def _keep_up(session: Session, event: engine.events.TaskEvent) -> None:
+    """Let a clock say of its task what is true now."""
+    if isinstance(event, engine.events.TaskRenamed):
+        session.connection().execute(_FOLLOW.values(name=event.name), {"task": int(event.task_id)})
+    elif isinstance(event, engine.events.TaskOffered):
+        parameters = {"task": int(event.task_id), "all_groups": ",".join(event.candidate_groups)}
+        _OFFER.put(session.connection(), parameters)
+    else:  # claimed, released, assigned: the ladder speaks to whoever has it
+        parameters = {"task": int(event.task_id), "person": event.assignee}
+        _HAND_OVER.put(session.connection(), parameters)
 
 
 def _rule(event: engine.events.TaskCreated | engine.events.TaskMigrated) -> str:

@@ -15,7 +15,7 @@ from workflows.plans.models import Document, Step
 from workflows.plans.movers import REVIEW
 from workflows.plans.review import documents_of
 from workflows.plans.states import StepState
-from workflows.plans.values import rows, text
+from workflows.plans.values import mapping, rows, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -114,6 +114,9 @@ def _leave(uow: UnitOfWork, task: Task, left: Sequence[object], why: str) -> Non
         act, to = _WHEN_EMPTY[task.element_id]
         step = RepairStep(act, (token,), to)
     uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason=why)
+    if left:  # its name counts its plans, whichever variable its step takes them from
+        region = {**mapping(task.variables.get("region")), "plans": left}
+        uow.tasks.name_anew(task.id, {**task.variables, "plans": left, "settled": left, "region": region})
 
 
 def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequence[Document], why: str) -> Task:

@@ -21,7 +21,7 @@ from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
 from workflows.plans.reissues import following, moves
 from workflows.plans.review import documents_of
-from workflows.plans.states import FINAL_STATES, CycleState, FileRole, Level, ObservationState
+from workflows.plans.states import FINAL_STATES, CycleState, FileRole, Level, ObservationState, ReviewStage
 from workflows.plans.steps import usual_calendar
 from workflows.plans.values import as_day
 from workflows.recounts.notices import tell_reissued
@@ -76,7 +76,8 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     if cycle.state != CycleState.ISSUED:
         return False
     if not _reviews(uow, cycle):
-        return any(document.state not in FINAL_STATES for document in documents_of(uow.session, cycle))
+        plans = documents_of(uow.session, cycle)
+        return any(plan.state not in FINAL_STATES and plan.review_stage != ReviewStage.FINAL for plan in plans)
     return not cycle.gathering and bundles.are_missing(uow.session, cycle)
 
 

@@ -109,6 +109,8 @@ class Progress:
             _CANCEL.put(session.connection(), {"task": event.task_id, "new_done_at": now})
         elif isinstance(event, engine.events.TaskReopened):
             _AGAIN.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
+        elif isinstance(event, engine.events.TaskRenamed):
+            session.connection().execute(update(Step).where(_OF_TASK).values(name=event.name), {"task": event.task_id})
         elif isinstance(event, engine.events.TaskDueChanged):
             _MOVE.put(session.connection(), {"task": event.task_id, "new_due": event.due_at})
             if isinstance(event, engine.events.TaskMigrated):

@@ -16,7 +16,7 @@ from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
 from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.standing import REFUSED, standings_of
+from workflows.plans.standing import DEFERRED, REFUSED, standings_of
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
 
@@ -31,6 +31,7 @@ _STATUS_NAMES = {
 _STANDING_NAMES: Mapping[str, str] = {
     DocumentState.RETURNED: "ส่งแล้ว ถูกส่งกลับแก้ไข",
     REFUSED: "ไม่ได้รับความเห็นชอบ หน่วยงานยังไม่เสนอใหม่",
+    DEFERRED: "เลื่อนการพิจารณา",
     DocumentState.REJECTED: "ไม่ได้รับความเห็นชอบ ยุติในรอบนี้",
     DocumentState.UNCHANGED: "ไม่ทบทวน ใช้แผนเดิม",
 }

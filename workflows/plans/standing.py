@@ -12,11 +12,14 @@ from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, late_from
 from workflows.plans.models import STANDS, CycleDue, CycleUnit, Decision, Document, Step
-from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.verdicts import refused_among
+from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
+from workflows.plans.verdicts import last_outcomes
 
 RESOLVED: Final = "resolved"  # it has passed cabinet, of which its unit hears by circular
 REFUSED: Final = "refused"  # it was not approved, and is with its unit
+DEFERRED: Final = "deferred"  # a body has postponed it to its next meeting
+SET_BACK: Final = (DocumentState.RETURNED.value, REFUSED, DEFERRED)
+"""The standings that are said wherever a plan is listed: the step at which it waits does not tell them."""
 REVIEW: Final = "review"
 INTAKE: Final = "cluster_inputs"
 
@@ -56,15 +59,17 @@ class Pending:
 
 
 def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, str]:
-    """Return where plans stand in one word: their state, `RESOLVED` or `REFUSED`."""
-    refused = refused_among(session, documents)
+    """Return where plans stand in one word: their state, `RESOLVED`, `REFUSED` or `DEFERRED`."""
+    last = last_outcomes(session, documents)
     found = {}
     for one in documents:
         found[one.id] = one.state
         if one.state == DocumentState.SUBMITTED and one.review_stage == ReviewStage.FINAL:
             found[one.id] = RESOLVED
-        elif one.id in refused:
+        elif one.state == DocumentState.RETURNED and last.get(one.id) == Outcome.REJECT:
             found[one.id] = REFUSED
+        elif one.state == DocumentState.SUBMITTED and last.get(one.id) == Outcome.DEFER:
+            found[one.id] = DEFERRED
     return found
 
 

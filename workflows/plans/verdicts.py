@@ -47,12 +47,17 @@ def verdicts_on(session: Session, document: Document, editions: Iterable[Edition
     return found
 
 
-def refused_among(session: Session, documents: Iterable[Document]) -> set[int]:
-    """Return the plans that are back with their units because they were not approved, and not to be corrected."""
-    back = [document.id for document in documents if document.state == DocumentState.RETURNED]
-    if not back:
-        return set()
-    stands = (Decision.document_id.in_(back), Decision.body.in_(NATIONAL), Decision.outcome != Outcome.RECALLED, STANDS)
+def last_outcomes(session: Session, documents: Iterable[Document]) -> dict[int | None, str]:
+    """Return what a national body has said last on each plan that is under review or back with its unit."""
+    asked = [one.id for one in documents if one.state in (DocumentState.SUBMITTED, DocumentState.RETURNED)]
+    if not asked:
+        return {}
+    stands = (
+        Decision.document_id.in_(asked),
+        Decision.body.in_(NATIONAL),
+        Decision.outcome != Outcome.RECALLED,
+        STANDS,
+    )
     last = select(func.max(Decision.id)).where(*stands).group_by(Decision.document_id)
-    found = select(Decision.document_id).where(Decision.id.in_(last), Decision.outcome == Outcome.REJECT)
-    return {document for document in session.scalars(found) if document is not None}
+    found = select(Decision.document_id, Decision.outcome).where(Decision.id.in_(last))
+    return {row.document_id: row.outcome for row in session.execute(found)}

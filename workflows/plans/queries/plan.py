@@ -34,7 +34,7 @@ from workflows.plans.queries.registers import (
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
-from workflows.plans.standing import RESOLVED, Pending, standings_of
+from workflows.plans.standing import RESOLVED, SET_BACK, Pending, standings_of
 from workflows.plans.states import Level, StepState
 
 
@@ -52,12 +52,17 @@ class PlanSummary:
     cycle: str
     state: str
     instance_id: str | None
-    standing: str  # its state, `resolved` or `refused` (workflows.plans.standing)
+    standing: str  # its state, `resolved`, `refused` or `deferred` (workflows.plans.standing)
 
     @property
     def awaits_circular(self) -> bool:
         """Tell whether it has passed cabinet, of which its unit hears by circular."""
         return self.standing == RESOLVED
+
+    @property
+    def is_set_back(self) -> bool:
+        """Tell whether a body has returned, refused or postponed it."""
+        return self.standing in SET_BACK
 
     @property
     def unit_title(self) -> str:

@@ -4,6 +4,11 @@ export function startBoard() {
   const board = document.querySelector("[data-board]");
   if (!board) return;
 
+  const more = document.querySelector("[data-board-more]");
+  const hint = () => more.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
+  board.addEventListener("scroll", hint, { passive: true });
+  new ResizeObserver(hint).observe(board);
+
   board.addEventListener("click", (event) => {
     const link = event.target.closest("[data-fold]");
     if (!link || event.metaKey || event.ctrlKey || event.shiftKey) return;

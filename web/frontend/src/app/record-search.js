@@ -29,7 +29,7 @@ class RecordSearch extends HTMLElement {
     });
     const picked = radios.find((radio) => radio.checked)?.value ?? "";
     hits?.remove();
-    this.#button.hidden = true;
+    Object.assign(this.#button, { hidden: true, type: "button" }); // else Enter in any field would press it, unseen
     this.#build();
     this.#pick(this.#found.find((one) => one.code === picked), { quiet: true });
 
@@ -93,7 +93,7 @@ class RecordSearch extends HTMLElement {
       this.#found = [];
       this.#close();
       this.#say(this.dataset.failed);
-      this.#button.hidden = false; // sends the form, and whatever is wrong is told there
+      Object.assign(this.#button, { hidden: false, type: "submit" }); // sends the form, and whatever is wrong is told there
     }
   }
 
