@@ -31,6 +31,7 @@ from workflows.organization.models import ActingOrder
 from workflows.organization.roles import split_group
 from workflows.organization.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.units import unit_names
+from workflows.repairs.authors import authors_of
 
 
 class OrganizationDirectory(Directory):
@@ -81,10 +82,15 @@ class OrganizationDirectory(Directory):
         if order is None:
             return title
         words = order_in_words(ActingKind(order.kind), order.number, order.dated)
-        issuer = self.names_of(session, [order.recorded_by]).get(order.recorded_by)
+        ((author, approver),) = authors_of(session, [order])
+        names = self.names_of(session, [author, approver])
+        issuer = names.get(author)
         if order.recorded_by == SYSTEM.id or not issuer:
             return f"{title} ({words})"
-        return f"{title} ({words} {_('entered by %(who)s', who=issuer)})"
+        words = f"{words} {_('entered by %(who)s', who=issuer)}"
+        if approver not in {"", author}:
+            words = f"{words} {_('Approved by')}: {names.get(approver, approver)}"
+        return f"{title} ({words})"
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:

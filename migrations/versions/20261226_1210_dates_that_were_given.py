@@ -6,7 +6,7 @@ import sqlalchemy as sa
 from alembic import op
 
 revision = "20261226_1210"
-down_revision = "20261226_0810"
+down_revision = "20261226_1100"
 branch_labels = None
 depends_on = None
 

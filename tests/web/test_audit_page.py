@@ -163,7 +163,7 @@ def test_a_long_verification_tells_how_far_it_is_runs_once_and_may_break_off(dra
 def test_the_export_names_the_people_of_the_history_but_none_who_was_anonymised(drafting: Product, auditor) -> None:
     def people() -> list[list[str]]:
         with auditor.post("/audit/export") as answer, zipfile.ZipFile(io.BytesIO(answer.data)) as packed:
-            assert packed.namelist() == ["HOW-TO-VERIFY.txt", "history.txt", "people.csv"]
+            assert packed.namelist() == ["HOW-TO-VERIFY.txt", "authority.csv", "history.txt", "people.csv"]
             return list(csv.reader(packed.read("people.csv").decode("utf-8-sig").splitlines()))
 
     def rename(new: str) -> None:

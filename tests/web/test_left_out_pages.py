@@ -105,6 +105,7 @@ def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(
     assert "นายก้องภพ ระบบดี (สมมติ) · ผู้อนุมัติ: นางสาวณิชาภัทร รอบคอบ (สมมติ)" in trail
     assert "งานย่อยนี้ยุติก่อนแล้วเสร็จ" in trail
     assert "caller_left" not in trail
+    assert f"รับฟังความคิดเห็น: {BOTH}" in words(drafting.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
 
 
 def test_the_meeting_is_neither_dropped_nor_skipped_unseen(drafting: Product) -> None:
@@ -132,3 +133,14 @@ def test_a_step_that_needs_no_rule_reads_as_skipped_too_and_leads_past_no_consul
     _skip(drafting, run, "draft")
 
     assert BOTH in _stage(drafting, "draft")
+
+
+def test_the_decisions_of_a_cycle_name_who_has_skipped_one(drafting: Product) -> None:
+    run = _to_invitation(drafting)
+    _skip(drafting, run, "consult", basis=BASIS)
+    _skip(drafting, run, "committee_resolution", basis=BASIS)
+    planner = drafting.browser("demo-th52-planner")
+
+    assert BOTH in words(planner.get(f"/cycles/{LAMPANG.partition('/')[0]}/decisions").text)
+    history = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=history").text).text_content()
+    assert f"ก.บ.จ. {BOTH}" in " ".join(history.split())

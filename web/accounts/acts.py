@@ -21,6 +21,8 @@ class Deed(StrEnum):
 
     MADE = "made"  # with a password that somebody else knows
     ADMINISTRATOR = "administrator"  # by the operator, past the second person
+    INVITED = "invited"  # by mail
+    INVITED_BY_SLIP = "invited_by_slip"  # whoever made it has seen the link
     SIGNED_OUT = "signed_out"
     LINK_SENT = "link_sent"  # by mail, to the address in the register
 

@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.access import background, requires_role
+from web.accounts.acts import Deed, keep_acts
 from web.accounts.arrivals import count_letters, invitations_of
 from web.accounts.confirming import confirmed
 from web.accounts.invitations import Admission, invite
@@ -82,6 +83,8 @@ def send() -> str | Response:
         found = find_invitees(uow.session, now=uow.now, area=asked.area, persons=ticked, invited=asked.invited)
         reached = [each for each in found if not by_mail or each.gets_letter(shared=bool(form.get("shared")))]
         admitted = invite(uow.session, reached, now=uow.now, settings=settings, made_by=current_user.account_id)
+        way = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
+        keep_acts(uow, [each.person_id for each in admitted], way, by=uow.actor.id)
         if by_mail:
             post(uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id)
         return admitted, len(found) - len(reached)

@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 from typing import Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 from typing_extensions import Buffer, override
 
-from engine import ProcessEngine, PublicKey
+from engine import SYSTEM, ProcessEngine, PublicKey
 from workflows.cells import harmless
 from workflows.organization.corrections import called
-from workflows.organization.models import Person
+from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.repairs.authors import authors_of
 
 PEOPLE: Final = "people.csv"
+AUTHORITY: Final = "authority.csv"
 _AT_ONCE: Final = 500
 _GUIDE: Final = """\
 How to verify this folder
@@ -28,6 +31,9 @@ history.txt    one line for each line of the history, where it was exported: its
 people.csv     with it, the names of the people whom it names by id, as the register had them at the export: a row for
                each name, earlier ones with the moment until which they held. Names are not hashed and prove nothing;
                of whoever was anonymised only the reference stands here. Delete the file when the audit is over.
+authority.csv  with it, every acting order, and the appointments that people entered or that the history rests on:
+               `capacity` as the history names it, the order's number and date, who asked for it and who approved it
+               (empty where it was not for two). It comes from the register and is not hashed either.
 
 1. Signature of an anchor, with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
@@ -62,8 +68,41 @@ def write_history(engine: ProcessEngine, path: Path, tell: Callable[[int, int], 
         known = {person.encode() for person in read.session.scalars(select(Person.id))}
     with _Naming(io.FileIO(_private(path), "w"), known) as file:
         lines = engine.export_history(file, tell)
-    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(person.decode() for person in file.named))
+    named = {person.decode() for person in file.named}
+    named |= _write_authority(engine, _private(path.with_name(AUTHORITY)), named)
+    _write_people(engine, _private(path.with_name(PEOPLE)), sorted(named))
     return lines
+
+
+def _write_authority(engine: ProcessEngine, path: Path, acting: set[str]) -> set[str]:
+    """Write by what people could act; returns whom that names."""
+    named: set[str] = set()
+    with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
+        rows = csv.writer(file)
+        rows.writerow((
+            "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by",
+            "ended_by",
+        ))  # fmt: skip
+        for page in _terms(read.session):
+            terms = [one for one in page if _is_told(one, acting)]
+            for term, authors in zip(terms, authors_of(read.session, terms), strict=True):
+                what = (term.position, term.person_id, "appointment", "", "")
+                if isinstance(term, ActingOrder):
+                    capacity = f"{term.position}#{term.id}"
+                    what = (capacity, term.person_id, term.kind, str(harmless(term.number)), term.dated.isoformat())
+                times = (one.isoformat() if one else "" for one in (term.valid_from, term.valid_to, term.recorded_at))
+                rows.writerow((*what, *times, *authors, term.ended_by or ""))
+                named |= {term.person_id, *authors, term.ended_by or ""}
+    return named
+
+
+def _terms(session: Session) -> Iterator[Sequence[Holding | ActingOrder]]:
+    yield from session.scalars(select(ActingOrder).order_by(ActingOrder.id)).partitions(_AT_ONCE)
+    yield from session.scalars(select(Holding).order_by(Holding.id)).partitions(_AT_ONCE)
+
+
+def _is_told(term: Holding | ActingOrder, acting: set[str]) -> bool:
+    return isinstance(term, ActingOrder) or term.recorded_by != SYSTEM.id or term.person_id in acting
 
 
 class _Naming(io.BufferedWriter):

@@ -1,4 +1,4 @@
-"""What a search of an auditor finds, in the same shape for all three registers."""
+"""What a search of an auditor finds, in the same shape for all registers."""
 
 from __future__ import annotations
 
@@ -13,6 +13,8 @@ from web.audit.asking import Asked
 from web.composition import Reading
 from web.processes.told_data import ToldData
 
+_EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
+_TICK: Final = dt.timedelta(microseconds=1)
 _DIGITS: Final = 17  # microseconds up to the year 5138
 
 
@@ -29,6 +31,7 @@ class Found:
     outcome: str = ""
     comment: str = ""
     more: ToldData | None = None
+    facts: Sequence[str] = ()  # shown with the line: of papers their edition and files, of a term its days
     proof: str = ""  # where it stands in the export, or the hash of a file
 
 
@@ -48,3 +51,13 @@ def numbers_in(place: str, count: int) -> list[int] | None:
     parts = place.split("-")
     fits = len(parts) == count and all(part.isascii() and part.isdecimal() and len(part) <= _DIGITS for part in parts)
     return [int(part) for part in parts] if fits else None
+
+
+def ticks_of(moment: dt.datetime) -> int:
+    """Return a moment as a number of a place."""
+    return (moment - _EPOCH) // _TICK
+
+
+def moment_at(ticks: int) -> dt.datetime:
+    """Return the moment that a number of a place stands for."""
+    return _EPOCH + ticks * _TICK

@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from flask import url_for
@@ -13,19 +12,18 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import HistoryEntry, HistoryFilter
+from web import labels
 from web.audit.asking import Asked
-from web.audit.found import Found, Register, numbers_in
+from web.audit.found import Found, Register, moment_at, numbers_in, ticks_of
 from web.composition import Reading, composition
 from web.processes.run_history import RunLine, run_history
 from web.processes.told_data import words_in
 from web.run_words import KINDS, TOLD_KINDS, element_names
 from workflows.plans.papers import DECIDED, SENT
-from workflows.plans.values import text
+from workflows.plans.values import rows, text
 
 USUAL: Final = (*TOLD_KINDS, SENT, DECIDED)
 """What is shown until an act is chosen: all but the machine's own book-keeping."""
-_EPOCH: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)
-_TICK: Final = dt.timedelta(microseconds=1)
 _MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
 
 
@@ -37,7 +35,7 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
         since=asked.since,
         until=asked.until,
         business_keys=_keys(read, asked) if asked.names_plans else None,
-        before=(_EPOCH + place[0] * _TICK, place[1], min(place[2], _MOST_LINES)) if place else None,
+        before=(moment_at(place[0]), place[1], min(place[2], _MOST_LINES)) if place else None,
     )
     return _told(read, read.history.search(wanted, limit=limit))
 
@@ -71,7 +69,7 @@ def _told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
         where = _("Chain %(chain)s, line %(line)s", chain=entry.instance_id, line=entry.seq)
         found.append(
             Found(
-                place=f"{(entry.at - _EPOCH) // _TICK}-{entry.instance_id}-{entry.seq}",
+                place=f"{ticks_of(entry.at)}-{entry.instance_id}-{entry.seq}",
                 at=entry.at,
                 act=line.text,
                 who=line.who,
@@ -80,10 +78,22 @@ def _told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
                 outcome=line.outcome,
                 comment=line.comment,
                 more=line.more,
+                facts=list(_papers(entry.details)) if entry.kind in {SENT, DECIDED} else (),
                 proof=f"{where} · SHA-256 {entry.hash}",
             )
         )
     return found
+
+
+def _papers(details: Mapping[str, object]) -> Iterator[str]:
+    """Yield who has decided, on which edition, and each of its files, all with their hashes."""
+    if body := text(details, "body"):
+        yield labels.label(labels.BODIES, body)
+    yield f"{_('Edition %(number)s', number=details.get('edition'))} · SHA-256 {text(details, 'hash')}"
+    for name, whose in (("files", ""), ("kept", _("With the plan as a whole"))):
+        for file in rows(details.get(name)):
+            said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)
+            yield " · ".join([*filter(None, said), f"SHA-256 {text(file, 'sha256')}"])
 
 
 HISTORIES: Final = Register(

@@ -32,6 +32,8 @@ ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
     WayIn.ADDRESS: _l("E-mail address changed"),
     WayIn.OFFICE_ACCOUNT: _l("Office account taken off"),
     WayIn.NAME: _l("Name changed"),
+    Deed.INVITED: _l("Invited by e-mail"),
+    Deed.INVITED_BY_SLIP: _l("Invited by a slip with a link"),
     Deed.LINK_SENT: _l("Link sent by e-mail"),
     Deed.SIGNED_OUT: _l("Devices signed out"),
     Deed.MADE: _l("Account made with a password"),
@@ -97,10 +99,7 @@ def _account_acts(read: Reading, asked: Asked, before: str, limit: int) -> list[
 def _who(act: AccountAct, names: NamesThen) -> str:
     if act.actor == SYSTEM.id:
         return str(_("The operator, by command, as “%(name)s”", name=act.operator))
-    who = names.at(act.actor, act.at) or act.actor
-    if act.approved_by == act.actor:
-        return f"{who} · {_('Done alone, without a second person')}"
-    return f"{who} · {_('%(who)s has approved it.', who=names.at(act.approved_by, act.at) or act.approved_by)}"
+    return names.both(act.actor, act.approved_by, act.at)
 
 
 READINGS: Final = Register(

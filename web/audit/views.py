@@ -1,4 +1,4 @@
-"""The auditor's page: one search in three registers, a page at a time or as a spreadsheet."""
+"""The auditor's page: one search in all registers, a page at a time or as a spreadsheet."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 
 from web.access import requires_role
 from web.audit.asking import Asked, search_form
+from web.audit.authority import AUTHORITY
 from web.audit.found import Found, Register
 from web.audit.histories import HISTORIES
 from web.audit.ledgers import ACCOUNTS, READINGS
@@ -28,7 +29,7 @@ ON_A_PAGE: Final = 50
 IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
 _TYPED_NAME: Final = "v:person:text"
-REGISTERS: Final = (HISTORIES, READINGS, ACCOUNTS)
+REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
 
@@ -51,6 +52,13 @@ def files() -> ResponseReturnValue:
 def accounts() -> ResponseReturnValue:
     """Search what was done with accounts."""
     return _search(ACCOUNTS)
+
+
+@blueprint.get("/authority")
+@requires_role(AUDITOR)
+def authority() -> ResponseReturnValue:
+    """Search who changed who may."""
+    return _search(AUTHORITY)
 
 
 @blueprint.post("/search")
@@ -82,6 +90,7 @@ def _search(register: Register) -> ResponseReturnValue:
             register=register,
             proof=proof_of(read),
             form=form,
+            plans=_plans(read, asked),
             is_narrowed=any(astuple(asked)),
             found=found[:ON_A_PAGE],
             searched=searched,
@@ -89,6 +98,12 @@ def _search(register: Register) -> ResponseReturnValue:
             next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
         )
     return page, 422 if form.errors else 200
+
+
+def _plans(read: Reading, asked: Asked) -> list[tuple[str, str]]:
+    """Return the plans of the unit that is searched for, each as its cycle and unit: they have a report."""
+    found = read.session.execute(asked.plans().limit(ON_A_PAGE)) if asked.unit else ()
+    return [(cycle, asked.unit) for _id, _key, cycle in found]
 
 
 def _all(read: Reading, register: Register, asked: Asked) -> Iterator[Found]:
@@ -99,9 +114,15 @@ def _all(read: Reading, register: Register, asked: Asked) -> Iterator[Found]:
 
 
 def _sheet(register: Register, found: list[Found]) -> Sheet:
-    headings = (_("Day"), _("Time"), _("About"), _("Kind of act"), _("Outcome"), _("Reason"), _("Person"), _("Proof"))
+    headings = (
+        _("Day"), _("Time"), _("About"), _("Kind of act"), _("Outcome"), _("Reason"), _("Person"), _("Details"),
+        _("Proof"),
+    )  # fmt: skip
     rows = (
-        (bangkok_date(one.at), clock_time(one.at), one.about, one.act, one.outcome, one.comment, one.who, one.proof)
+        (
+            bangkok_date(one.at), clock_time(one.at), one.about, one.act, one.outcome, one.comment, one.who,
+            "\n".join(one.facts), one.proof,
+        )
         for one in found
-    )
+    )  # fmt: skip
     return Sheet(str(register.title), headings, rows)

@@ -157,6 +157,7 @@ def _person(session: Session, named: str) -> str:
 
 def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings, *, by_mail: bool) -> list[Admission]:
     """Invite people, some in a transaction: what was stopped goes on by the same command."""
+    from web.accounts.acts import Deed, keep_acts
     from web.accounts.invitations import invite as admit_all
     from web.accounts.links import Purpose
     from web.accounts.posting import post
@@ -166,6 +167,8 @@ def _invite(engine: ProcessEngine, people: Sequence[Invitee], settings: Settings
         for start in range(0, len(people), _AT_ONCE):
             with engine.unit_of_work() as uow:
                 some = admit_all(uow.session, people[start : start + _AT_ONCE], now=uow.now, settings=settings)
+                way = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
+                keep_acts(uow, [one.person_id for one in some], way, by=uow.actor.id)
                 if by_mail:
                     post(uow.session, some, Purpose.INVITATION, now=uow.now, settings=settings)
             admitted += some

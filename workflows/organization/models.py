@@ -134,6 +134,7 @@ class Holding(Base, Term):
     __table_args__ = (
         Index("ix_org_holding_person", "person_id"),
         Index("ix_org_holding_position", "position"),
+        Index("ix_org_holding_recorded_at", "recorded_at"),  # for auditors, the latest first
         Index("ix_org_holding_ending", "valid_to", sqlite_where=ENDING, postgresql_where=ENDING),
         Index("ix_org_holding_replaces", "replaces", sqlite_where=FOLLOWING, postgresql_where=FOLLOWING),
         Index("ix_org_holding_new", "valid_from", sqlite_where=NEW, postgresql_where=NEW),
@@ -176,6 +177,7 @@ class ActingOrder(Base, Term):
     __table_args__ = (
         Index("ix_org_acting_order_person", "person_id"),
         Index("ix_org_acting_order_position", "position"),
+        Index("ix_org_acting_order_recorded_at", "recorded_at"),
         Index("ix_org_acting_order_ending", "valid_to", sqlite_where=ENDING, postgresql_where=ENDING),
         Index("ix_org_acting_order_new", "valid_from", sqlite_where=NEW, postgresql_where=NEW),
     )

@@ -37,7 +37,10 @@ class ActRequest(Base):
     """Another act for two than a repair, as it was sent, and what was answered; rows are never deleted."""
 
     __tablename__ = "second_person_request"
-    __table_args__ = (Index("ix_second_person_request_state", "state", "id"),)  # what waits, newest first
+    __table_args__ = (
+        Index("ix_second_person_request_state", "state", "id"),  # what waits, newest first
+        Index("ix_second_person_request_answered_at", "answered_at"),  # who approved what was recorded then
+    )
 
     id: Mapped[Key]
     act: Mapped[Txt]
