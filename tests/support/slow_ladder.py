@@ -10,6 +10,7 @@ from tests.support.wall_calendar import DAY, slow_is_working
 
 THAILAND = dt.timezone(dt.timedelta(hours=7))
 OFFICES_OPEN = dt.time(8, 30)
+NIGHT = dt.time(20)
 
 Stands = Callable[[int], dt.datetime]
 """Tells when a rung stands: so many working days from the due day."""
@@ -46,3 +47,12 @@ def slow_rung(due: dt.date, days: int, closed: Collection[dt.date]) -> dt.dateti
         while not slow_is_working(day, closed):
             day += DAY if days > 0 else -DAY
     return dt.datetime.combine(day, OFFICES_OPEN, THAILAND).astimezone(dt.UTC)
+
+
+def slow_morning(now: dt.datetime, closed: Collection[dt.date]) -> dt.datetime:
+    """Return when a reminder that has come by now may ring: at once by day, else when the offices open next."""
+    here = now.astimezone(THAILAND)
+    day = here.date() + DAY if here.time() >= NIGHT else here.date()
+    while not slow_is_working(day, closed):
+        day += DAY
+    return max(now, dt.datetime.combine(day, OFFICES_OPEN, THAILAND).astimezone(dt.UTC))

@@ -28,7 +28,7 @@ from engine import SYSTEM, RepairAct, RepairPlan, RepairStep, TimeChoice, UnitOf
 from tests.integration.clocks.conftest import DESK, GOVERNOR, HEAD, PLANNER, areas_of
 from tests.integration.recounts.conftest import Announcements
 from tests.support.driver import Driver
-from tests.support.slow_ladder import SlowClock, slow_rung
+from tests.support.slow_ladder import SlowClock, slow_morning, slow_rung
 from tests.support.wall_calendar import SATURDAY, slow_count
 from workflows.calendar import day_of, moment_of
 from workflows.calendar.seed import shipped_holidays
@@ -53,6 +53,8 @@ class Kept(SlowClock):
     """A clock as the test keeps it."""
 
     run: str = ""
+    came: dt.datetime = dt.datetime(2000, 1, 1, tzinfo=dt.UTC)
+    """Where that was after its due date, its rungs stand around that day."""
     assignee: str | None = None
     paused: bool = False
     counted: tuple[dt.date, int] | None = None
@@ -167,7 +169,7 @@ class AnyOrder(RuleBasedStateMachine):
             return
         assert task.due_at is not None
         since = day_of(begun if choice == "rebase" else self.now)
-        new = Kept(task.id, task.due_at, self.now, run=clock.run, counted=(since, 10), fired=clock.fired)
+        new = Kept(task.id, task.due_at, self.now, run=clock.run, came=self.now, counted=(since, 10), fired=clock.fired)
         self._plan(new)
         self.clocks[self.clocks.index(clock)] = new
 
@@ -277,6 +279,9 @@ class AnyOrder(RuleBasedStateMachine):
             while clock.look is not None and clock.look <= self.now:
                 found = self._next(clock)
                 if found is not None and found[1] <= self.now:
+                    if (morning := slow_morning(self.now, self.off)) > self.now:
+                        clock.look = morning
+                        break
                     self.told |= {(person, clock.task, found[0], clock.due) for person in self._people(clock, found[0])}
                     clock.climbed = found[0]
                 self._plan(clock)
@@ -286,7 +291,7 @@ class AnyOrder(RuleBasedStateMachine):
         clock.look, clock.speaks = (found[1], True) if found is not None else (None, False)
 
     def _next(self, clock: Kept) -> tuple[int, dt.datetime] | None:
-        return clock.next(self._days(), lambda days: slow_rung(day_of(clock.due), days, self.off))
+        return clock.next(self._days(), lambda days: slow_rung(day_of(max(clock.due, clock.came)), days, self.off))
 
     def _days(self) -> list[int]:
         return sorted({rung.days + time * rung.every for rung in self.rungs for time in range(rung.times)})

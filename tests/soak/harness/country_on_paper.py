@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from tests.support.slow_ladder import THAILAND, SlowClock, slow_rung
+from tests.support.slow_ladder import THAILAND, SlowClock, slow_morning, slow_rung
 from tests.support.wall_calendar import slow_count
 from workflows.calendar.seed import shipped_holidays
 
@@ -107,6 +107,9 @@ class CountryOnPaper:
             while not clock.waits and clock.look is not None and clock.look <= now:
                 found = self._next(clock)
                 if found is not None and found[1] <= now:
+                    if (morning := slow_morning(now, self._days_off(clock.office))) > now:
+                        clock.look = morning
+                        break
                     self._say(clock, *found, now)
                 self._plan(clock)
 
