@@ -10,9 +10,6 @@ export function startChosenFiles() {
     },
     true,
   );
-  document.addEventListener("htmx:beforeRequest", (event) => {
-    if (event.detail.target && holdsBack(event.detail.elt, event.detail.target)) event.preventDefault();
-  });
   window.addEventListener("beforeunload", (event) => chosenIn(document) && event.preventDefault());
 
   document.addEventListener("click", ({ target }) => {
@@ -29,13 +26,13 @@ export function startChosenFiles() {
   });
 }
 
-function chosenIn(part, besides) {
-  return [...part.querySelectorAll("form:has([data-chosen]) [type=file]")].find((input) => input.files.length > 0 && input.form !== besides);
+function chosenIn(part) {
+  return [...part.querySelectorAll("form:has([data-chosen]) [type=file]")].find((input) => input.files.length > 0);
 }
 
 // Says at the file that it is not added, where `sender` would replace the `part` of the page that holds it.
-function holdsBack(sender, part) {
-  const input = !sender.matches("form[data-upload]") && chosenIn(part, sender);
+export function holdsBack(sender, part) {
+  const input = !sender.matches("form[data-upload]") && chosenIn(part);
   if (!input) return false;
   const notice = input.form.querySelector("[data-chosen]");
   const names = [...input.files].map((file) => file.name).join(", ");

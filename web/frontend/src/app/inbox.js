@@ -1,4 +1,5 @@
 // The two panes of the inbox on a wide screen: a row opens beside the list, the address keeps what is open.
+import { holdsBack } from "./chosen-files.js";
 
 const WIDE = "(min-width: 62rem)";
 
@@ -18,6 +19,7 @@ export function startInbox(htmx) {
 
   const open = async (row, { focus = true, keep = true } = {}) => {
     const link = row.querySelector("a[data-task-link]");
+    if (holdsBack(link, pane)) return;
     mark(row);
     const { paneQuery } = row.closest("[data-pane-query]").dataset;
     await htmx.ajax("GET", `${link.pathname}?${paneQuery}`, { target: pane, swap: "innerHTML" });
