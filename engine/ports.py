@@ -81,6 +81,17 @@ class AuthorityPolicy(Protocol):
         ...
 
 
+@runtime_checkable
+class StartPolicy(Protocol):
+    """A policy that decides on `start` by what is started; it is asked this way instead."""
+
+    def check_start(
+        self, session: Session, process: Process, variables: Variables, actor: Actor, at: dt.datetime
+    ) -> None:
+        """Check that an actor may start a version with these variables."""
+        ...
+
+
 class DueDateCalendar(Protocol):
     """Turns the due-date text of a user task into a moment (the host may know working days)."""
 

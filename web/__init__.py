@@ -96,11 +96,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.register_blueprint(places)
     app.register_blueprint(picking)
     accounts.install_accounts(app)
-    app.register_blueprint(tasks.blueprint)
-    app.register_blueprint(plans.blueprint)
-    plans.install_panels(parts.panels)
+    for room in (plans, processes):
+        room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (*rooms, audit, rights, privacy, first_steps, health, metrics):
+    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, health, metrics):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
     for part in (for_two, signers, effects):

@@ -9,8 +9,10 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
+from workflows.organization.doers import kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.vacancies import existing
+from workflows.outcomes import OUTCOMES_ALIKE, Outcomes
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
@@ -29,6 +31,11 @@ UNKNOWN_OFFICE: Final = Rule(
     "unknown_office",
     "Expected a position that exists, but there is no `{role}` at `{unit}`: the task would reach nobody.",
     "Choose the role and its unit from the lists.",
+)
+ROLE_NOT_THERE: Final = Rule(
+    "role_not_there",
+    "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
+    "Choose of which unit it is: one by its name, or the office whose matter it is. Or choose another role.",
 )
 NOBODY_MAY_TAKE_IT: Final = Rule(
     "nobody_may_take_it",
@@ -86,6 +93,8 @@ DOMAIN_RULES: Final = {
     for rule in (
         UNKNOWN_ROLE,
         UNKNOWN_OFFICE,
+        ROLE_NOT_THERE,
+        OUTCOMES_ALIKE,
         NOBODY_MAY_TAKE_IT,
         TASK_WITHOUT_FORM,
         STEP_OF_NOBODY,
@@ -128,7 +137,8 @@ _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 
 def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
     """Return the domain's rules over these roles and handler types."""
-    return (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), steps_of_nobody, known_due_steps, common_era)
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers))
+    return (*known, roles_that_are_there, outcomes_told_apart, steps_of_nobody, known_due_steps, common_era)
 
 
 class KnownRoles:
@@ -166,6 +176,42 @@ def known_offices(session: Session, file: str, process: Process, _in_force: Proc
         if group not in there
         for role, unit in [split_group(group)]
     ]
+
+
+def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A role at the unit of the run, or at the office of a matter, is one that units of this kind have."""
+    problems = []
+    for process in definitions.processes:
+        kinds = kinds_of(process)
+        problems += [
+            _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
+            for element, role, value in roles_at_values(process)
+            if ROLES[role].level is not kinds[value] and not _has_its_own(process, element, value)
+        ]
+    return problems
+
+
+def _has_its_own(process: Process, element: Element, value: str) -> bool:
+    """Tell whether a step, or a part of the process around it, gives a value another meaning than the run's."""
+    several = element.multi_instance
+    if any(one.target == value for one in element.inputs) or (several is not None and several.input_element == value):
+        return True
+    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], value)
+
+
+def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """What somebody chooses to finish a task makes a difference to what follows."""
+    forms = _read_forms(resources)
+    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
+    problems = []
+    for process in definitions.processes:
+        outcomes = Outcomes(process, forms, tables)
+        problems += [
+            _problem(definitions, element, OUTCOMES_ALIKE, outcomes=", ".join(f"`{word}`" for word in words))
+            for element in process.elements.values()
+            for words in outcomes.alike(element)
+        ]
+    return problems
 
 
 class KnownForms:

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from engine.errors import NotAuthorized, TaskAlreadyClaimed
 from engine.execution.transaction import Transaction
-from engine.ports import SYSTEM, Actor, AsksAhead
+from engine.ports import SYSTEM, Actor, AsksAhead, StartPolicy, Variables
 from engine.views import Instance, Task
 
 if TYPE_CHECKING:
@@ -98,6 +98,16 @@ def check(tx: Transaction, act: str, instance: Instance | None = None) -> None:
     act = "approve" if tx.approves else act
     if tx.ports.authority is not None:
         tx.ports.authority.check(tx.session, act, tx.actor, tx.now, instance)
+
+
+def check_start(tx: Transaction, definition_id: int, variables: Variables) -> None:
+    """Ask the host's policy about the start of a version."""
+    policy: object = tx.ports.authority
+    if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, StartPolicy):
+        check(tx, "start")
+        return
+    process = tx.models.get(tx.connection, definition_id).model.process
+    policy.check_start(tx.session, process, variables, tx.actor, tx.now)
 
 
 def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:

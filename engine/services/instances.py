@@ -19,7 +19,7 @@ from engine.execution.rows import instance_view
 from engine.execution.run import Run, lock_run
 from engine.execution.stepper import SpiffProcess, StepFailed
 from engine.execution.transaction import Transaction
-from engine.services.authority import check
+from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
 from engine.services.commands import Commands
 from engine.services.ids import number
@@ -78,8 +78,8 @@ class Instances:
         }
 
         def act() -> Instance:
-            check(self._tx, "start")
             definition_id = find_version(self._tx, process_id, version=version, version_tag=version_tag)
+            check_start(self._tx, definition_id, handed)
             try:
                 plain = start_event and plain_start(self._tx, definition_id, start_event)
                 run = start_run(self._tx, definition_id, handed, start_element_id=plain, business_key=business_key)

@@ -27,7 +27,15 @@ DECISION = (
     '<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id="file" name="file" namespace="urn:d">'
     '<decision id="d" name="d"><literalExpression><text>1</text></literalExpression></decision></definitions>'
 )
-BESIDE = {"f.form": b'{"id": "f", "type": "default", "components": []}', "d.dmn": DECISION.encode()}
+TWO_OUTCOMES = (
+    b'{"id": "g", "type": "default", "components": [{"type": "radio", "key": "outcome", "label": "o", "values": '
+    b'[{"value": "approve", "label": "a"}, {"value": "return", "label": "r"}]}]}'
+)
+BESIDE = {
+    "f.form": b'{"id": "f", "type": "default", "components": []}',
+    "d.dmn": DECISION.encode(),
+    "g.form": TWO_OUTCOMES,
+}
 FORM = '<zeebe:formDefinition formId="f"/>'
 
 
@@ -39,6 +47,8 @@ WHOLE = _for("governor@TH-52") + FORM
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
+    ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
+    ("outcomes_alike", "x", settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', '"g"'))),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
     ("task_without_form", "x", settings("userTask", _for("governor@TH-52"))),
     ("step_of_nobody", "x", node("task")),

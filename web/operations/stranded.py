@@ -65,7 +65,7 @@ def read_stranded(read: Reading) -> Stranded:
     there = existing(read.session, groups)
     return Stranded(
         len(found),
-        [_line(one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]],
+        [_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]],
         len(tasks),
         [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
     )
@@ -88,12 +88,13 @@ def _no_such_position() -> tuple[str, str]:
     return _("There is no such position: the process, or a value of this run, names it wrongly."), _("Put it right")
 
 
-def _line(mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
+def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
     page = url_for("plans.plan", cycle=mover.cycle, unit=mover.unit)
     if mover.by is By.VACANT and not any(group in there for group in mover.groups):
         reason, remedy = _no_such_position()
         said = f"“{mover.step}” · {', '.join(titles)}: {reason}"
-        return StrandedLine(mover.title, page, mover.since, said, remedy, page, posts=False)
+        where = url_for("processes.repair", instance_id=read.tasks.get(mover.task_id).instance_id)
+        return StrandedLine(mover.title, page, mover.since, said, remedy, where, posts=False)
     if mover.by is By.VACANT:
         unit = split_group(mover.groups[0])[1]
         reason = _(

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from web.panels import Panels
 from web.processes import (
     choosing,
     comments,
@@ -11,6 +12,7 @@ from web.processes import (
     editing,
     forms,
     held_back,
+    matters,
     meanwhile,
     migrating,
     moved,
@@ -29,6 +31,14 @@ from web.processes import (
     versions,
 )
 from web.processes.blueprint import blueprint
+from web.processes.earlier import earlier_panel
+
+
+def install_panels(panels: Panels) -> None:
+    """Offer to the task page what this room knows of the installation's own processes."""
+    panels.add_subjects(matters.name_matters)
+    panels.add_panel(earlier_panel, order=1)
+
 
 __all__ = [
     "blueprint",
@@ -40,6 +50,8 @@ __all__ = [
     "editing",
     "forms",
     "held_back",
+    "install_panels",
+    "matters",
     "meanwhile",
     "migrating",
     "moved",

@@ -6,6 +6,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final, TypedDict
 
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Limits, ProcessDefinition, form_ids, read_decisions
@@ -18,8 +19,9 @@ from workflows.clocks.keeper import BASIS
 from workflows.clocks.ladders import read_ladders
 from workflows.definitions import legal_bases, messages
 from workflows.install import known_work
+from workflows.organization.doers import OFFICE
 from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import ROLES, UnitKind
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 from workflows.plans.steps import CALENDAR
 
 MOST_CHOICES: Final = 500
@@ -105,12 +107,13 @@ def level_of(role: str) -> str:
 
 
 def _units() -> Choices:
-    """Return the units of which a role can be, by their kind; of offices below a province a diagram names none."""
+    """Return the units of which a role can be, by their kind; below a province, the office of the matter."""
     kinds = {UnitKind.REGION: set(regions()), UnitKind.CLUSTER: set(clusters()), UnitKind.PROVINCE: set(provinces())}
     areas = area_choices(clusters_too=True)
     found = {
         f"unit-{kind}": [_choice(code, name) for code, name in areas if code in codes] for kind, codes in kinds.items()
     }
+    found |= {f"unit-{kind}": [_choice(OFFICE, _("The office whose matter it is"))] for kind in IN_PROVINCES}
     return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **found}
 
 

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import GATE_RULES, Problem, Rule, Severity
+from web.ladder_words import role_words
 from web.processes.diagrams import names_in
 from web.repeats import key_of
 from workflows.required_steps import NEED_GROUNDS
@@ -105,7 +106,7 @@ _WORDS: Final[dict[str, LazyString]] = {
     "a business knowledge model or a decision service": _l("a business knowledge model or a decision service"),
 }
 _FREE_FACTS: Final = frozenset(
-    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process", "law", "unit"}
+    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process", "law", "unit", "outcomes"}
 )
 
 
@@ -168,8 +169,8 @@ def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
     known = value.split(", ") if name in _NAMED else []
     if not names.keys().isdisjoint(known):
         return ", ".join(f"“{names[each]}”" if each in names else each for each in known)
-    if name in _FREE_FACTS:
-        return value
+    if name in {"role_name", *_FREE_FACTS}:
+        return role_words(value) if name == "role_name" else value
     if value in _WORDS:
         return str(_WORDS[value])
     if name in _SHAPES:

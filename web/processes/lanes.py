@@ -10,10 +10,9 @@ from flask_babel import gettext as _
 
 from engine import Element, Process
 from web.ladder_words import present_names, role_words
-from web.processes.written import read_who, write_who
-from workflows.organization.geography import NATION
+from web.processes.written import read_who, usual_unit, write_who
 from workflows.organization.lanes import role_named
-from workflows.organization.roles import ROLES, UnitKind
+from workflows.organization.roles import ROLES
 
 
 class Owner(TypedDict):
@@ -71,7 +70,7 @@ def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
     role = role_named(lane, present_names()) or next((one for one in counts if 2 * counts[one] > len(doers)), "")
     if not role:
         return None
-    usual = NATION if ROLES[role].level is UnitKind.NATION else ""
+    usual = usual_unit(role)
     unit = next((unit for (one, unit), _count in Counter(doers).most_common() if one == role), usual)
     return {"role": role, "who": write_who(role, unit)}
 

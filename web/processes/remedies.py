@@ -234,6 +234,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "step_of_nobody": _CHANGE,
     "unknown_role": _field("role"),
     "unknown_office": _field("unit", "role"),
+    "role_not_there": _field("unit", "role"),
+    "outcomes_alike": _FORM,
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
     "way_stops": _GO_ON,

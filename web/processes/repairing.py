@@ -36,6 +36,7 @@ from web.for_two import acts_alone
 from web.formatting import date_time
 from web.holders import holders_of
 from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.left_as_it_is import left_as_it_is
 from web.processes.migrating import Pick
 from web.processes.migration_words import CHOICES, told_times
 from web.processes.repair_form import ENDS_SOMETHING, TIME, TypedRun
@@ -64,6 +65,7 @@ class Told:
     times: Sequence[str]
     data: Sequence[str]
     ends: bool  # the whole run
+    stays: Sequence[str] = ()  # what was taken from a value that is corrected
 
 
 @dataclass(frozen=True, slots=True)
@@ -135,7 +137,7 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         typed.times |= dict.fromkeys(_undecided(preview(typed.plan(instance_id))), typed.usual)
     plan = typed.plan(instance_id, request.form.get("revision", type=int))
     with reading() as read:
-        asks = needs_second(read.session, plan)
+        asks, stays = needs_second(read.session, plan), _stays(read, plan)
     if acts:
         typed.check_reason()
     if not acts or typed.errors or request.form.get("seen") != typed.seal(instance_id):
@@ -149,6 +151,8 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         if not _was_done(plan, typed.reason):
             return _preview(instance_id, typed, refused=refused.verdict)
     flash(_("Done. What happened is told in the history."), "done")
+    for words in stays:
+        flash(words, "due")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
 
 
@@ -181,6 +185,7 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
         times=told_times(verdict.times, names),
         data=[words for step in plan.steps for words in _data(read, run, step, verdict)],
         ends=not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"},
+        stays=_stays(read, plan),
     )
 
 
@@ -194,6 +199,11 @@ def _cancelled_inside(read: Reading, run: Instance, verdict: RepairVerdict) -> I
             for task in read.tasks.open_in(child.id, limit=MOST_SHOWN):
                 whose = ", ".join(directory().group_titles(read.session, task.candidate_groups).values())
                 yield " · ".join(filter(None, (_("The task “%(task)s” is cancelled", task=task.name), whose)))
+
+
+def _stays(read: Reading, plan: RepairPlan) -> list[str]:
+    corrected = {name: new for step in plan.steps if step.act is RepairAct.SET for name, new in step.variables.items()}
+    return left_as_it_is(read, read.instances.get(plan.instance_id), corrected) if corrected else []
 
 
 def _data(read: Reading, run: Instance, step: RepairStep, verdict: RepairVerdict) -> list[str]:

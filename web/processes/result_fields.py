@@ -58,7 +58,8 @@ def by_result_from(values: Mapping[str, object], present: str, results: Sequence
 
     def who(key: object, was: str) -> str:
         role = str(values.get(f"by_{number}_{key}") or "")
-        return was if role == _role(was) else who_of(role)  # a unit that was named stays
+        stays = role == _role(was) and (read_who(was) or ("", ""))[1]  # a unit that was named
+        return was if stays else who_of(role)
 
     cases = {
         answer: who(place, before.cases.get(answer, before.otherwise)) for place, answer in enumerate(answers_of(value))

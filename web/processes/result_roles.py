@@ -12,13 +12,12 @@ from flask_babel import gettext as _
 
 from web.ladder_words import present_names
 from web.processes.known_values import KnownValue
-from web.processes.written import read_who, write_who
-from workflows.organization.geography import NATION
-from workflows.organization.roles import ROLES, UnitKind
+from web.processes.written import read_who, usual_unit, write_who
+from workflows.organization.roles import ROLES
 
 RESULT: Final = "result:"
 """Before the name of a value, where it stands among the roles of a picker."""
-_WHO: Final = r'null|"\w+@" \+ unit|"\w+@[\w-]+"'
+_WHO: Final = r'null|"\w+@" \+ (?:unit|starting_office)|"\w+@[\w-]+"'
 _CASE: Final = re.compile(rf'if (\S+) = ("(?:[^"\\]|\\["\\])*"|true|false) then ({_WHO}) else ')
 
 
@@ -71,7 +70,7 @@ def proposed(value: KnownValue, before: str) -> ByResult:
 
 def who_of(role: str) -> str:
     """Return a role at its usual unit as diagrams have it."""
-    return write_who(role, NATION if ROLES[role].level is UnitKind.NATION else "") if role in ROLES else ""
+    return write_who(role, usual_unit(role)) if role in ROLES else ""
 
 
 def _read(who: str) -> str:

@@ -16,9 +16,9 @@ from web.processes.known_values import KnownValue
 from web.processes.result_fields import by_result_from, result_choices, result_fields
 from web.processes.result_roles import RESULT
 from web.processes.step_lines import TAKES_TIME
-from web.processes.written import read_wait, read_who, write_wait, write_who
+from web.processes.written import read_wait, read_who, usual_unit, write_wait, write_who
 from web.task_forms import BoundForm
-from workflows.organization.geography import NATION
+from workflows.organization.doers import OFFICE
 from workflows.organization.roles import UnitKind
 
 _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
@@ -58,7 +58,7 @@ def submit_form(
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
     role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())
-    if unit and level_of(role) != UnitKind.NATION and all(choice["value"] != unit for choice in units):
+    if unit and not (level_of(role) and usual_unit(role)) and all(choice["value"] != unit for choice in units):
         add_error(bound, "unit", _("There is no such role in this unit. Choose another unit, or leave it to the plan."))
     return bound
 
@@ -71,7 +71,7 @@ def settings_from(step: Step, values: Mapping[str, object], results: Sequence[Kn
     if step.kind is ElementKind.USER_TASK:
         role, unit = found["role"], str(values.get("unit") or "")
         if level_of(role):
-            found["role"] = write_who(role, NATION if level_of(role) == UnitKind.NATION else unit)
+            found["role"] = write_who(role, usual_unit(role) or unit)
         found["role"] = by_result_from(values, step.settings.get("role", ""), results) or found["role"]
         found["due"] = due_from(values)
         found["ladder"] = str(values.get("ladder") or "")
@@ -104,7 +104,7 @@ def _asked(
         "decision": _("Which decision is made"),
     }
     if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
-        known |= {"role": who[0], "unit": who[1]}
+        known |= {"role": who[0], "unit": "" if who[1] == OFFICE else who[1]}
     for name in _PICKED.get(step.kind, ()):
         if name != "role":
             fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
@@ -112,7 +112,12 @@ def _asked(
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], known)
             fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
             areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
-            hint = _("Leave it empty for the unit whose plan it is.")
+            hint = " ".join(
+                [
+                    _("Leave it empty for the unit whose plan it is."),
+                    _("An office in a province is the one for which the matter is started."),
+                ]
+            )
             plain = {"hide": f'=role != null and starts with(role, "{RESULT}")'}
             unit = _picker("unit", _("Of which unit"), areas, known, hint=hint)
             fields.append({**unit, "conditional": plain} if results else unit)

@@ -23,6 +23,7 @@ from web.processes.known_values import Known, KnownValue, KnownValues, steps_bef
 from web.processes.result_roles import ByResult, answers_of, read_by_result
 from web.processes.step_names import kind_words
 from web.processes.written import CYCLE, OTHER, Due, read_due, read_wait, read_who
+from workflows.organization.doers import OFFICE
 from workflows.organization.roles import ROLES, UnitKind
 from workflows.plans.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
@@ -213,4 +214,6 @@ def _who(text: str) -> str:
     if role is None:
         return ""
     name = role_words(role.code)
+    if who and who[1] == OFFICE:
+        return f"{name} ({_('The office whose matter it is')})"
     return f"{name} ({area_name(who[1])})" if who and who[1] and role.level is not UnitKind.NATION else name

@@ -28,6 +28,7 @@ from web.processes.archives import packed
 from web.processes.blueprint import blueprint
 from web.processes.form_changes import form_fields
 from web.processes.gate_texts import ToldProblem, told_all
+from web.processes.matters import startable
 from web.processes.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.processes.second_people import second_people
 from web.processes.standings import StandingPlans, standing_plans
@@ -152,7 +153,13 @@ def show_version(read: Reading, definition_id: int, *, problem: str = "", reason
     )
     second = second_people(read) if page.back else None
     return render_template(
-        "processes/version.html", page=page, now=read.now, problem=problem, reason=reason, second=second
+        "processes/version.html",
+        page=page,
+        now=read.now,
+        problem=problem,
+        reason=reason,
+        second=second,
+        starts=startable(read, page.newest),
     )
 
 

@@ -6,12 +6,16 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from workflows.organization.doers import OFFICE
+from workflows.organization.geography import NATION
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+
 _PERIOD_DUE: Final = re.compile(r'="(working-days|calendar-days):([0-9]+)(?:@([\w-]+))?"', re.ASCII)
 _CYCLE_DUE: Final = re.compile(r'="cycle:(\w+)(?::((?:working|calendar)-days:-?[0-9]+))?"', re.ASCII)
 _DAYS: Final = re.compile(r"P([0-9]+)D")
 _PERIOD: Final = '=add working days(today() + duration("P{}D"), 1, unit) + duration("P1D")'
 _WRITTEN_PERIOD: Final = re.compile(re.escape(_PERIOD).replace(re.escape("{}"), "([0-9]+)"))
-_OWN_UNIT: Final = re.compile(r'="(\w+)@" \+ unit', re.ASCII)
+_OWN_UNIT: Final = re.compile(rf'="(\w+)@" \+ (?:unit|({OFFICE}))', re.ASCII)
 _NAMED_UNIT: Final = re.compile(r'="(\w+)@([\w-]+)"|(\w+)@([\w-]+)', re.ASCII)
 CYCLE: Final = "cycle"
 """The kind of a due date that a cycle's calendar answers."""
@@ -71,7 +75,7 @@ def read_who(text: str) -> tuple[str, str] | None:
     """Return role and unit of who does a task, the unit empty for the plan's own; None where it says another thing."""
     plain = text.strip()
     if own := _OWN_UNIT.fullmatch(plain):
-        return own[1], ""
+        return own[1], own[2] or ""
     named = _NAMED_UNIT.fullmatch(plain)
     return (named[1] or named[3], named[2] or named[4]) if named else None
 
@@ -80,4 +84,10 @@ def write_who(role: str, unit: str) -> str:
     """Return who does a task as diagrams have it."""
     if not role:
         return ""
-    return f'="{role}@{unit}"' if unit else f'="{role}@" + unit'
+    return f'="{role}@" + {unit or "unit"}' if unit in {"", OFFICE} else f'="{role}@{unit}"'
+
+
+def usual_unit(role: str) -> str:
+    """Return at which unit a role is unless somebody says: the nation, the office of the matter, or the run's own."""
+    level = ROLES[role].level
+    return NATION if level is UnitKind.NATION else OFFICE if level in IN_PROVINCES else ""

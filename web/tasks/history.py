@@ -80,7 +80,8 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
         act = _("A decision was taken back") if is_recall else labels.history_words(entry.kind, entry.actor)
         who = [known.at(entry.actor, entry.at), capacities[entry.capacity]]
         outcome = labels.outcome_word(entry.details)
-        comment = str(entry.details.get("reason" if is_recall or entry.kind == "task_cancelled" else "comment") or "")
+        has_reason = entry.kind == "task_cancelled" or (entry.kind == "instance_repaired" and entry.actor != SYSTEM.id)
+        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or "")
         lines.append(
             HistoryLine(
                 at=entry.at,

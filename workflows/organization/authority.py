@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, Instance, NotAuthorized, Task, TaskAlreadyClaimed
+from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
 from workflows.organization.directory import Directory, capacities_of, is_active
+from workflows.organization.doers import first_positions, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
 from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
@@ -51,6 +52,13 @@ class OwnWork(NotAuthorized):
 def who_may(act: str) -> frozenset[str]:
     """Return the positions that may do an act everywhere, whosever work it is about."""
     return frozenset({ADMIN, BESIDE_ADMIN.get(act, ADMIN)})
+
+
+def may_start(groups: Collection[str], process: Process, variables: Mapping[str, object]) -> bool:
+    """Tell whether these positions may start a process: one that stands alone also whoever does its first step."""
+    if not who_may("start").isdisjoint(groups):
+        return True
+    return stands_alone(process) and not first_positions(process, variables).isdisjoint(groups)
 
 
 class Authority:
@@ -114,6 +122,17 @@ class Authority:
             )
         if act in ALWAYS or (act in FOR_TWO and act in acts_for_two(session)):
             raise SecondPersonNeeded(act=act, instance_id=instance.id if instance is not None else None)
+
+    def check_start(
+        self, session: Session, process: Process, variables: Mapping[str, object], actor: Actor, at: dt.datetime
+    ) -> None:
+        """Check the start of a process (engine.StartPolicy).
+
+        Raises:
+            NotAuthorized: The actor may not.
+        """
+        if not may_start(self._directory.groups_of(session, actor, at), process, variables):
+            self.check(session, "start", actor, at, None)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
         """Check an act that is about a unit's work but does none of it: to remind of it, to add a remark.

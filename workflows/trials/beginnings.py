@@ -5,12 +5,15 @@ from __future__ import annotations
 import datetime as dt
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import read_calendar
 from workflows.organization.areas import areas_of
+from workflows.organization.doers import OFFICE
 from workflows.organization.geography import cluster_of, clusters, provinces, regions
-from workflows.organization.roles import group
+from workflows.organization.models import Unit
+from workflows.organization.roles import UnitKind, group
 from workflows.plans.cycles import find_cycle, plan_key
 from workflows.plans.states import CycleKind, Level
 from workflows.plans.steps import usual_calendar
@@ -31,6 +34,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
     code, home = found.code if found else NO_CYCLE, cluster_of(unit)
     is_cluster = unit in clusters()
     kind = found.kind if found else str(CycleKind.NEW_PLAN)
+    agencies = select(Unit.code).where(Unit.parent == unit, Unit.kind == UnitKind.AGENCY)
     return {
         "unit": unit,
         "unit_name": _name_of(unit),
@@ -44,6 +48,7 @@ def planning_data(session: Session, unit: str, cycle: str, day: dt.date) -> dict
         "convener": group("cluster_head" if is_cluster else "governor", unit),
         "secretariat": group("cluster_office" if is_cluster else "province_strategy", unit),
         "edition": 1,
+        OFFICE: session.scalar(agencies.order_by(Unit.name_order).limit(1)) or unit,
     }
 
 

@@ -1,7 +1,7 @@
 // The fields of who does a task: a role and its unit, or a result of an earlier step with a role for each of its answers.
 import { extensionOf, writeExtension } from "./extensions.js";
 import { NOTHING, withPresent } from "./pickers.js";
-import { readByResult, readWho, writeByResult, writeWho } from "./who.js";
+import { OFFICE, readByResult, readWho, writeByResult, writeWho } from "./who.js";
 
 const RESULT = "result:";
 
@@ -11,7 +11,8 @@ export const writeGroups = (services, element, groups) => writeExtension(service
 /** Describe the fields; `values` are those that earlier steps have given. */
 export function whoFields(element, translate, choices, levels, values) {
   const results = values.filter((value) => answersOf(value, translate).length);
-  const whoOf = (role) => (levels[role] ? writeWho({ role, unit: levels[role] === "nation" ? choices["unit-nation"][0].value : "" }) : role);
+  const only = (units) => (units?.length === 1 ? units[0].value : "");
+  const whoOf = (role) => (levels[role] ? writeWho({ role, unit: only(choices[`unit-${levels[role]}`]) }) : role);
   const read = (text) => (levels[readWho(text)?.role] ? readWho(text) : null);
 
   // A role and, where there are several, its unit; `get` and `set` have them as diagrams write them.
@@ -30,7 +31,7 @@ export function whoFields(element, translate, choices, levels, values) {
       set: (services, target, chosen) => set(services, target, writeWho({ role: read(get(target)).role, unit: chosen })),
       options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withPresent(units, who.unit)],
     };
-    return units.length > 1 ? [role, unit] : [role];
+    return units.length > 1 || only(units) === OFFICE ? [role, unit] : [role];
   }
 
   // An answer that names a role is for that one, all others are for who did it before.

@@ -1,0 +1,92 @@
+"""Matters: runs of an installation's own processes, which somebody starts for a unit and under a subject."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+
+from workflows.organization.authority import may_start
+from workflows.organization.doers import OFFICE, UNIT, kinds_of, stands_alone
+from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
+from workflows.organization.models import Unit
+from workflows.organization.roles import UnitKind, group, split_group
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine import Instance, Process, UnitOfWork
+
+LONGEST_SUBJECT: Final = 120
+MOST_OFFICES: Final = 2_000  # of one kind in one province
+_LONGEST_UNIT: Final = 120  # subject and unit are the business key
+_BETWEEN: Final = " · "
+
+
+@dataclass(frozen=True, slots=True)
+class Matter:
+    """What somebody starts: a process, about what, in which area, and for which office of it."""
+
+    process_id: str
+    subject: str
+    unit: str
+    office: str = ""
+
+
+def areas_for(process: Process, groups: Collection[str]) -> list[str]:
+    """Return the areas for which somebody in these positions may start a process."""
+    if not stands_alone(process):
+        return []
+    every: dict[UnitKind, Collection[str]] = {
+        UnitKind.PROVINCE: provinces(),
+        UnitKind.CLUSTER: clusters(),
+        UnitKind.REGION: regions(),
+    }
+    kind, own = kinds_of(process)[UNIT], {split_group(one)[1] for one in groups}
+    return [
+        area
+        for area in (every[kind] if kind else (NATION,))
+        if any(
+            may_start(groups, process, {UNIT: area, OFFICE: office})
+            for office in (None, *(one for one in own if province_of(one) == area))
+        )
+    ]
+
+
+def offices_for(session: Session, process: Process, groups: Collection[str], area: str) -> list[Unit] | None:
+    """Return the offices of an area for which they may; None where the process is about no office."""
+    kind = kinds_of(process)[OFFICE]
+    if kind is None:
+        return None
+    there = select(Unit).where(Unit.parent == area, Unit.kind == kind, Unit.closed_at.is_(None))
+    offices = session.scalars(there.order_by(Unit.name_order).limit(MOST_OFFICES))
+    return [one for one in offices if may_start(groups, process, {UNIT: area, OFFICE: one.code})]
+
+
+def start_matter(uow: UnitOfWork, matter: Matter, *, once: str | None = None) -> Instance:
+    """Start a run with the values that roles read; the same `once` starts no second one.
+
+    Raises:
+        NotAuthorized: The actor may not.
+    """
+    area = uow.session.get_one(Unit, matter.unit)
+    whose = uow.session.get_one(Unit, matter.office).name_th if matter.office else area.name_th
+    subject = " ".join(matter.subject.split())
+    variables: dict[str, object] = {"matter": subject, UNIT: area.code, "unit_name": area.name_th}
+    if matter.office:
+        variables[OFFICE] = matter.office
+    if area.kind in (UnitKind.PROVINCE, UnitKind.CLUSTER):
+        head, desk = (
+            ("governor", "province_strategy") if area.kind == UnitKind.PROVINCE else ("cluster_head", "cluster_office")
+        )
+        variables |= {"level": area.kind, "convener": group(head, area.code), "secretariat": group(desk, area.code)}
+    short = whose if len(whose) <= _LONGEST_UNIT else f"{whose[:_LONGEST_UNIT]}…"
+    return uow.instances.start(matter.process_id, variables, f"{subject}{_BETWEEN}{short}", idempotency_key=once)
+
+
+def read_key(business_key: str) -> tuple[str, str] | None:
+    """Return subject and unit of a matter by its business key; None for the key of anything else."""
+    subject, between, unit = business_key.rpartition(_BETWEEN)
+    return (subject, unit) if between else None

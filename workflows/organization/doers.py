@@ -1,0 +1,76 @@
+"""At which units the roles of a diagram are: at the unit of the run, or at the office for which it was started."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Final
+
+from engine import ElementKind
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
+
+if TYPE_CHECKING:
+    from engine import Element, Process
+
+UNIT: Final = "unit"
+OFFICE: Final = "starting_office"
+_OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
+PLANNING: Final = frozenset({*_OF_PLANS, "consultation", "national-review", "planning-cycle"})
+"""The processes that begin with a cycle, or by each other."""
+_AREAS: Final = (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION)
+_AT_VALUE: Final = re.compile(rf'"(\w+)@"\s*\+\s*({UNIT}|{OFFICE})(?![\w.]|\s*\+)')
+_NAMED: Final = re.compile(r"\w+@[\w-]+")
+
+
+def roles_at_values(process: Process) -> Iterator[tuple[Element, str, str]]:
+    """Yield each task with a known role of it and the value that holds its unit: `UNIT` or `OFFICE`."""
+    for element in process.elements.values():
+        for role, value in dict.fromkeys(_AT_VALUE.findall(_groups(element))):
+            if role in ROLES:
+                yield element, role, value
+
+
+def kinds_of(process: Process) -> dict[str, UnitKind | None]:
+    """Return what kind of unit each of the two values holds in runs of a process; None where it holds none."""
+    if process.id in _OF_PLANS:
+        return {UNIT: _OF_PLANS[process.id], OFFICE: None}
+    used = [(value, ROLES[role].level) for _element, role, value in roles_at_values(process)]
+    office = next((kind for value, kind in used if value == OFFICE and kind in IN_PROVINCES), None)
+    area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in used), None)
+    return {UNIT: area, OFFICE: None if process.id in PLANNING else office}
+
+
+def stands_alone(process: Process) -> bool:
+    """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
+    needs_plan = process.id in PLANNING or any(one.work is not None for one in process.elements.values())
+    return not needs_plan and bool(_starts(process))
+
+
+def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:
+    """Return the positions that may get the first task of a run that begins with these values."""
+    found: set[str] = set()
+    waiting, seen = _starts(process), set[str]()
+    while waiting:
+        element = process.elements[waiting.pop()]
+        if element.id in seen:
+            continue
+        seen.add(element.id)
+        if element.user_task is not None:
+            text = _groups(element)
+            found.update(_NAMED.findall(text))
+            found.update(group(role, str(variables.get(value))) for role, value in _AT_VALUE.findall(text))
+        elif process.children.get(element.id):
+            waiting += _starts(process, element.id)
+        else:
+            waiting += [process.flows[flow].target for flow in element.outgoing]
+    return found
+
+
+def _starts(process: Process, scope: str = "") -> list[str]:
+    inside = (process.elements[child] for child in process.children.get(scope or process.id, ()))
+    return [one.id for one in inside if one.kind is ElementKind.START_EVENT and not one.events]
+
+
+def _groups(element: Element) -> str:
+    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    return groups.text if groups is not None else ""

@@ -1,0 +1,143 @@
+"""Outcomes that change nothing: whoever finishes a task chooses among them, and all that follows treats them alike."""
+
+from __future__ import annotations
+
+import dataclasses
+import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Final
+
+from engine import Expression, FeelError, Rule, Severity, compile_expression, link_targets
+
+if TYPE_CHECKING:
+    from engine import Element, Process
+
+OUTCOMES_ALIKE: Final = Rule(
+    "outcomes_alike",
+    "Expected a way of its own for each outcome of this task, but after {outcomes} the same happens.",
+    "Draw a gateway behind the task with a way for each, or take an outcome out of its form.",
+    Severity.WARNING,
+)
+_OUTCOME: Final = "outcome"
+_NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
+Form = Mapping[str, Any]
+Values = dict[str, Any]
+
+
+class Outcomes:
+    """The outcomes of the tasks of one process; `tables` is the text of the decisions that come with it."""
+
+    def __init__(self, process: Process, forms: Mapping[str, Form], tables: str) -> None:
+        self._process = process
+        self._fields = {name: list(_fields(form)) for name, form in forms.items()}
+        self._tables = tables
+        self._links = link_targets(process)
+
+    def alike(self, task: Element) -> list[list[str]]:
+        """Return the words of those outcomes of a task that nothing tells apart, in their groups."""
+        field = next(filter(_is_outcome, self._asked(task)), None)
+        if field is None or self._is_one_of_several(task):
+            return []
+        options = [one for one in field["values"] if isinstance(one, Mapping)]
+        cases = [_brought(task, {field["key"]: one.get("value")}) for one in options]
+        names = {name for case in cases for name in case if case[name] != cases[0].get(name)}
+        marks = [""] * len(cases)
+        for element in self._following(task, names):
+            if element.decision is not None and any(name in self._tables for name in names):
+                return []
+            for text in self._read_at(element, is_behind=element is not task):
+                if any(name in text for name in names):
+                    marks = [f"{mark}{_value(text, case)!r}," for mark, case in zip(marks, cases, strict=True)]
+            if len(set(marks)) == len(marks):
+                return []
+        groups: dict[str, list[str]] = {}
+        for mark, option in zip(marks, options, strict=True):
+            groups.setdefault(mark, []).append(str(option.get("label") or option.get("value")))
+        return [words for words in groups.values() if len(words) > 1]
+
+    def _asked(self, element: Element) -> Sequence[Form]:
+        return self._fields.get(element.user_task.form_id or "", ()) if element.user_task is not None else ()
+
+    def _is_one_of_several(self, element: Element) -> bool:
+        """Tell whether a task's answer goes into a list, where no way can ask for it."""
+        while element.multi_instance is None and element.scope in self._process.elements:
+            element = self._process.elements[element.scope]
+        return element.multi_instance is not None
+
+    def _following(self, task: Element, names: set[str]) -> Iterator[Element]:
+        """Yield a task and what follows it, as far as these values are still those of the task."""
+        process, seen, waiting = self._process, {task.id}, [task]
+        while waiting:
+            element = waiting.pop()
+            yield element
+            if element is not task and self._writes_anew(element, names):
+                continue
+            ahead = [process.flows[flow].target for flow in element.outgoing if flow in process.flows]
+            ahead += [*element.boundary, *process.children.get(element.id, ())]
+            if not element.outgoing:
+                ahead.append(self._links.get(element.id, element.scope))
+            fresh = [name for name in dict.fromkeys(ahead) if name not in seen and name in process.elements]
+            seen.update(fresh)
+            waiting += [process.elements[name] for name in fresh]
+
+    def _writes_anew(self, element: Element, names: set[str]) -> bool:
+        asked = {field.get("key") for field in self._asked(element)}
+        written = {mapping.target.partition(".")[0] for mapping in element.outputs}
+        return bool(asked) and names <= (written if element.outputs and not element.brings_all else asked | written)
+
+    def _read_at(self, element: Element, *, is_behind: bool) -> Iterator[str]:
+        """Yield the expressions of a step and of its ways; what a later task answers itself is not asked about."""
+        asks = bool(self._asked(element))
+        if is_behind:
+            yield from _expressions(dataclasses.replace(element, outputs=()) if asks else element)
+        if not (is_behind and any(map(_is_outcome, self._asked(element)))):
+            yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
+
+
+def _fields(form: Form) -> Iterator[Form]:
+    waiting: list[object] = [form]
+    while waiting:
+        part = waiting.pop()
+        if isinstance(part, Mapping) and part.get("type") != "dynamiclist":
+            inner = part.get("components")
+            waiting += inner if isinstance(inner, list) else []
+            if isinstance(part.get("key"), str):
+                yield part
+
+
+def _is_outcome(field: Form) -> bool:
+    own = field.get("saanphaen")
+    role = own.get("role") if isinstance(own, Mapping) else None
+    return (role or field["key"]) == _OUTCOME and isinstance(field.get("values"), list)
+
+
+def _brought(task: Element, answer: Values) -> Values:
+    """Return what a run knows of an answer behind the task."""
+    found = dict(answer) if not task.outputs or task.brings_all else {}
+    for mapping in task.outputs:
+        *around, name = mapping.target.split(".")
+        place = found
+        for part in around:
+            if not isinstance(place.get(part), dict):
+                place[part] = {}
+            place = place[part]
+        place[name] = _value(mapping.source.text, answer) if mapping.source.is_feel else mapping.source.text
+    return found
+
+
+def _expressions(part: object) -> Iterator[str]:
+    if isinstance(part, Expression):
+        if part.is_feel:
+            yield part.text
+    elif isinstance(part, tuple):
+        for one in part:
+            yield from _expressions(one)
+    elif dataclasses.is_dataclass(part):
+        yield from _expressions(tuple(getattr(part, field.name) for field in dataclasses.fields(part)))
+
+
+def _value(text: str, known: Values) -> object:
+    try:
+        return compile_expression(text).evaluate(known, now=_NOW, zone=dt.UTC)
+    except FeelError:  # the engine's own rules tell of it
+        return None
