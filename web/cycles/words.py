@@ -15,7 +15,7 @@ from web.assets import icon
 from web.formatting import came_late_words, short_date
 from web.plans.standing import name_of
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
-from workflows.plans.standing import DEFERRED, REFUSED, SET_BACK
+from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import BOARD_STAGES
 
@@ -78,7 +78,7 @@ def present_words(row: BoardRow) -> str:
     """Return where a plan stands now, for beside its name: the column of that step may be out of view."""
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
-    first = row.pending[0]
+    first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
     return str(_("Waiting for: %(step)s", step=name_of(first) if first.step else _STAGES.get(first.stage, first.name)))
 
 
