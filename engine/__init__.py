@@ -87,6 +87,7 @@ from engine.ports import (
     SpelledDueDates,
     TaskHandler,
     Variables,
+    VersionRule,
     WorkingCalendar,
 )
 from engine.problems import Problem, Rule, Severity
@@ -167,6 +168,7 @@ if TYPE_CHECKING:
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
+    from engine.validation.expressions import expressions_in
 
 # The engine itself brings the interpreter with it, which migrations and models do not need.
 _LATE = {
@@ -230,6 +232,7 @@ _LATE = {
     "form_ids": "engine.services.bundles",
     "read_anchors": "engine.services.anchor_series",
     "in_utf_8": "engine.bpmn.layout",
+    "expressions_in": "engine.validation.expressions",
     "is_variable_path": "engine.validation",
     "with_layout": "engine.bpmn.layout",
     "verify_chains_of": "engine.services.chain_rows",
@@ -395,6 +398,7 @@ __all__ = [
     "UnitOfWork",
     "UtcDateTime",
     "Variables",
+    "VersionRule",
     "Waiting",
     "Way",
     "Withheld",
@@ -412,6 +416,7 @@ __all__ = [
     "differences",
     "downgrade",
     "events",
+    "expressions_in",
     "file_name",
     "find_subjects",
     "fold",

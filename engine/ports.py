@@ -185,6 +185,18 @@ class ChangeRule(Protocol):
         ...
 
 
+WithFiles = tuple["Process", Mapping[str, bytes]]
+"""A version of a process, and the files beside it by name."""
+
+
+class VersionRule(Protocol):
+    """A check of the host at deploy that compares two versions with their forms and decisions."""
+
+    def __call__(self, file: str, new: WithFiles, in_force: WithFiles, /) -> Sequence[Problem]:
+        """Return what is wrong with a version that is to take the place of the one in force."""
+        ...
+
+
 class EventListener(Protocol):
     """Follows what happened, inside the same transaction (the host's clocks, notifications, read models)."""
 
@@ -287,3 +299,4 @@ class Ports:
     inverses: Mapping[str, Inverse] = field(default_factory=dict)  # of handlers, by their type of work
     change_rules: Sequence[ChangeRule] = ()
     need_grounds: Collection[str] = ()  # codes of warnings with the fact `name` that a proposal passes only on grounds
+    version_rules: Sequence[VersionRule] = ()

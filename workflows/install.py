@@ -29,6 +29,7 @@ from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositi
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
 from workflows.handlers import Handlers
 from workflows.inverses import INVERSES
+from workflows.lost_results import lost_results
 from workflows.notifications.proposals import ProposalNotices
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
@@ -182,6 +183,7 @@ def open_with(
         inverses=INVERSES,
         rules=definition_rules(roles=roles, handlers=handlers),
         change_rules=(known_offices, required_steps),
+        version_rules=(lost_results,),
         need_grounds=NEED_GROUNDS,
         messages=messages(),
         listeners=(

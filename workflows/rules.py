@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
+from workflows.lost_results import RESULT_GONE
 from workflows.organization.doers import kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.vacancies import existing
@@ -107,6 +108,7 @@ DOMAIN_RULES: Final = {
         BUDDHIST_YEAR,
         REQUIRED_STEP_GONE,
         REQUIRED_STEP_AVOIDED,
+        RESULT_GONE,
     )
 }
 """Rule by code: for pages that say it in Thai."""

@@ -320,15 +320,19 @@ class Deployments:
         messages = frozenset(self._tx.ports.messages)
         known = Known(processes=deployed, decisions=deployed_decisions(self._tx), messages=messages)
         result = validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
-        return dataclasses.replace(result, problems=(*result.problems, *self._of_change(result, deployed)))
+        return dataclasses.replace(result, problems=(*result.problems, *self._of_change(result, deployed, files)))
 
-    def _of_change(self, result: GateResult, deployed: frozenset[str]) -> Iterator[Problem]:
-        rules = self._tx.ports.change_rules
-        for definitions in result.definitions if rules else ():
+    def _of_change(self, result: GateResult, deployed: frozenset[str], files: Files) -> Iterator[Problem]:
+        rules, comparing = self._tx.ports.change_rules, self._tx.ports.version_rules
+        for definitions in result.definitions if rules or comparing else ():
             for process in executable_processes(definitions):
-                in_force = self.process(self.latest(process.id).id) if process.id in deployed else None
+                newest = self.latest(process.id).id if process.id in deployed else None
+                in_force = self.process(newest) if newest is not None else None
                 for rule in rules:
                     yield from rule(self._tx.session, definitions.file, process, in_force)
+                if comparing and newest is not None and in_force is not None:
+                    both = (process, {**files, **forms_inside([definitions])}), (in_force, self.files(newest))
+                    yield from (found for compare in comparing for found in compare(definitions.file, *both))
 
     def _define(self, act: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
         tx = self._tx

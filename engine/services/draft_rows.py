@@ -123,15 +123,16 @@ class DraftRows:
     def authors(self, row: Row[Any]) -> frozenset[str]:
         """Return all who have edited a draft, and who has handed it over for approval."""
         proposer = [row.proposed_by] if row.proposed_by and row.state != str(DraftState.EDITING) else []
-        return self._editors(row.id).union([row.changed_by], proposer)
+        return self.editors(row.id).union([row.changed_by], proposer)
 
     def edited(self, draft_id: int, revision: int, people: Collection[str]) -> None:
         """Keep that people have edited a draft, each of them once."""
         line = {"draft_id": draft_id, "at": self._tx.now, "kind": EDITED, "revision": revision, "note": ""}
-        if new := sorted(set(people) - self._editors(draft_id)):
+        if new := sorted(set(people) - self.editors(draft_id)):
             self._tx.connection.execute(insert(DraftEventRow), [{**line, "actor": one, "capacity": ""} for one in new])
 
-    def _editors(self, draft_id: int) -> frozenset[str]:
+    def editors(self, draft_id: int) -> frozenset[str]:
+        """Return all who have edited a draft."""
         statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED)
         return frozenset(self._tx.connection.execute(statement).scalars())
 

@@ -93,6 +93,10 @@ class Drafts:
         """Return who cannot be the second person for a draft: all who have edited it, and who has proposed it."""
         return self._rows.authors(self._rows.read(draft_id))
 
+    def editors(self, draft_id: int) -> frozenset[str]:
+        """Return who stays an author whoever changes the draft next: not one who has only begun it from a version."""
+        return self._rows.editors(draft_id)
+
     def problems(self, draft_id: int) -> list[Problem]:
         """Ask the gate about a draft as its approval does: every problem at once, warnings included."""
         return self._deployments.check_proposed(self.files(draft_id))

@@ -37,6 +37,17 @@ def check_expressions(process: Process, report: Report) -> None:
                 report(c.MAPPING_TARGET, element, place=name, text=target)
 
 
+def expressions_in(process: Process) -> Iterator[tuple[Element | SequenceFlow, str, str]]:
+    """Yield every FEEL text of a process, with the element or flow and the place at which it stands."""
+    places: list[tuple[Element | SequenceFlow, Place]] = [
+        (element, place) for element in process.elements.values() for place in _places(element)
+    ]
+    places += [(flow, Place("condition", flow.condition)) for flow in process.flows.values()]
+    for at, place in places:
+        if place.expression is not None and place.expression.is_feel:
+            yield at, place.name, place.expression.text
+
+
 def is_variable_path(text: str) -> bool:
     """Tell whether a text names a variable, or a part of one with full stops between."""
     return all(_is_name(part) for part in text.split("."))

@@ -37,7 +37,7 @@ def _deploy_twice(office: Office) -> int:
     for last in ("", "check"):
         drawn = process("times").start().parallel("split")
         for number in range(3):
-            drawn.at("split").user_task(f"step_{number}", name=f"ขั้นที่ {number}", due="P5D")
+            drawn.at("split").user_task(f"step_{number}", name=f"ขั้นที่ {number}", due="P9D" if last else "P5D")
             drawn = (drawn.user_task(f"{last}_{number}") if last else drawn).end(f"end_{number}")
         versions = office.engine.deploy(drawn.file()).definitions
         if not last:
@@ -48,14 +48,14 @@ def _deploy_twice(office: Office) -> int:
 
 def test_plans_are_tried_out_moved_and_taken_back(phone: Page, address: str, office: Office) -> None:
     runs = [office.start(f"plan:{number}", due=DUE).instance_id for number in range(11)]
-    old, _new = deploy_longer(office)
+    old, _new = deploy_longer(office, "P9D")
     phone.goto(f"{address}/sign-in")
     phone.get_by_role("button", name="ผู้ดูแล ระบบ").click()
     phone.wait_for_url(HOME)
 
     phone.goto(f"{address}/processes/{old}")
     phone.get_by_role("link", name="ย้ายแผนที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
-    expect(phone.get_by_text("ย้ายได้ 0 จาก 11 แผน")).to_be_visible()
+    expect(phone.get_by_text("จะให้ 11 จาก 11 แผนดำเนินต่ออย่างไร")).to_be_visible()
     phone.get_by_label("คงวันเดิม").check()
     phone.get_by_role("button", name="ลองดู").click()
     expect(phone.get_by_text("ย้ายได้ 11 จาก 11 แผน")).to_be_visible()

@@ -104,6 +104,7 @@ MORE: list[tuple[str, str | None, bytes]] = [
 UNTRIED = {
     "duplicate_id", "missing_id", "duplicate_process", "too_many_problems", "too_many_warnings",  # of whole files
     "assumed_condition", "assumed_executable", "named_by_id", "starts_of_one_run", "start_event_value",  # the same buttons as others
+    "result_gone",  # needs a version in force; the same button as feel_syntax
     "required_step_gone", "required_step_avoided",  # tests/browser/test_what_approval_asks.py
 }  # fmt: skip
 """Rules with a button of which there is no example here."""

@@ -17,9 +17,9 @@ from web.run_words import element_names
 DUE = "2026-12-01"  # to the end of the day in UTC, when it is the next one in Thailand
 
 
-def deploy_longer(office: Office) -> tuple[int, int]:
+def deploy_longer(office: Office, due: str = "=due") -> tuple[int, int]:
     """Deploy a version with a step more; return the ids of the old one and of this."""
-    longer = process("plan", "จัดทำแผน").start().user_task("draft", name="ยกร่างแผน", groups="=who", due="=due")
+    longer = process("plan", "จัดทำแผน").start().user_task("draft", name="ยกร่างแผน", groups="=who", due=due)
     longer.user_task("check", name="ตรวจทานร่าง").user_task("decide", name="พิจารณาแผน", groups=GOVERNOR).end()
     with office.engine.reading() as read:
         old = read.deployments.latest("plan").id
@@ -36,19 +36,37 @@ def test_every_reason_and_choice_has_words() -> None:
 
 def test_a_dry_run_asks_for_what_is_undecided_and_tells_what_would_happen(office: Office, admin: Browser) -> None:
     run, waiting = office.start(due=DUE).instance_id, office.start("plan:TH-51").instance_id
-    old, new = deploy_longer(office)
+    old, new = deploy_longer(office, "P9D")
     address = f"/processes/{old}/migrate"
 
     first = admin.get(address).text
     assert 'name="time:draft"' in first
-    assert f'name="run" value="{waiting}"' in first
+    assert "จะให้ 2 จาก 2 แผนดำเนินต่ออย่างไร" in first
+    assert "ย้ายได้ 0" not in first
     assert f'name="run" value="{run}"' not in first
+    assert "รอคำตอบของท่าน" in first
+    assert "ย้ายไม่ได้" not in first
 
     decided = admin.get(f"{address}?to={new}&time:draft=keep").text
-    assert f'name="run" value="{run}"' in decided
+    assert all(f'name="run" value="{one}"' in decided for one in (run, waiting))
     assert "ยกร่างแผน: 2 ธ.ค. 69 ตามเดิม" in decided
     assert f"/processes/{old}/migrate" in admin.get(f"/processes/{old}").text
     assert office.engine.instance(run).version == 1
+
+
+def test_a_time_that_the_new_version_leaves_alone_is_kept_unasked(office: Office, admin: Browser) -> None:
+    run = office.start(due=DUE).instance_id
+    (before,) = office.engine.tasks(instance_id=run)
+    old, new = deploy_longer(office)
+
+    page = admin.get(f"/processes/{old}/migrate").text
+    admin.post(f"/processes/{old}/migrate", {"to": str(new), "run": run, "reason": "มีขั้นตรวจทาน"})
+    office.engine.run_due()
+
+    assert 'name="time:' not in page
+    assert "ย้ายได้ 1 จาก 1 แผน" in page
+    assert office.engine.instance(run).version == 2
+    assert [task.due_at for task in office.engine.tasks(instance_id=run)] == [before.due_at]
 
 
 def test_steps_are_called_as_where_the_plan_stands_and_times_as_where_they_are_chosen(
@@ -56,7 +74,7 @@ def test_steps_are_called_as_where_the_plan_stands_and_times_as_where_they_are_c
 ) -> None:
     office.start(due=DUE)
     office.engine.complete(office.taken(key="plan:TH-51").id, {"title": "แผน"}, "somchai")
-    renamed = process("plan", "จัดทำแผน").start().user_task("draft", name="จัดทำร่างแผน", groups="=who", due="=due")
+    renamed = process("plan", "จัดทำแผน").start().user_task("draft", name="จัดทำร่างแผน", groups="=who", due="P9D")
     renamed.user_task("decide", name="พิจารณาแผน", groups=GOVERNOR).end()
     with office.engine.reading() as read:
         old = read.deployments.latest("plan").id

@@ -19,7 +19,7 @@ from flask_babel import gettext as _
 from engine import GridColumn
 from web.processes.conditions import COMPARISONS
 from web.processes.known_values import Known
-from web.task_forms.figures import plain_figures, unit_in
+from web.task_forms.figures import BAHT, plain_figures, unit_in, with_commas
 from web.task_forms.values import plain_digits
 from workflows.calendar import BUDDHIST_ERA
 from workflows.thai import whole_year
@@ -76,7 +76,8 @@ def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known
         shown_cell(text, column.type, is_test=is_test, words=words_of(column, known or {}))
         for column, text in zip(columns, cells, strict=False)
     )
-    return [text or (str(_("any")) if is_test else "–") for text in shown]
+    told = (with_commas(text) if column.type == NUMBER else text for column, text in zip(columns, shown, strict=False))
+    return [text or (str(_("any")) if is_test else "–") for text in told]
 
 
 def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) -> str:
@@ -130,7 +131,7 @@ def value_of(
     if kind == DATE:
         found = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
         return dt.date(int(found[1]), int(found[2]), int(found[3])) if found else text
-    number = plain_figures(text, unit)
+    number = plain_figures(text, unit or BAHT)
     return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
 
 
@@ -154,7 +155,7 @@ def _plain(typed: str, kind: str, unit: str) -> str:
         text = text.replace(sign, written)
     if kind == DATE:
         return _DAY.sub(_written_day, text)
-    return plain_figures(text, unit)
+    return plain_figures(text, unit or BAHT)
 
 
 def _quoted(text: str) -> str:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
@@ -24,8 +25,13 @@ _TERMS: Final = {
     True: _l("Less time for “%(step)s”: %(after)s instead of %(before)s"),
     False: _l("More time for “%(step)s”: %(after)s instead of %(before)s"),
 }
-
-
+_MAPPING: Final = re.compile(r"(?P<side>inputs|outputs|keeps)\.(?P<name>.+)\.(?P<half>source|target)", re.DOTALL)
+_MAPPINGS: Final = {
+    (True, True): _l("“%(step)s” is also given “%(what)s”"),
+    (True, False): _l("“%(step)s” is no longer given “%(what)s”"),
+    (False, True): _l("“%(step)s” also passes “%(what)s” on to later steps"),
+    (False, False): _l("“%(step)s” no longer passes “%(what)s” on to later steps"),
+}
 _OVER: Final = _l("From “%(step)s” to “%(to)s” the way now leads over “%(over)s”")
 
 
@@ -41,7 +47,37 @@ class Sentence:
 
 def sentences(changes: Sequence[Change], before: VersionWords, after: VersionWords) -> list[Sentence]:
     """Return what changes, one sentence each, in the words of the version that each part is about."""
-    return [_sentence(change, before, after) for change in changes if not _is_same_way(change, before, after)]
+    told = (change for change in changes if not _is_same_way(change, before, after))
+    return [_sentence(change, before, after) for change in told if not _is_told_elsewhere(change, before, after)]
+
+
+def _is_told_elsewhere(change: Change, before: VersionWords, after: VersionWords) -> bool:
+    """Tell whether it is the other half of a mapping, or passes on a field that comes or goes with it."""
+    found = _MAPPING.fullmatch(change.fact)
+    if found is None or found["half"] == "target":
+        return found is not None
+    if found["side"] != "outputs":
+        return False
+    was, now = (words.answers(change.element_id).keys() for words in (before, after))
+    come, gone = ({(found["name"], f"={name}") for name in names} for names in (now - was, was - now))
+    return (change.before is None and (found["name"], change.after) in come) or (
+        change.after is None and (found["name"], change.before) in gone
+    )
+
+
+def _mapping(change: Change, before: VersionWords, after: VersionWords) -> str:
+    """Tell what a step is given or passes on, by name; empty where a change is about another thing."""
+    found = _MAPPING.fullmatch(change.fact)
+    if found is None:
+        return ""
+    step, name = change.element_id, found["name"]
+    label = after.answers(step).get(name) or before.answers(step).get(name) or name
+    facts = {"step": after.name(step), "what": label}
+    if change.before is None or change.after is None:
+        told = str(_MAPPINGS[found["side"] == "inputs", change.before is None]) % facts
+        return told if change.after in (None, f"={name}") else f"{told}: {value_words(change.after or '')}"
+    facts |= {"before": value_words(change.before), "after": value_words(change.after)}
+    return str(_WORDS[ChangeKind.CHANGED, False]) % (facts | {"what": f"{fact_words(change.fact)} “{label}”"})
 
 
 def _is_same_way(change: Change, before: VersionWords, after: VersionWords) -> bool:
@@ -61,7 +97,7 @@ def _sentence(change: Change, before: VersionWords, after: VersionWords) -> Sent
         ends = {"step": before.name(change.source), "to": before.name(change.target), "over": after.name(over)}
         return Sentence(ChangeKind.CHANGED, change.element_id, str(_OVER) % ends, near)
     place = "" if change.element_kind == "process" else change.element_id
-    return Sentence(change.kind, place, _told(change, before, after), near)
+    return Sentence(change.kind, place, _mapping(change, before, after) or _told(change, before, after), near)
 
 
 def _near(change: Change, before: VersionWords, after: VersionWords) -> str:

@@ -30,6 +30,7 @@ from web.processes.conditions import (
 )
 from web.processes.known_values import ANY, KnownValue
 from web.task_forms import BoundForm
+from web.task_forms.figures import with_commas
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"
@@ -185,6 +186,8 @@ def _clause_words(clause: Clause, known: KnownValue | None) -> str:
     if clause.kind == "yes-no" and clause.comparison == "=":
         return f"{label}: {_('yes') if clause.value == _YES else _('no')}"
     value = dict(known.choices).get(clause.value, clause.value) if known is not None else clause.value
+    if clause.kind == "number":
+        value = with_commas(value)
     if clause.kind == "date":
         value = long_date(dt.date.fromisoformat(clause.value))
     if clause.kind == "text" and clause.comparison in _CHOSEN:

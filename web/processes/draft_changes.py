@@ -13,6 +13,7 @@ from web.composition import Reading
 from web.processes.bundle_changes import within_file
 from web.processes.comparison import Sentence, sentences
 from web.processes.diagrams import diagrams_in, names_in, used_at
+from web.processes.form_changes import form_title
 from web.processes.known_values import KnownValues
 from web.processes.version_words import VersionWords
 
@@ -95,4 +96,4 @@ def _written(touched: Sequence[Touch]) -> Iterator[Sentence]:
 def _form_name(file: str, files: Files) -> str:
     """Return what people call the form in a file; empty where the file is none."""
     form = next((key for key, name in form_ids(files).items() if name == file), "")
-    return ", ".join(used_at(files, "form").get(form, [form]))
+    return form_title(form, used_at(files, "form").get(form, ()))

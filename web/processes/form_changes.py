@@ -2,13 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+import re
+from collections.abc import Iterable, Iterator, Sequence
 
 from flask_babel import gettext as _
 
 from web.task_forms import Field, FieldType, FormSchemaError, parse_form
+from web.task_forms.figures import with_commas
 
+_OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
 _SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
+
+
+def form_title(form_id: str, steps: Iterable[str]) -> str:
+    """Return what people call a form: its name, but its steps where that is a program's, such as `plan-draft`."""
+    return (", ".join(steps) if _OF_PROGRAMS.fullmatch(form_id) else "") or form_id
+
+
+def labels_in(content: bytes) -> dict[str, str]:
+    """Return the labels of a form's fields by the names of their answers."""
+    return {field.key: field.label or field.key for field in _fields(content)}
 
 
 def form_fields(content: bytes) -> list[str]:
@@ -66,11 +79,15 @@ def _differences(old: Field, new: Field) -> Iterator[str]:
         (_("the greatest length"), old.max_length, new.max_length),
     ):
         if before != after:
-            limits = {"before": _("none") if before is None else before, "after": _("none") if after is None else after}
+            limits = {"before": _limit(before), "after": _limit(after)}
             yield _("%(what)s was %(before)s, is now %(after)s", what=what, **limits)
     yield from _behaviour(old, new)
     if [child.key for child in old.children] != [child.key for child in new.children]:
         yield _("its rows ask for something else")
+
+
+def _limit(number: object) -> str:
+    return str(_("none")) if number is None else with_commas(str(number))
 
 
 def _behaviour(old: Field, new: Field) -> Iterator[str]:

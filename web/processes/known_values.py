@@ -171,7 +171,11 @@ class KnownValues:
             source = mapping.source.text.strip()
             if source.startswith("{"):
                 for part, inner in _PARTS.findall(source):
-                    yield from _renamed(results.get(inner.strip()), f"{mapping.target}.{part}", element)
+                    yield from _renamed(
+                        results.get(inner.strip()) or _fixed(inner.strip(), f"{mapping.target}.{part}"),
+                        f"{mapping.target}.{part}",
+                        element,
+                    )
             else:
                 yield from _renamed(results.get(source), mapping.target, element)
 
@@ -294,11 +298,22 @@ def _merged(values: Iterable[KnownValue]) -> tuple[KnownValue, ...]:
     return tuple(_one(same) for same in found.values())
 
 
+def _fixed(text: str, name: str) -> KnownValue | None:
+    """Return the one answer that a mapping writes out, where the product has no words of its own for that name."""
+    if not _TEXT.fullmatch(text) or name in RESULTS:
+        return None
+    return KnownValue(name, name, "choice", ((text[1:-1], str(OUTCOMES.get(text[1:-1], text[1:-1]))),))
+
+
 def _one(same: Sequence[KnownValue]) -> KnownValue:
-    first, steps = same[0], {value.step for value in same} - {""}
+    """Return what several steps give under one name; it is called as by those that have words for it."""
+    worded = [value for value in same if value.label != value.name] or same
+    first, steps = worded[0], {value.step for value in worded} - {""}
     label = f"{first.label} ({steps.pop()})" if len(steps) == 1 else first.label
     kind = first.kind if len({value.kind for value in same}) == 1 else ANY
-    choices = tuple(dict(choice for value in same for choice in value.choices).items()) if kind in _CHOSEN else ()
+    choices = (
+        tuple(dict(choice for value in (*same, *worded) for choice in value.choices).items()) if kind in _CHOSEN else ()
+    )
     unit = first.unit if len({value.unit for value in same}) == 1 else ""
     limits = first.limits if len({value.limits for value in same}) == 1 else (None, None)
     return KnownValue(first.name, label, kind, choices, "", first.columns if kind == "rows" else (), unit, limits)

@@ -14,11 +14,13 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
+    Element,
     Instance,
     InstanceNotFound,
     InstanceState,
     MigrationPlan,
     MigrationVerdict,
+    Obstacle,
     ObstacleCode,
     Process,
     ProcessDefinition,
@@ -66,6 +68,7 @@ class Verdict:
     reasons: Sequence[str] = ()
     times: Sequence[str] = ()
     passed_over: Sequence[str] = ()
+    asks: bool = False  # nothing is in its way but questions that are not answered yet
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,6 +88,11 @@ class MigrationPage:
     def moving(self) -> int:
         """How many can go over."""
         return sum(verdict.moves for verdict in self.verdicts)
+
+    @property
+    def asking(self) -> int:
+        """How many wait for an answer."""
+        return sum(verdict.asks for verdict in self.verdicts)
 
 
 @blueprint.get("/processes/<int:definition_id>/migrate")
@@ -168,7 +176,21 @@ def _plan(
         for name, value in sent.items()
         if name.startswith(_TIME) and name.removeprefix(_TIME) in new.elements and value in set(TimeChoice)
     }
-    return read.migrations.propose(source.id, target.id).edited(places, times)
+    plan = read.migrations.propose(source.id, target.id).edited(places)
+    same = (
+        place
+        for step, place in plan.elements.items()
+        if (said := _time_of(old.elements[step])) and said == _time_of(new.elements[place])
+    )
+    return plan.edited(times=dict.fromkeys(same, TimeChoice.KEEP) | times)
+
+
+def _time_of(step: Element) -> list[object]:
+    """Return what a diagram says of the time of a step; nothing where none can run there."""
+    if step.user_task is not None:
+        return [step.user_task.due_date, step.user_task.follow_up_date]
+    timers: list[object] = [event.timer for event in step.events if event.timer is not None]
+    return [*timers, step.properties] if timers else []
 
 
 def _sent(sent: MultiDict[str, str]) -> list[tuple[str, str]]:
@@ -197,8 +219,8 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
         target,
         others,
         _places(old, new, plan, verdicts),
-        _times(new, plan, verdicts),
-        _told(read, runs, verdicts, (element_names(old), element_names(new))),
+        _times(new, plan, verdicts, sent),
+        _told(read, runs, verdicts, (element_names(old), element_names(new)), sent),
         rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
     )
@@ -218,12 +240,14 @@ def _places(old: Process, new: Process, plan: MigrationPlan, verdicts: Iterable[
     return picks
 
 
-def _times(new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict]) -> list[Pick]:
-    """Return the times that run in these plans; none is decided until somebody does."""
+def _times(
+    new: Process, plan: MigrationPlan, verdicts: Iterable[MigrationVerdict], sent: MultiDict[str, str]
+) -> list[Pick]:
+    """Return the times that run in these plans and that the new version says otherwise; all others are kept."""
     asked = {
         each.to: None for verdict in verdicts for each in verdict.obstacles if each.code is ObstacleCode.TIME_UNDECIDED
     }
-    asked |= dict.fromkeys(plan.times)
+    asked |= dict.fromkeys(one for one in plan.times if f"{_TIME}{one}" in sent)
     names = element_names(new)
     options = {str(choice): words for choice, words in CHOICES.items()}
     return [Pick(f"{_TIME}{one}", names[one], str(plan.times.get(one, "")), options) for one in asked]
@@ -234,8 +258,14 @@ def _told(
     runs: Sequence[Instance],
     verdicts: Sequence[MigrationVerdict],
     names: tuple[Mapping[str, str], Mapping[str, str]],
+    sent: MultiDict[str, str],
 ) -> list[Verdict]:
     old, new = names
+
+    def is_question(found: Obstacle) -> bool:
+        is_unplaced = found.code is ObstacleCode.NO_PLACE and f"{_PLACE}{found.element_id}" not in sent
+        return is_unplaced or found.code is ObstacleCode.TIME_UNDECIDED
+
     return [
         Verdict(
             line,
@@ -243,6 +273,7 @@ def _told(
             list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
             told_times(verdict.times, new),
             [new[step] for step in verdict.passed_over],
+            asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
         )
         for line, verdict in zip(run_lines(read, runs), verdicts, strict=True)
     ]

@@ -36,7 +36,7 @@ def present_at_draft(draft_id: int) -> str:
             present.seen_at = uow.now
         return editors_of(uow, [draft_id]).get(draft_id, [])
 
-    return render_template("processes/_present.html", names=transact(note))
+    return render_template("processes/_present.html", names=transact(note), draft_id=draft_id)
 
 
 def editors_of(read: Reading, draft_ids: Collection[int]) -> dict[int, list[str]]:

@@ -238,6 +238,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "outcomes_alike": _FORM,
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
+    "result_gone": _BY_PLACE,
     "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),
     "unknown_handler": _field("work-type"),

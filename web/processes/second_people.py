@@ -8,7 +8,8 @@ from dataclasses import dataclass
 from flask_login import current_user
 
 from engine import Draft, DraftState
-from web.composition import Reading, composition, directory
+from web.composition import Reading, composition, directory, reading
+from web.processes.blueprint import blueprint
 from workflows.notifications.proposals import approvers
 from workflows.organization.geography import NATION
 from workflows.organization.last_administrator import can_sign_in
@@ -34,3 +35,20 @@ def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | N
     names = directory().names_of(read.session, administrators)
     others, own = (sorted(names[one] for one in some) for some in (administrators - authors, administrators & authors))
     return SecondPeople(others, own)
+
+
+def editors_before_last_approver(draft_id: int) -> list[str]:
+    """Return the other administrators by name, where all of them have edited a draft and the signed-in one has not."""
+    if composition().settings.single_administrator:
+        return []
+    with reading() as read:
+        editors = read.drafts.editors(draft_id)
+        if not editors or current_user.person_id in editors:
+            return []
+        if read.drafts.get(draft_id).state is not DraftState.EDITING:
+            return []
+        others = can_sign_in(read.session, approvers(read.session, read.now)) - {current_user.person_id}
+        return sorted(directory().names_of(read.session, others).values()) if others <= editors else []
+
+
+blueprint.add_app_template_global(editors_before_last_approver)

@@ -29,6 +29,7 @@ _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.BUSINESS_RULE_TASK: ("decision",),
 }
 _LISTS: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
+_NEEDED: Final = frozenset({"role", *_LISTS, "result", "message", "key", "due_days", "due_step", "due_text"})
 _AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
 AT_DUE: Final = "due"
 """What a timer at the edge of a task says where it stands for the task's due date."""
@@ -42,7 +43,7 @@ LONGEST_TEXT: Final = 5000
 def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
     """Return the form with what the diagram says."""
     known, fields = _asked(step, choices, results)
-    return page_form(read, schema("step", *fields)).open(known)
+    return _with_needed(page_form(read, schema("step", *fields)).open(known))
 
 
 def submit_form(
@@ -50,7 +51,7 @@ def submit_form(
 ) -> BoundForm:
     """Return the form with what was typed, and what is wrong with it."""
     known, fields = _asked(step, choices, results)
-    bound = page_form(read, schema("step", *fields)).submit(known, typed)
+    bound = _with_needed(page_form(read, schema("step", *fields)).submit(known, typed))
     if step.kind is not ElementKind.USER_TASK:
         return bound
     needed = due_part(bound.values)
@@ -86,6 +87,13 @@ def settings_from(step: Step, values: Mapping[str, object], results: Sequence[Kn
         law = str(values.get("law") or NO_LAW)
         found["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
     return found
+
+
+def _with_needed(form: BoundForm) -> BoundForm:
+    """Do not call optional what the check asks for, although a step can be saved without it."""
+    for control in form.walk():
+        control.needed = control.field.key in _NEEDED
+    return form
 
 
 def _asked(

@@ -13,7 +13,7 @@ from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, Step
 from web.composition import Reading
 from web.formatting import date_time
 from web.processes.choices import Choices, choices_of
-from web.processes.condition_form import ConditionForm
+from web.processes.condition_form import ConditionForm, condition_words
 from web.processes.diagrams import diagrams_in
 from web.processes.editing import changed_by, chosen_diagram
 from web.processes.gate_texts import ToldProblem, told_all
@@ -23,7 +23,8 @@ from web.processes.pieces import EVENTS, READY, STEPS
 from web.processes.result_roles import results_in
 from web.processes.step_form import open_form, submit_form
 from web.processes.step_lines import CHOOSING, TAKES_TIME, WAITING, StepLine, places_after, places_for, step_lines
-from web.task_forms import BoundForm
+from web.processes.typed_together import BEGAN, began_with, inputs_of
+from web.task_forms import BoundForm, DifferentLine
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,9 +65,23 @@ class StepsPage:
         )
         return str(text)
 
+    def clashed(self) -> str:
+        """Say who has changed the same fields meanwhile, and what saving again does."""
+        text = _(
+            "%(name)s changed the same as you, %(at)s. Nothing is saved yet. Both values stand below: "
+            "put the one that is to hold into the field, and save again.",
+            name=changed_by(self.read, self.draft),
+            at=date_time(self.draft.changed_at),
+        )
+        return str(text)
+
     def results(self, line: StepLine) -> list[KnownValue]:
         """Return the results of earlier steps by which it can be said who does a step."""
         return results_in(self.known.before(line.step.id))
+
+    def opened(self, line: StepLine) -> BoundForm:
+        """Return the form of a step with what the draft says."""
+        return open_form(self.read, line.step, self.choices, self.results(line))
 
     def submitted(self, line: StepLine, typed: Mapping[str, Sequence[str]]) -> BoundForm:
         """Return the form of a step with what was typed."""
@@ -79,14 +94,23 @@ class StepsPage:
         return render_template("processes/steps.html", page=self, strays=strays, can_undo=can_undo, refused=refused)
 
     def shown(
-        self, line: StepLine, *, form: BoundForm | None = None, refused: str = "", sent: Mapping[str, str] | None = None
+        self,
+        line: StepLine,
+        *,
+        form: BoundForm | None = None,
+        refused: str = "",
+        sent: Mapping[str, str] | None = None,
+        lines: Sequence[DifferentLine] = (),
     ) -> str:
-        """Return the page of a step; `sent` is what was typed into one of its small forms."""
+        """Return the page of a step; `sent` is what was typed into one of its forms, `lines` what two changed."""
+        opened = self.opened(line)
         return render_template(
             "processes/step.html",
             page=self,
             line=line,
-            form=form or open_form(self.read, line.step, self.choices, self.results(line)),
+            form=form or opened,
+            began=(sent or {}).get(BEGAN) or began_with(inputs_of(opened)),
+            lines=lines,
             refused=refused,
             sent=sent or {},
             kinds={_("Single steps"): STEPS, _("Ready to run"): READY},
@@ -108,7 +132,9 @@ class StepsPage:
         text = way.condition if way is not None else line.step.settings.get(place, "")
         return ConditionForm(self.read, text, self.known.at(line.step.id), way)
 
-    def asked(self, line: StepLine, place: str, form: BoundForm, *, refused: str = "") -> str:
+    def asked(
+        self, line: StepLine, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
+    ) -> str:
         """Return the page of one condition."""
         way = next((one for one in line.ways if one.way.id == place), None)
         return render_template(
@@ -119,6 +145,7 @@ class StepsPage:
             title=_("The way to %(step)s", step=way.target) if way is not None else _(WAITING[place]),
             form=form,
             refused=refused,
+            lines=lines,
         )
 
     def again(self, sent: Mapping[str, str], *, refused: str, form: BoundForm | None) -> str:
@@ -127,8 +154,19 @@ class StepsPage:
         if line is None:
             return self.listed(refused)
         if sent.get("condition") and form is not None:
-            return self.asked(line, sent["condition"], form, refused=refused)
+            return self.asked(line, sent["condition"], form, refused=refused, lines=self._conditions(line, sent))
         return self.shown(line, form=form, refused=refused, sent=sent)
+
+    def _conditions(self, line: StepLine, sent: Mapping[str, str]) -> list[DifferentLine]:
+        """Return in what a condition that was sent differs from the one that the draft has now."""
+        place, known = sent["condition"], self.known.at(line.step.id)
+        way = next((one.way for one in line.ways if one.way.id == place), None)
+        texts = (sent.get("written", ""), way.condition if way is not None else line.step.settings.get(place, ""))
+        mine, theirs = (condition_words(text, known) if text else "" for text in texts)
+        found = [DifferentLine(_("the condition"), mine, theirs)]
+        if way is not None:
+            found.append(DifferentLine(_("Name"), sent.get("v:name", ""), way.name))
+        return [one for one in found if one.mine != one.theirs]
 
 
 def seal_of(step: Step) -> str:

@@ -32,6 +32,7 @@ from web.processes.parts import beside, by_itself, origin
 from web.processes.pieces import EVENTS, PIECES
 from web.processes.step_form import settings_from
 from web.processes.step_page import open_page, seal_of
+from web.processes.typed_together import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
 from web.task_forms import BoundForm
 from web.typed_text import whole
 
@@ -143,9 +144,20 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         page = open_page(read, draft_id, sent.get("file", ""), checked=not by_itself())
         line = page.line(sent.get("step", ""))
-        bound = page.submitted(line, request.form.to_dict(flat=False))
+        typed: Inputs = request.form.to_dict(flat=False)
         if by_itself():
-            return beside("step-form", hidden=bound.hidden_boxes)
+            return beside("step-form", hidden=page.submitted(line, typed).hidden_boxes)
+        clashes, done = frozenset[str](), _l("Kept.")
+        present = page.opened(line)
+        if BEGAN in sent and page.editable:
+            together = put_together(sent[BEGAN], typed, inputs_of(present))
+            typed, clashes = together.inputs, together.clashes
+            sent |= {"seen": page.seal(line.step.id), BEGAN: began_with(inputs_of(present))}
+            done = _l("Kept, together with what others changed") if together.taken else done
+        bound = page.submitted(line, typed)
+        if clashes:
+            lines = both_values(bound, present, clashes)
+            return page.shown(line, form=bound, refused=page.clashed(), lines=lines), 409
         if bound.errors:
             return page.shown(line, form=bound), 422
 
@@ -155,7 +167,7 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
             steps.assign(line.step.id, name, value)
         return ""
 
-    return _changed(draft_id, sent, Act(change, _l("Kept.")), form=bound)
+    return _changed(draft_id, sent, Act(change, done), form=bound)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/steps/<any(add, move, connect, part, remove, attach, arrange):act>")
@@ -203,7 +215,7 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         return line.step.id
 
     onward = "processes.draft_condition" if bound.values.get("more") else "processes.draft_step"
-    return _changed(draft_id, sent, Act(change, _l("Kept."), onward), form=bound)
+    return _changed(draft_id, {**sent, "written": text}, Act(change, _l("Kept."), onward), form=bound)
 
 
 @blueprint.post("/processes/drafts/<int:draft_id>/undo")

@@ -10,7 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Bundle
+from engine import Bundle, form_ids
 from web.areas import area_name
 from web.composition import Reading
 from web.labels import PROCESS_MESSAGES, cycle_date_words
@@ -19,6 +19,7 @@ from web.processes.choices import KEYS, WORK
 from web.processes.condition_form import condition_words, quoted_expression
 from web.processes.decisions import decisions_in
 from web.processes.diagrams import names_in
+from web.processes.form_changes import form_title, labels_in
 from web.processes.known_values import Known, KnownValue, KnownValues, steps_before
 from web.processes.result_roles import ByResult, answers_of, read_by_result
 from web.processes.step_names import kind_words
@@ -82,10 +83,17 @@ class VersionWords:
         return flow.target if flow is not None else ""
 
     def form(self, form_id: str) -> str:
-        """Return what people call a form: by the steps that ask with it; by its id where none does."""
+        """Return what people call a form: by the name that somebody gave it, else by the steps that ask with it."""
         elements = self._process.elements.values()
         users = [one.id for one in elements if one.user_task is not None and one.user_task.form_id == form_id]
-        return ", ".join(map(self.name, users)) or form_id
+        return form_title(form_id, map(self.name, users))
+
+    def answers(self, element_id: str) -> dict[str, str]:
+        """Return what the form of a step asks for: the labels by the names of the answers."""
+        element = self._process.elements.get(element_id)
+        form_id = element.user_task.form_id if element is not None and element.user_task is not None else None
+        file = form_ids(self._files).get(form_id or "")
+        return labels_in(self._files[file]) if file else {}
 
     def near(self, element_id: str, other: VersionWords) -> str:
         """Return the nearest step before one that another version has, too; empty where there is none."""
@@ -144,7 +152,8 @@ class VersionWords:
         if fact == "kind":
             return kind_words(text)
         if fact == "user_task.form_id":
-            return str(_("that of “%(steps)s”", steps=self.form(text)))
+            title = self.form(text)
+            return f"“{title}”" if title == text else str(_("that of “%(steps)s”", steps=title))
         if fact == "decision.decision_id":
             return next((one.name for one in decisions_in(self._files) if one.id == text), "")
         if fact == "call.process_id":
@@ -174,7 +183,10 @@ def by_result_words(chosen: ByResult, known: Iterable[KnownValue]) -> str:
     """Return who does a step by which answer, in words."""
     value = next((one for one in known if one.name == chosen.value), KnownValue(chosen.value, chosen.value))
     answers, nobody = answers_of(value), _("nothing")
-    cases = [f"{answers.get(answer, answer)} → {_who(who) or nobody}" for answer, who in chosen.cases.items()]
+    pairs = [(answers.get(answer, answer).strip(), _who(who) or nobody) for answer, who in chosen.cases.items()]
+    cases = [f"{answer} → {who}" for answer, who in pairs if answer != who]
+    if named := [answer for answer, who in pairs if answer == who]:
+        cases.insert(0, _("whom it names: %(roles)s", roles=", ".join(named)))
     cases.append(f"{_('For any other answer, or none')} → {_who(chosen.otherwise) or nobody}")
     return f"{_('From a result: %(value)s', value=value.label)} ({'; '.join(cases)})"
 

@@ -3,19 +3,64 @@
 from __future__ import annotations
 
 import re
+from decimal import Decimal
+from itertools import pairwise
+from math import prod
 from typing import Final
 
 _SIGNS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
-_UNITS: Final = ("ล้านบาท", "วันทำการ", "บาท", "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ")
+BAHT: Final = "บาท"
+_TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
+_WORD: Final = f"(?:{'|'.join(_TIMES)})"
+_FIGURE: Final = r"\d{1,20}(?:\.\d{1,10})?"
+_TERM: Final = re.compile(rf"({_FIGURE}) ?({_WORD}{{1,2}})")
+_AMOUNT: Final = re.compile(
+    rf"(?<!\d)(?<!\d\.)(?:(?P<terms>{_TERM.pattern}(?: ?{_TERM.pattern}){{0,4}})(?: ?{BAHT})?"
+    rf"|(?P<baht>{_FIGURE}) ?{BAHT})(?!\d)"
+)
+_SPAN: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
+_MONEY: Final = re.compile(rf"({_WORD}{{0,2}}){BAHT}")
+_OF_MONEY: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
+_UNITS: Final = ("วันทำการ", "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ")
 
 
 def plain_figures(typed: str, unit: str = "") -> str:
     """Return a text with its numbers as programs write them, without the unit that stands behind them."""
     text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
+    if money := _MONEY.fullmatch(unit):
+        return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(text))
     return re.sub(rf"(?<=\d) ?{re.escape(unit)}", "", text, flags=re.IGNORECASE) if unit else text
 
 
 def unit_in(label: str) -> str:
     """Return the unit that the name of a number says, such as `จำนวนวัน`; empty where it says none."""
-    return next((unit for unit in _UNITS if unit in label), "")
+    if money := _MONEY.search(label):
+        return money[0]
+    return BAHT if _OF_MONEY.match(label) else next((unit for unit in _UNITS if unit in label), "")
+
+
+def with_commas(text: str) -> str:
+    """Return a text with commas between the thousands of its numbers; those of four digits may be years."""
+    return re.sub(r"(?<!\d)(?<!\d\.)[1-9]\d{4,39}(?!\d)", lambda found: f"{int(found[0]):,}", text)
+
+
+def _times(words: str) -> int:
+    return prod(_TIMES[word] for word in re.findall(_WORD, words))
+
+
+def _whole_span(text: str) -> str:
+    """Return `50–100 ล้าน` with the word behind both numbers; in `500000–2 ล้าน` it cannot be meant for the first."""
+    span = _SPAN.fullmatch(text)
+    if span is None or Decimal(span[1]) > Decimal(span[3]):
+        return text
+    return f"{span[1]}{span[4]}{span[2]}{span[3]}{span[4]}"
+
+
+def _amount(found: re.Match[str], unit: int) -> str:
+    """Return `2 ล้าน 5 แสน` as a number of a unit; it stays as it is unless each word is less than the one before."""
+    terms = [(Decimal(figure), _times(words)) for figure, words in _TERM.findall(found["terms"] or "")]
+    if any(first[1] <= second[1] for first, second in pairwise(terms)):
+        return found[0]
+    baht = sum((figure * times for figure, times in terms), Decimal(found["baht"] or 0))
+    return f"{(baht / unit).normalize():f}"

@@ -61,7 +61,7 @@ class Pool:
 class Scene:
     """Everything beside the flow nodes and flows of the model."""
 
-    plane: str  # what the diagram shows: a collaboration, else the first process
+    plane: str  # what the diagram shows: a collaboration, else the first process in which there is something
     pools: list[Pool] = field(default_factory=list)
     lanes: dict[str, list[Lane]] = field(default_factory=dict)  # by process
     artifacts: list[Artifact] = field(default_factory=list)
@@ -72,7 +72,8 @@ class Scene:
 def read_scene(root: etree._Element, definitions: Definitions) -> Scene:
     """Collect what is to be drawn of a file that has been read."""
     collaboration = root.find(v.COLLABORATION)
-    first = definitions.processes[0].id if definitions.processes else ""
+    shown = [process for process in definitions.processes if process.elements] or definitions.processes
+    first = shown[0].id if shown else ""
     scene = Scene(str(collaboration.get("id") or first) if collaboration is not None else first)
     if collaboration is not None:
         for xml in collaboration.iterchildren("*"):

@@ -177,6 +177,15 @@ def test_an_empty_process_has_an_empty_diagram_on_which_one_can_begin():
     assert with_layout(out) == out
 
 
+def test_the_process_with_steps_is_drawn_on_although_an_empty_one_comes_first():
+    inside = '<process id="empty"/><process id="p" isExecutable="true"><startEvent id="s"/></process>'
+    out = with_layout(
+        f'<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL">{inside}</definitions>'.encode()
+    )
+
+    assert [plane.get("bpmnElement") for plane in etree.fromstring(out).iter(f"{DI}BPMNPlane")] == ["p"]
+
+
 def test_flows_without_an_id_get_the_one_that_the_engine_gives_them():
     data = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="t"/><bpmn:sequenceFlow sourceRef="s" targetRef="t"/>')
 

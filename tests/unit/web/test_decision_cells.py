@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from web.processes.cells import plain_words, shown_cell, value_of, written_cell
+from engine import GridColumn
+from web.processes.cells import plain_words, shown_cell, told_cells, value_of, written_cell
+from web.task_forms.figures import unit_in
 
 OUTCOMES = plain_words([("approve", "เห็นชอบ"), ("return", "ส่งกลับ"), ("both", "ก, ข"), ("x", "ซ้ำ"), ("y", "ซ้ำ")])
 
@@ -67,3 +69,29 @@ def test_what_is_entered_for_a_try_has_the_type_of_its_column() -> None:
     assert [str(value) for value in values] == ["1250", "5", "เมือง", "True", "2027-10-01", "None"]
     assert value_of("=[1]", "number", lambda feel: f"FEEL {feel}") == "FEEL [1]"
     assert value_of("ส่งกลับ", "string", str, OUTCOMES) == "return"
+
+
+@pytest.mark.parametrize(
+    ("heading", "typed", "feel"),
+    [
+        ("x", "is more than ๕๐ ล้านบาท", "> 50000000"),
+        ("วงเงินโครงการ", "≥ 1.5ล้าน", ">= 1500000"),
+        ("x", "2 ล้าน 5 แสน บาท", "2500000"),
+        ("x", "3 พันล้าน, 4 หมื่น, 1,250 บาท", "3000000000, 40000, 1250"),
+        ("x", "50–100 ล้านบาท", "[50000000..100000000]"),
+        ("x", "500,000–2 ล้าน", "[500000..2000000]"),
+        ("งบ (ล้านบาท)", "> 50 ล้านบาท", "> 50"),
+        ("งบ (ล้านบาท)", "< 5 แสนบาท", "< 0.5"),
+        ("x", "1 ล้าน 5", '"1 ล้าน 5"'),
+        ("x", "5 แสน 2 ล้าน", '"5 แสน 2 ล้าน"'),
+        ("จำนวนวัน", "5 บาท", '"5 บาท"'),
+    ],
+)
+def test_amounts_are_read_as_budgets_are_written_and_never_guessed(heading: str, typed: str, feel: str) -> None:
+    assert written_cell(typed, "number", is_test=True, unit=unit_in(heading)) == feel
+
+
+def test_amounts_are_told_with_commas_and_years_without() -> None:
+    told = told_cells([GridColumn(type="number")] * 3, ["> 50000000", "2571", "[0.123456..20000]"], {})
+
+    assert told == ["> 50,000,000", "2571", "0.123456–20,000"]

@@ -16,6 +16,7 @@ from web.formatting import bangkok_date
 from web.page_forms import add_error
 from web.processes.diagrams import used_at
 from web.processes.editing import changed_by
+from web.processes.form_changes import form_title
 from web.processes.forms.about import about_form
 from web.processes.forms.asked import is_asked_for
 from web.processes.forms.document import GROUP, LIST, FormDocument, Part, mark_of
@@ -23,6 +24,7 @@ from web.processes.forms.kinds import KINDS, OUTCOME, kind_of, label_of, name_of
 from web.processes.forms.settings import open_settings, submit_settings
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.parts import Files, origin
+from web.processes.typed_together import Together, began_with, both_values, inputs_of, put_together
 from web.task_forms import (
     BoundForm,
     DifferentLine,
@@ -70,6 +72,11 @@ class FormPage:
         return self.draft.state is DraftState.EDITING
 
     @property
+    def title(self) -> str:
+        """What people call the form."""
+        return form_title(self.name, self.steps)
+
+    @property
     def mark(self) -> str:
         """What tells later whether the open component is still as it is shown."""
         return mark_of(self.chosen.component) if self.chosen is not None else ""
@@ -108,10 +115,26 @@ class FormPage:
         names = (name_of(one.component) for one in self.document.parts() if one.id in held)
         return [name for name in names if name and is_asked_for(self.files, name)]
 
-    def difference(self, bound: BoundForm | None) -> list[DifferentLine]:
+    @property
+    def inputs(self) -> Typed:
+        """What the inputs about the open component show before anything is typed."""
+        return {} if self.chosen is None else inputs_of(open_settings(self.read, self.document, self.chosen))
+
+    @property
+    def began(self) -> str:
+        """What tells later which of these inputs were touched."""
+        return began_with(self.inputs)
+
+    def together(self, began: str, typed: Typed) -> Together | None:
+        """Return what was typed about the open component, with what others have changed in it meanwhile."""
+        return put_together(began, typed, self.inputs) if self.chosen is not None and self.editable else None
+
+    def difference(self, bound: BoundForm | None, only: frozenset[str] | None = None) -> list[DifferentLine]:
         """Return in what the open component differs by now from what was typed about it, all of it where it is gone."""
         if bound is None:
             return []
+        if only is not None and self.chosen is not None:
+            return both_values(bound, open_settings(self.read, self.document, self.chosen), only)
         theirs = [] if self.chosen is None else told(open_settings(self.read, self.document, self.chosen))
         return differing(told(bound), theirs)
 

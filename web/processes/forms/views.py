@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from itertools import chain, count
 from typing import Any, Final
 
@@ -31,6 +32,7 @@ from web.processes.parts import (
     origin,
     with_steps,
 )
+from web.processes.typed_together import BEGAN, Inputs, Together
 from web.task_forms import BoundForm, DifferentLine
 
 Answer = Response | str | tuple[str, int]
@@ -71,25 +73,30 @@ def save_form(draft_id: int) -> Answer:
         if sent.field and page.chosen is None:
             return _faster(page, typed_before())
         is_taken_out = sent.act == "take" and sent.target == sent.field  # what was typed about it counts no more
-        bound = None if is_taken_out else page.submitted(request.form.to_dict(flat=False))
+        typed = request.form.to_dict(flat=False)
+        together = page.together(request.form[BEGAN], typed) if BEGAN in request.form and not is_taken_out else None
+        bound = None if is_taken_out else page.submitted(typed if together is None else together.inputs)
+        if together is not None and together.clashes and request.form.get("over") != page.mark:
+            return _faster(page, page.difference(bound, together.clashes), bound)
         if bound is not None and bound.errors:
             return _beside(page, wrong=bound.errors) if by_itself() else (page.shown(settings=bound), 422)
-    following = ""
+    following, seen = "", sent.seen if together is None else page.mark
+    taken = frozenset[str]() if together is None else together.taken
 
     def change(files: Files) -> Changes:
         nonlocal following
-        changes, following = changed(files, sent, None if bound is None else bound.values)
+        changes, following = changed(files, replace(sent, seen=seen), None if bound is None else bound.values)
         return changes
 
     try:
-        keep(draft_id, change, goes_on=not sent.act and sent.seen != sent.since)
+        keep(draft_id, change, goes_on=not sent.act and not taken and sent.seen != sent.since)
     except (ChangedMeanwhile, DraftNotEditable):
         with reading() as read:
             page = open_form_page(read, draft_id, sent.form, sent.field)
             return _faster(page, page.difference(bound), bound)
     if by_itself():
         with reading() as read:
-            return _beside(open_form_page(read, draft_id, sent.form, sent.field))
+            return _kept(open_form_page(read, draft_id, sent.form, sent.field), together, typed)
     if ACTS[sent.act].done:
         flash(str(ACTS[sent.act].done), "done")
     if sent.act == "take":
@@ -201,12 +208,19 @@ def _faster(page: FormPage, lines: Sequence[DifferentLine], bound: BoundForm | N
     return page.shown(settings=bound if page.chosen is not None else None, lines=lines), 409
 
 
+def _kept(page: FormPage, together: Together | None, typed: Inputs) -> Response:
+    """Answer that all is kept, and what the draft has from somebody else that the open page does not show."""
+    facts: dict[str, object] = {}
+    if together is not None:
+        others = page.difference(page.submitted(typed), together.taken) if together.taken else []
+        facts = {"began": together.kept(page.inputs), "others": others}
+    words = render_template("processes/_form_state.html", page=page, came=origin(), **facts)
+    return beside("form-editor", words, version=page.mark)
+
+
 def _beside(page: FormPage, **more: object) -> Response:
-    """Answer the words beside the form, and what else changes on the page; `more` is why it was not kept."""
-    kept = {} if more else {"version": page.mark}
-    return beside(
-        "form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **more), **kept
-    )
+    """Answer beside the form why it was not kept."""
+    return beside("form-editor", render_template("processes/_form_state.html", page=page, came=origin(), **more))
 
 
 def _to_form(draft_id: int, form: str, **more: Any) -> Response:

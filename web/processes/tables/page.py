@@ -19,6 +19,7 @@ from web.processes.known_values import Known, known_in
 from web.processes.parts import Files, origin
 from web.processes.table_story import remarks_on
 from web.processes.tables.sent import TYPES, Typed, cell_name, mark_of, otherwise_name
+from web.processes.tables.together import began_of
 from web.processes.tables.trying import Question, Tried, questions_of, try_table
 
 REMARK: Final = "remark"
@@ -65,6 +66,7 @@ class TablePage:
     typed: Typed | None = None  # what could not be kept
     tried: Tried | None = None
     questions: Sequence[Question] = ()
+    clashes: frozenset[str] | None = None  # the inputs that somebody else changed, too, where that is known
 
     @property
     def editable(self) -> bool:
@@ -75,6 +77,15 @@ class TablePage:
     def mark(self) -> str:
         """What tells later whether the table is still as it is shown."""
         return mark_of(self.grid, self.known)
+
+    @property
+    def began(self) -> str:
+        """What tells later which inputs were touched."""
+        return began_of(self.grid, self.known)
+
+    def said(self, name: str, shown: str) -> str:
+        """Return what an input holds: what could not be kept, else what the table says."""
+        return shown if self.typed is None else self.typed.get(name, shown).strip()
 
     @property
     def changed_by(self) -> str:
@@ -159,8 +170,9 @@ class TablePage:
         return self._cell(name, label, shown_cell(text, column.type, is_test=is_test, words=words), found)
 
     def _cell(self, name: str, label: str, shown: str, found: Sequence[ToldProblem]) -> Cell:
-        value = shown if self.typed is None else self.typed.get(name, shown).strip()
-        return Cell(name, label, value, shown if value != shown else None, found)
+        value = self.said(name, shown)
+        differs = value != shown and (self.clashes is None or name in self.clashes)
+        return Cell(name, label, value, shown if differs else None, found)
 
 
 def open_table_page(

@@ -9,6 +9,7 @@ from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -35,7 +36,9 @@ from web.processes.known_values import KnownValue, known_in
 from web.processes.parts import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
 from web.processes.tables.acts import ACTS, Wish, left_out
 from web.processes.tables.page import TablePage, find_table, open_table_page
-from web.processes.tables.sent import column_for, mark_of, typed_grid
+from web.processes.tables.sent import Typed, column_for, mark_of, typed_grid
+from web.processes.tables.together import both_cells, inputs_in, with_others
+from web.processes.typed_together import BEGAN, Together
 from web.processes.uploads import read_upload
 from web.processes.versions import answer_file
 from web.task_forms import BoundForm, TaskForm
@@ -87,15 +90,18 @@ def save_decision(draft_id: int) -> Answer:
         known = {value.name: value for value in known_in(read, draft_id).before_decision(key)}
 
     missing = ""
+    together: Together | None = None
 
     def change(files: Files) -> Changes:
-        nonlocal missing
+        nonlocal missing, together
         found = find_table(files, key)
         if found is None:
             raise ChangedMeanwhile
         name, grids, grid = found
-        now = typed_grid(typed, grid, known)
-        if now != grid and mark_of(grid, known) != seen:
+        together = with_others(typed, grid, known) if BEGAN in typed else None
+        now = typed_grid(_merged(typed, together), grid, known)
+        clashes = now != grid if together is None else bool(together.clashes)
+        if clashes and mark_of(grid, known) != (seen if together is None else typed.get("over")):
             raise ChangedMeanwhile
         wish = Wish(target, typed, known)
         missing = left_out(now, wish) if act == "paste" else ""
@@ -108,15 +114,11 @@ def save_decision(draft_id: int) -> Answer:
     try:
         keep(draft_id, change, goes_on=not act and seen != typed.get("since", ""))
     except (ChangedMeanwhile, DraftNotEditable):
-        with reading() as read:
-            if find_table(read.drafts.files(draft_id), key) is None:
-                return _gone(draft_id)
-            page = open_table_page(read, draft_id, key, typed=typed)
-            return _beside(page, stale=True) if by_itself() else (page.shown(stale=True), 409)
+        return _not_kept(draft_id, key, together)
     if by_itself() or act == "try":
         with reading() as read:
             page = open_table_page(read, draft_id, key, tries=typed if act == "try" else None)
-            return page.shown() if act == "try" else _beside(page)
+            return page.shown() if act == "try" else _kept(page, together)
     if missing:
         flash(missing, "due")
     elif ACTS[act].done:
@@ -250,11 +252,37 @@ def _new_table(read: Reading, known: Sequence[KnownValue]) -> TaskForm:
     return page_form(read, schema("decision", *fields))
 
 
-def _beside(page: TablePage, **more: object) -> Response:
-    kept = {} if more else {"version": page.mark}
-    return beside(
-        "grid-editor", render_template("processes/_decision_state.html", page=page, came=origin(), **more), **kept
-    )
+def _merged(typed: Typed, together: Together | None) -> Typed:
+    if together is None:
+        return typed
+    return MultiDict([(name, text) for name, texts in together.inputs.items() for text in texts])
+
+
+def _not_kept(draft_id: int, key: str, together: Together | None) -> Answer:
+    """Answer that somebody else was faster, with both values wherever both typed."""
+    with reading() as read:
+        if find_table(read.drafts.files(draft_id), key) is None:
+            return _gone(draft_id)
+        page = open_table_page(read, draft_id, key, typed=_merged(request.form, together))
+        facts: dict[str, object] = {"stale": True}
+        if together is not None and page.editable:
+            page = replace(page, clashes=together.clashes)
+            facts["lines"] = both_cells(request.form, page.grid, page.known, together.clashes)
+            facts["began"] = together.still_asking(inputs_in(page.grid, page.known))
+        return beside("grid-editor", _state(page, **facts)) if by_itself() else (page.shown(**facts), 409)
+
+
+def _kept(page: TablePage, together: Together | None) -> Response:
+    """Answer that all is kept, and what the table has from somebody else that the open page does not show."""
+    facts: dict[str, object] = {}
+    if together is not None:
+        facts["began"] = together.kept(inputs_in(page.grid, page.known))
+        facts["others"] = both_cells(request.form, page.grid, page.known, together.taken)
+    return beside("grid-editor", _state(page, **facts), version=page.mark)
+
+
+def _state(page: TablePage, **facts: object) -> str:
+    return render_template("processes/_decision_state.html", page=page, came=origin(), **facts)
 
 
 def _gone(draft_id: int) -> Response:
