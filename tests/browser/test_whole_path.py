@@ -99,8 +99,6 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
 
     other_desk.goto(f"{address}/processes/{version}")
     other_desk.get_by_role("link", name="ย้ายแผนที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
-    other_desk.get_by_label("คงวันเดิม").check()
-    other_desk.get_by_role("button", name="ลองดู").click()
     expect(other_desk.get_by_text("ย้ายได้ 3 จาก 3 แผน")).to_be_visible()
     other_desk.get_by_label("เหตุผลที่ย้าย").fill("ใช้ขั้นตรวจทานด้วย")
     other_desk.get_by_role("button", name="ย้ายแผนที่เลือก").click()

@@ -25,7 +25,7 @@ def _plan() -> dict[str, bytes]:
     """A form asks for the budget, a table says who signs."""
     plan = process("signing", "ลงนาม").start()
     plan.user_task("ask", name="ตรวจงบ", groups=PLANNERS, form="ผลตรวจงบประมาณ", due="working-days:7")
-    plan.decide("level", decision="who", result="signer")
+    plan.decide("level", decision="_who", result="signer")
     plan.user_task("sign", name="ลงนาม", groups=GOVERNOR, form="decide").end()
     columns = "<input id='i' label='วงเงิน'><inputExpression typeRef='number'><text>budget</text></inputExpression></input><output id='o' name='signer' label='ผู้ลงนาม' typeRef='string'/>"
     rules = "".join(
@@ -66,19 +66,26 @@ def _both(page: str) -> list[tuple[str, str]]:
     ]
 
 
-def test_the_last_who_could_approve_is_warned_wherever_one_edits(admin: Browser, second: Browser, draft: str) -> None:
+def test_the_last_who_could_approve_is_warned_wherever_one_edits(
+    admin: Browser, second: Browser, draft: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    administrators = {"admin", "wanida"}  # this office has a directory of its own, without positions
+    monkeypatch.setattr("web.processes.second_people.approvers", lambda _session, _now: administrators)
+
     def warned(browser: Browser, place: str) -> bool:
         answer = browser.get(draft + place)
         assert answer.status_code == 200
         return "ท่านเป็นคนเดียวที่ยังอนุมัติร่างนี้ได้" in answer.text
 
     assert not warned(second, "/steps")  # to begin a draft is not to edit it
-    admin.post(f"{draft}/steps/arrange", {"revision": 1})
+    assert admin.post(f"{draft}/steps/arrange", {"revision": 1}).status_code == 303
 
     places = ("", "/edit", "/steps", "/step", "/forms", "/form", "/decisions", "/decision")
     assert [place for place in places if not warned(second, place)] == []
     assert "ท่านเป็นคนเดียว" in second.post(f"{draft}/present").text
     assert not warned(admin, "/steps")
+    administrators.add("pim")
+    assert not warned(second, "/steps")
 
 
 def test_a_step_keeps_what_she_did_not_touch_and_shows_both_where_both_did(
@@ -140,7 +147,9 @@ def test_a_table_is_put_together_cell_by_cell(admin: Browser, office: Office, dr
 def test_a_role_from_a_table_reaches_whom_the_table_names(admin: Browser, office: Office, draft: str) -> None:
     page = admin.get(f"{draft}/step?step=sign").text
     admin.post(f"{draft}/step", _inputs(page, "step-form") | {"v:role": "result:signer"})
-    version = office.engine.deploy(_files(office)).definitions[0].id
+    files = _files(office)
+    files["signing.bpmn"] = re.sub(rb"<zeebe:taskSchedule[^>]*/>", b"", files["signing.bpmn"])  # here is no calendar
+    version = office.engine.deploy(files).definitions[0].id
 
     reached = []
     for budget in (101, 100):
