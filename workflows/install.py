@@ -54,7 +54,7 @@ from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.states import Level
 from workflows.plans.submissions import check_submission
 from workflows.recounts import Recounting
-from workflows.required_steps import NEED_GROUNDS, required_steps
+from workflows.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.rules import definition_rules, known_offices
 
 if TYPE_CHECKING:
@@ -176,7 +176,7 @@ def open_with(
         clock=clock,
         identity=identity,
         authority=authority,
-        reserved=BodiesDecide(),
+        reserved=BodiesDecide(lawful_steps),
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,

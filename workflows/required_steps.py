@@ -76,6 +76,12 @@ def laws_of(process: Process) -> dict[str, str]:
     return {step: law for step, law in found if law}
 
 
+def lawful_steps(process: Process) -> list[str]:
+    """Return the steps that the law asks for, and those that call a shipped process which has such steps."""
+    calls = (one for one in process.elements.values() if one.call and required_by(one.call.process_id.text))
+    return [*laws_of(process), *(one.id for one in calls)]
+
+
 def _with_scopes(step: str, old: Process, new: Process) -> Iterator[str]:
     """Yield a step and the sub-processes around it that both versions have: to go around these is to go around it."""
     while step in old.elements:

@@ -50,6 +50,7 @@ from web.variables import KIND_NAMES, Variable, described
 from workflows.definitions import legal_bases
 from workflows.plans.deciding import BodiesDecide
 from workflows.repairs import needs_second, request_of
+from workflows.required_steps import lawful_steps
 
 MOST_SHOWN: Final = 100
 
@@ -353,7 +354,7 @@ def _unsaid(read: Reading, instance_id: str, typed: TypedRun, *, only_chosen: bo
 
 def _decided(read: Reading, instance_id: str) -> frozenset[str]:
     """Return the steps of a run's version at which somebody decides."""
-    return BodiesDecide().tasks(read.deployments.process(read.instances.get(instance_id).definition_id))
+    return BodiesDecide(lawful_steps).tasks(read.deployments.process(read.instances.get(instance_id).definition_id))
 
 
 def _undecided(verdict: RepairVerdict) -> list[str]:

@@ -7,20 +7,18 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from typing import Final
 
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
 from engine import LeftOut, Process, Variables
-from workflows.definitions import required_by
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.directory import holders_of_any
 from workflows.plans.models import LeftOutStep, Step
 from workflows.plans.states import Body, Outcome
 from workflows.plans.values import mapping, rows, text
-from workflows.required_steps import laws_of
 
 SAYS: Final[Mapping[str, str]] = {
     "cycle.record_decision": "decision",
@@ -46,6 +44,9 @@ class BodiesDecide:
 
     messages = MESSAGES
 
+    def __init__(self, required: Callable[[Process], Collection[str]] = lambda _process: ()) -> None:
+        self._required = required
+
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which a body decides, each with the variables that only it writes."""
         said = {
@@ -67,9 +68,8 @@ class BodiesDecide:
         return found
 
     def required(self, process: Process) -> Collection[str]:
-        """Return the steps that the law asks for, and those that call a process which has such steps."""
-        calls = (one for one in process.elements.values() if one.call and required_by(one.call.process_id.text))
-        return [*laws_of(process), *(one.id for one in calls)]
+        """Return the steps of a version that the law asks for."""
+        return self._required(process)
 
     def tasks(self, process: Process) -> frozenset[str]:
         """Return the steps that are left out only by a law or rule: those of people, and those that call a process."""

@@ -10,11 +10,11 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.definitions import stages
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep
 from workflows.plans.states import Outcome
 
 _MEETING: Final = "hold_meeting"
+_OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING})  # what the law asks for inside of it
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +74,7 @@ def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict
     told = {}
     for one in rounds:
         own = tuple(step for step in found if str(step.run) == str(one.process_instance_id))
-        from_outside = (step for step in own if step.legal_basis and ("consultation", step.element_id) not in stages())
+        from_outside = (step for step in own if step.legal_basis and step.element_id not in _OF_A_ROUND)
         ended_it = next(from_outside, None) if one.closed_at is None else None
         unheld = next((step for step in own if step.element_id == _MEETING and one.held_on is None), None)
         told[one.id] = RoundLeftOut(own, ended_it or unheld)
