@@ -143,6 +143,7 @@ if TYPE_CHECKING:
         written_decisions,
     )
     from engine.execution.calendar import IsoCalendar
+    from engine.execution.keywords import find_task_by
     from engine.execution.subjects import describe_subjects
     from engine.execution.transaction import attest
     from engine.feel import (
@@ -222,6 +223,7 @@ _LATE = {
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
     "attest": "engine.execution.transaction",
+    "find_task_by": "engine.execution.keywords",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",
     "Named": "engine.services.search",
@@ -419,6 +421,7 @@ __all__ = [
     "expressions_in",
     "file_name",
     "find_subjects",
+    "find_task_by",
     "fold",
     "form_ids",
     "head_revision",

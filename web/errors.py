@@ -28,6 +28,8 @@ from engine import (
     StateConflict,
     StateUnreadable,
 )
+from web.accounts.sessions import EndReason
+from web.accounts.why_ended import why_here
 from web.composition import has_saved
 from web.formatting import file_size
 from web.sent_forms import find_sent_form
@@ -137,6 +139,19 @@ CSRF_TEXT = ErrorText(
     _l("Nothing was changed; drafts that were saved are kept."),
     _l("Go back, load the page again and send once more."),
 )
+_NOT_CARRIED_OUT = _l("What you sent was not carried out; drafts that were saved are kept.")
+_POSITION_OVER: dict[EndReason | None, ErrorText] = {
+    EndReason.AUTHORITY_CHANGED: ErrorText(
+        _l("A position of yours has ended or changed."),
+        _NOT_CARRIED_OUT,
+        _l("The work of a position that has ended goes to whoever holds it now. Sign in again to see what is yours."),
+    ),
+    EndReason.DISABLED: ErrorText(
+        _l("Your positions have ended, or your account was closed."),
+        _NOT_CARRIED_OUT,
+        _l("Your work goes to whoever holds the position now. If that is not right, ask your administrator."),
+    ),
+}
 _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (DatabaseUnavailable, 503),
     (NotFound, 404),
@@ -243,10 +258,21 @@ def _on_http(error: HTTPException) -> Response:
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        answer = error_page(401)
+        answer = _session_over()
         answer.headers[PROBLEM] = "session"
         return answer
     return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
+
+
+def _session_over() -> Response:
+    """Say why the session is over; what was typed in a position that has ended is shown, but not sent again."""
+    try:
+        reason = why_here()
+    except (DatabaseUnavailable, DBAPIError):
+        reason = None
+    if reason in _POSITION_OVER:
+        return error_page(401, _POSITION_OVER[reason])
+    return error_page(401)
 
 
 def _too_large() -> ErrorText:
@@ -294,8 +320,9 @@ def error_page(
         answer = make_response({**problem, "reference": reference}, status)
         answer.mimetype = "application/problem+json"
     else:
-        goes_again = is_ours or status == HTTPStatus.UNAUTHORIZED or too_long is not None
-        sent = find_sent_form() if goes_again or status in _REFUSED else None
+        is_signed_out = status == HTTPStatus.UNAUTHORIZED
+        goes_again = is_ours or (is_signed_out and text is None) or too_long is not None
+        sent = find_sent_form() if goes_again or is_signed_out or status in _REFUSED else None
         page = _rendered(
             "error.html",
             words=words,

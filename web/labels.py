@@ -232,7 +232,8 @@ STANDINGS: dict[str, LazyString] = {
     "due_soon": _l("Due soon"),
     "on_time": _l("On time"),
     "waiting": _l("Nothing open"),
-    "done": _l("Finished"),
+    "done": PLAN_STATES["announced"],
+    "rejected": PLAN_STATES["rejected"],
 }
 EDITION_STATES: dict[str, LazyString] = {
     "draft": _l("draft"),
@@ -330,6 +331,8 @@ def label(table: dict[str, LazyString], code: object) -> str:
 
 def decision_word(decision: DecisionView) -> str:
     """Return an outcome in the word that its body chose; where none was kept, in that of its shipped form."""
+    if decision.is_receipt:
+        return str(_("receipt recorded by the system"))
     return word_of(decision.body if decision.subject == "plan" else "", decision.outcome, decision.word)
 
 
@@ -357,11 +360,12 @@ def end_words(state: str, reason: str | None) -> str:
     return label(INSTANCE_STATES, state)
 
 
-def outcome_word(details: Mapping[str, object]) -> str:
-    """Return the outcome of a line of history in the word that was chosen; empty where there is none."""
+def outcome_word(details: Mapping[str, object], step: str = "") -> str:
+    """Return the outcome of a line of history in the word that was chosen; empty where it only repeats its step."""
     outcome, words = details.get("outcome"), details.get("words")
     chosen = words.get(outcome) if isinstance(words, Mapping) else None
-    return str(chosen or label(OUTCOMES, outcome)) if outcome else ""
+    word = str(chosen or label(OUTCOMES, outcome)) if outcome else ""
+    return "" if word == step else word
 
 
 def cycle_date_words(date: CycleDate) -> str:

@@ -49,10 +49,15 @@ def task_filter(user: SignedIn) -> InboxFilter:
     return _filter_in(user.person_id, user.capacity)
 
 
-def count_takeable(read: Reading, person_id: str, capacity: Capacity) -> int:
-    """Count what a person could take in a capacity, also in one that is not the present; at most `PART_LIMIT`."""
-    wanted = {TaskList.TAKEABLE: PART_LIMIT}
-    return read.inbox.counts(wanted, _filter_in(person_id, capacity))[TaskList.TAKEABLE]
+def count_work(read: Reading, person_id: str, capacity: Capacity) -> int:
+    """Count what a person has or could take in a capacity, also in one that is not the present; each up to a limit.
+
+    What was given to the person by name stands in every capacity, and counts in none.
+    """
+    wanted = _filter_in(person_id, capacity)
+    found = read.inbox.counts({TaskList.MINE: PART_LIMIT, TaskList.TAKEABLE: PART_LIMIT}, wanted)
+    by_name = read.inbox.count(TaskList.MINE, replace(wanted, groups=frozenset())) if found[TaskList.MINE] else 0
+    return found[TaskList.TAKEABLE] + max(found[TaskList.MINE] - by_name, 0)
 
 
 def _filter_in(person_id: str, capacity: Capacity) -> InboxFilter:

@@ -32,7 +32,9 @@ if TYPE_CHECKING:
 
 _LISTED: Final = 1_000  # tasks of one run that stands still
 _MOST_JOBS: Final = 2_000
-_CLOSING: Final = frozenset({("provincial-plan", "close_collection"), ("national-review", "close_intake")})
+_CLOSING: Final = frozenset(
+    {("provincial-plan", "close_collection"), ("cluster-plan", "close_gathering"), ("national-review", "close_intake")}
+)
 """Steps that close a collection: whoever sends the last of it ends them, and takes nothing from anybody."""
 
 

@@ -49,6 +49,7 @@ from workflows.plans.due_dates import CycleDueDates
 from workflows.plans.endings import wind_up_stopped
 from workflows.plans.errors import CycleRefused
 from workflows.plans.known_parties import KnownParties
+from workflows.plans.letter_numbers import keep_letter_number
 from workflows.plans.parties import Parties
 from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.states import Level
@@ -189,6 +190,7 @@ def open_with(
         listeners=(
             check_submission,
             keep_answers,
+            keep_letter_number,
             wind_up_stopped,
             Progress(working_days=working_days, stage_of=stage_of),
             *listeners,

@@ -58,6 +58,18 @@ def test_at_the_cut_off_the_cluster_goes_on_and_names_who_is_missing(story: Stor
     assert missing(story) == ["ลำปาง"]
 
 
+def test_the_cluster_closes_its_intake_early_and_what_comes_then_is_an_addendum(story: Story) -> None:
+    story.open_cycle("NU1", "TH-50", "TH-52")
+    story.do("decide_review", MEETING, "revise", unit="NU1")
+    story.do("cluster_input", INPUT, unit="TH-50")
+
+    story.do("close_gathering", unit="NU1")
+    story.do("cluster_input", INPUT, unit="TH-52")
+
+    assert missing(story) == ["ลำปาง"]
+    assert story.open("NU1") == ["consolidate", "settle_addendum"]
+
+
 def test_a_late_input_becomes_an_addendum_that_neither_restarts_nor_blocks(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")

@@ -300,7 +300,7 @@ def test_an_input_after_the_signature_is_kept_for_the_next_edition(year: Year) -
         (f"governor@{REJECTED}", "หน่วยงานต้องแจ้งว่าจะแก้ไขแผน ขอให้ทบทวนมติ หรือยุติแผน"),
         (f"agency@{REJECTED}-AGRI", "ยุติในรอบนี้ โปรดใช้แผนฉบับเดิมต่อไป"),
         (f"agency@{UNCHANGED}-AGRI", "เหตุผล: เป้าหมายยังเหมาะสม"),
-        (f"agency@{LATE}-AGRI", "จังหวัดเชียงใหม่ประกาศใช้แผนแล้ว"),
+        (f"agency@{LATE}-AGRI", "จังหวัดเชียงใหม่ ประกาศใช้แผนแล้ว"),
     ],
 )
 def test_units_and_offices_are_told_each_result_with_its_reason_and_what_follows(

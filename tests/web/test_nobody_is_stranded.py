@@ -102,11 +102,19 @@ def test_the_inbox_tells_of_work_in_another_position(product: Product) -> None:
     draft = process("beside").start().user_task("sign", groups="cluster_head@NU1", form="f").end()
     product.engine.deploy({"beside.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
     governor = product.browser(product.holder(GOVERNOR).actor.id, GOVERNOR)
-    assert "ท่านมีงานที่รับได้อีก" not in governor.get("/tasks").text
+    assert "ท่านมีงานรออยู่อีก" not in governor.get("/tasks").text
 
     product.engine.start("beside")
 
-    assert "ในตำแหน่งหัวหน้ากลุ่มจังหวัดภาคเหนือตอนบน 1 ท่านมีงานที่รับได้อีก 1 งาน" in governor.get("/tasks").text
+    assert "ในตำแหน่งหัวหน้ากลุ่มจังหวัดภาคเหนือตอนบน 1 ท่านมีงานรออยู่อีก 1 งาน" in governor.get("/tasks").text
+
+    (task,) = product.engine.tasks(element_id="sign")
+    head = product.browser(product.holder(GOVERNOR).actor.id, "cluster_head@NU1")
+    assert head.post(f"/tasks/{task.id}/claim", {}).status_code == 303
+
+    page = governor.get("/tasks?tab=mine").text
+    assert "ท่านมีงานรออยู่อีก 1 งาน" in page
+    assert "ขณะนี้ไม่มีงานรอท่าน" not in page
 
 
 @pytest.mark.parametrize("ends", [True, False])

@@ -17,7 +17,7 @@ from web.accounts.sessions import EndReason, Stage
 from web.accounts.standing import ADMINISTRATOR, needs_second_factor, stamp_of, usual_of
 from web.composition import composition, directory
 from web.identity import Capacity
-from web.sight import count_takeable
+from web.sight import count_work
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
@@ -94,7 +94,7 @@ def second_step_token() -> str | None:
 
 
 def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], wanted: str) -> Capacity | None:
-    """Return the position to begin in: the wanted one, else that of the last time, else where most can be taken."""
+    """Return the position to begin in: the wanted one, else that of the last time, else where most waits."""
     usual = usual_of(capacities)
     if usual is None or len(capacities) == 1:
         return usual
@@ -102,7 +102,7 @@ def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity],
     before = known.get(wanted) or known.get(sessions.last_capacity(uow.session, account.id))
     if before is not None or usual.role == ADMINISTRATOR:
         return before or usual
-    return max(capacities, key=lambda held: count_takeable(uow, account.person_id, held))
+    return max(capacities, key=lambda held: count_work(uow, account.person_id, held))
 
 
 def _end_present(uow: UnitOfWork, reason: EndReason) -> None:

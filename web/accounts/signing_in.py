@@ -7,9 +7,8 @@ import math
 from collections.abc import Sequence
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
-from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
+from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
@@ -21,8 +20,9 @@ from web.accounts.identities import may_use_password
 from web.accounts.names import find_account
 from web.accounts.passwords import hash_password, is_outdated, is_password
 from web.accounts.security_log import note, warn
-from web.accounts.sessions import EndReason, OpenSession, Stage
+from web.accounts.sessions import OpenSession, Stage
 from web.accounts.throttle import Bucket, minutes_of
+from web.accounts.why_ended import WHY, why_here
 from web.composition import Reading, composition, directory, reading, transact
 from web.computing import computing
 from web.people import DemoUnit
@@ -30,17 +30,6 @@ from web.preferences import own_page
 from web.sealing import SealBroken, present_sealer
 
 blueprint = Blueprint("accounts", __name__)
-WHY: dict[EndReason, LazyString] = {
-    EndReason.IDLE: _l("You were signed out because nothing was done for a while. Drafts that were saved are kept."),
-    EndReason.ABSOLUTE: _l("You were signed out because the day's session is over. Drafts that were saved are kept."),
-    EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
-    EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
-    EndReason.FACTOR_CHANGED: _l("The second step of this account was changed. Sign in again."),
-    EndReason.IDENTITY_REMOVED: _l("An office account was taken off this account. Sign in again."),
-    EndReason.BY_OWNER: _l("This session was ended from another device of yours."),
-    EndReason.BY_ADMINISTRATOR: _l("An administrator has ended this session."),
-    EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
-}
 
 
 @blueprint.get("/sign-in")
@@ -293,7 +282,7 @@ def _sign_in_page(problem: str = "", wanted: str = "") -> str:
     return render_template(
         "accounts/sign_in.html",
         problem=problem,
-        why="" if problem else _why_here(),
+        why=WHY.get(reason, "") if not problem and (reason := why_here()) else "",
         login=request.form.get("login", ""),
         wanted=own_page(wanted or request.values.get("next"), ""),
         providers=settings.sign_in_providers,
@@ -302,16 +291,6 @@ def _sign_in_page(problem: str = "", wanted: str = "") -> str:
         demo=demo,
         groups=groups,
     )
-
-
-def _why_here() -> LazyString | str:
-    """Say why somebody who was signed in has to sign in again."""
-    token = entering.present_token()
-    if token is None or current_user.is_authenticated:
-        return ""
-    with reading() as read:
-        reason = sessions.why_ended(read.session, token, now=read.now, settings=composition().settings)
-    return WHY.get(reason, "") if reason is not None else ""
 
 
 def _is_demo() -> bool:

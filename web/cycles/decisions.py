@@ -12,6 +12,7 @@ from web.composition import reading
 from web.cycles.views import blueprint, frame_of, read_board
 from web.sight import sight
 from workflows.plans.cycles import get_cycle
+from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle
 from workflows.plans.states import Body
 
@@ -34,6 +35,11 @@ def decisions(code: str) -> str:
             "cycles/decisions.html",
             **frame_of(read, code),
             meetings=[list(same) for _meeting, same in groupby(found[:PAGE], key=_meeting_of)],
+            circulars={
+                one.decision.id: circular_of(one.decision, circulars_to(read, one.instance_id))
+                for one in found[:PAGE]
+                if one.decision.body == Body.CABINET
+            },
             bodies=list(Body),
             body=body,
             is_first=before is None,

@@ -35,6 +35,7 @@ STANDING_ICONS = {
     Standing.ON_TIME: "hourglass-split",
     Standing.WAITING: "three-dots",
     Standing.DONE: "check-lg",
+    Standing.REJECTED: "x-lg",
 }
 CHIPS = {
     Standing.LATE: "chip-late",
@@ -42,6 +43,7 @@ CHIPS = {
     Standing.ON_TIME: "chip-brand",
     Standing.DONE: "chip-done",
     Standing.WAITING: "",
+    Standing.REJECTED: "",
 }
 
 
@@ -112,7 +114,9 @@ def _say(cell: BoardCell) -> tuple[str, str]:
         CellState.DONE: lambda: (_("Complete"), ""),
         CellState.DONE_LATE: lambda: (
             _("Complete"),
-            ngettext("%(num)d working day late", "%(num)d working days late", days),
+            ngettext("%(num)d working day late", "%(num)d working days late", days)
+            if days
+            else _("after the due date"),
         ),
         CellState.LEFT_OUT: lambda: (_("Skipped"), _("by administrators")),
         CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),

@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from web import labels
 from web.formatting import weekday_date
 from workflows.plans.results import Next
-from workflows.plans.states import DocumentState, InputState, Outcome
+from workflows.plans.states import Body, DocumentState, InputState, Outcome
 from workflows.plans.values import day, number, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
@@ -42,6 +42,8 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
     body, outcome = text(facts, "body"), text(facts, "outcome")
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
+    if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
+        return str(_("The system has recorded the receipt of the letter that %(unit)s does not revise.", unit=unit))
     said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
     said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
     if outcome == Outcome.RECALLED:

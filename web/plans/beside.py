@@ -145,7 +145,7 @@ def inputs_panel(read: Reading, task: Task) -> Panel | None:
     if task.element_id == "settle_addendum":
         sender = text(mapping(task.variables.get("cluster_input")), "unit")
         inputs, kept = tuple(row for row in inputs if row.province == sender), ()
-    first = task.element_id in {"settle_addendum", "consolidate", "decide_review"}
+    first = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
     context = {"inputs": inputs, "kept": kept}
     return Panel("inputs", str(_("Input of the provinces")), "plans/_panel_inputs.html", context, first=first)
 

@@ -11,8 +11,9 @@ from flask_babel import gettext as _
 from web import labels
 from web.formatting import long_date, short_date
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
+from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView
-from workflows.plans.states import Outcome, StepState, Subject
+from workflows.plans.states import InputState, Outcome, StepState, Subject
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,16 +44,22 @@ class Happening:
         return "" if self.weighty or self.outcome or self.comment or self.edition else self.text
 
 
-def history_of(page: PlanPage, calendar: Sequence[DueView], submissions: Sequence[HandedIn]) -> list[Happening]:
+def history_of(
+    page: PlanPage, calendar: Sequence[DueView], submissions: Sequence[HandedIn], circulars: Sequence[Circular]
+) -> list[Happening]:
     """Return what has happened, the latest first."""
-    decided = [*_decisions(page), *_left_out(page)]
+    decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
-    found = [*decided, *_steps(page), *_repairs(page), *_editions(page), *sent, *_moved_dates(calendar)]
+    found = [*decided, *_inputs(page), *_steps(page), *_repairs(page), *_editions(page), *sent, *_moved_dates(calendar)]
     return sorted(found, key=lambda happening: happening.at, reverse=True)
 
 
 def _decisions(page: PlanPage) -> Iterator[Happening]:
     for decision in page.decisions:
+        if decision.is_receipt:
+            text = _("The system has recorded the receipt of the letter that the plan is not revised")
+            yield Happening(at=decision.at, icon="check-lg", text=str(text))
+            continue
         body = labels.label(labels.BODIES, decision.body)
         text = _("%(body)s: whether to revise", body=body) if decision.subject == Subject.REVIEW else body
         if decision.meeting_no or decision.meeting_date:
@@ -75,6 +82,31 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
             left_out=decision.left_out,
             weighty=True,
         )
+
+
+def _circulars(circulars: Iterable[Circular]) -> Iterator[Happening]:
+    for one in circulars:
+        text = _("Cabinet's resolution was made known by circular %(number)s", number=one.number)
+        yield Happening(at=one.at, icon="send", text=str(text), weighty=True)
+
+
+def _inputs(page: PlanPage) -> Iterator[Happening]:
+    """Yield the closing of a cluster's intake, with whom it went without, and each input that came."""
+    if page.inputs_closed_at is not None:
+        came = {row.province for row in page.inputs if row.state == InputState.RECEIVED}
+        came |= {row.province for row in page.inputs if row.received_at and row.received_at < page.inputs_closed_at}
+        without = dict.fromkeys(
+            _("Province %(name)s", name=row.name) for row in page.inputs if row.province not in came
+        )
+        text = _("The intake was closed with the input of all provinces")
+        if without:
+            text = _("The intake was closed without the input of %(names)s", names=", ".join(without))
+        yield Happening(at=page.inputs_closed_at, icon="check-lg", text=str(text), weighty=True)
+    for row in page.inputs:
+        if row.received_at is not None:
+            text = _("The input of the province %(name)s has come", name=row.name)
+            late = f" · {_('after the cut-off date')}" if row.late else ""
+            yield Happening(at=row.received_at, icon="clock" if row.late else "check-lg", text=f"{text}{late}")
 
 
 def _left_out(page: PlanPage) -> Iterator[Happening]:

@@ -15,6 +15,7 @@ from web.plans.uploads import UploadProblem
 from web.task_forms.values import clean_text
 from web.typed_text import whole
 from workflows.plans import commands
+from workflows.plans.answerers import answerers_in
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, PlanNotFound
 from workflows.plans.models import Document, Observation
@@ -37,7 +38,10 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     with reading() as read:
         document = _owned(read, key, observation_id)
         view = build_view(read, current_user, document)
-        known = {str(edition.number) for edition in view.page.editions}
+        remark = read.session.get_one(Observation, observation_id)
+        known = {
+            str(number) for number in answerers_in(read.session, document).of(remark.document_id, remark.raised_on)
+        }
         problems = _problems(closing, known)
         if problems:
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
@@ -96,7 +100,10 @@ def _problems(closing: Closing, known: set[str]) -> list[UploadProblem]:
     problems = []
     if closing.edition not in known:
         problems.append(
-            UploadProblem(f"edition-{closing.observation}", _("Choose the edition in which the remark is answered."))
+            UploadProblem(
+                f"edition-{closing.observation}",
+                _("Choose an edition that was written after the remark and was not sent back."),
+            )
         )
     if not closing.proof:
         problems.append(UploadProblem(f"proof-{closing.observation}", _("Say where and how the remark is answered.")))

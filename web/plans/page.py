@@ -26,11 +26,13 @@ from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import HEADS
 from workflows.organization.geography import areas_or_nation
+from workflows.plans.answerers import answerers_in
 from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafters_of, get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
+from workflows.plans.queries.circulars import circulars_to
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
@@ -85,7 +87,7 @@ class PlanView:
     names: NamesThen
     title_of: Callable[[str], str]
     capacity_of: Callable[[str], str]
-    outlook: Outlook | None  # of the whole plan; None before it begins and after its end
+    outlook: Outlook | None  # of the whole plan; None before it begins, after its end, and where it is not revised
 
     @property
     def open_observations(self) -> list[ObservationView]:
@@ -179,7 +181,9 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         names=people.names_then(session, _people(page)),
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
-        outlook=forecast_plan(
+        outlook=None
+        if page.is_kept
+        else forecast_plan(
             session, document.id, now=read.now, days_off=read_calendar(session, areas_or_nation(document.unit)).days_off
         ),
     )
@@ -200,13 +204,16 @@ def render_page(
     shown = [entry for entry in view.tabs if tab in (ALL, entry.code)]
     codes = {entry.code for entry in shown}
     runs = runs_of(read, document) if "diagram" in codes else []
+    circulars = circulars_to(read, view.page.summary.instance_id)
     return render_template(
         "plans/plan.html",
+        circular=circulars[-1] if circulars else None,
+        answerers=answerers_in(read.session, document) if "observations" in codes else None,
         view=view,
         plan=view.page.summary,
         open_tab=tab,
         shown=shown,
-        happenings=history_of(view.page, view.dates, view.submissions) if "history" in codes else [],
+        happenings=history_of(view.page, view.dates, view.submissions, circulars) if "history" in codes else [],
         most=MOST_HAPPENINGS,
         sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
         runs=runs,

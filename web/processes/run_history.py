@@ -111,7 +111,7 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
         at=entry.at,
         text=f"{text}: {about}" if about else text,
         who=" · ".join(part for part in (_who(entry, known.then), _capacity(read, entry)) if part),
-        outcome=labels.outcome_word(entry.details),
+        outcome=labels.outcome_word(entry.details, step),
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
         hash=entry.hash,

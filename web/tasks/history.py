@@ -19,6 +19,7 @@ from workflows.organization.directory import split_capacity
 from workflows.plans.agendas import UNITED
 from workflows.plans.models import Document
 from workflows.plans.movers import REVIEW
+from workflows.plans.values import mapping, text
 
 ENTRIES: Final = 300
 IN_VIEW: Final = 15  # lines; earlier ones are folded
@@ -75,13 +76,18 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
         if split_capacity(entry.capacity)[0] in positions:
             positions = []  # it stands beside who has acted
         step = names.get(entry.element_id or "", "")
-        about = [of_plans.get(tasks[0], step), _united(read, entry), ", ".join(told_positions(positions, titles))]
+        said, why = _message(entry)
+        about = [
+            said or of_plans.get(tasks[0], step),
+            _united(read, entry),
+            ", ".join(told_positions(positions, titles)),
+        ]
         is_recall = _is_by_a_body(entry)
         act = _("A decision was taken back") if is_recall else labels.history_words(entry.kind, entry.actor)
         who = [known.at(entry.actor, entry.at), capacities[entry.capacity]]
-        outcome = labels.outcome_word(entry.details)
+        outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind == "task_cancelled" or (entry.kind == "instance_repaired" and entry.actor != SYSTEM.id)
-        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or "")
+        comment = str(entry.details.get("reason" if is_recall or has_reason else "comment") or why)
         lines.append(
             HistoryLine(
                 at=entry.at,
@@ -94,6 +100,18 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
             )
         )
     return History(lines, len(entries) > ENTRIES)
+
+
+def _message(entry: HistoryEntry) -> tuple[str, str]:
+    """Return who has said what in a message that came, and why; nothing where it is no result and no input."""
+    values = mapping(entry.details.get("variables")) if entry.kind == "message_received" else {}
+    review, sent = mapping(values.get("review")), mapping(values.get("cluster_input"))
+    if body := text(review, "body"):
+        said = [labels.label(labels.BODIES, body), labels.word_of(body, text(review, "outcome"), "")]
+        if number := text(review, "circular"):
+            said.append(_("made known by circular %(number)s", number=number))
+        return " · ".join(said), text(review, "comment")
+    return (_("The input of the province %(name)s has come", name=text(sent, "name")) if sent else ""), ""
 
 
 def _is_by_a_body(entry: HistoryEntry) -> bool:

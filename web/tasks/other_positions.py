@@ -8,13 +8,13 @@ from dataclasses import dataclass
 from engine import PART_LIMIT
 from web.composition import Reading
 from web.identity import Capacity, SignedIn
-from web.sight import count_takeable
+from web.sight import count_work
 from web.tasks.inbox import at_most
 
 
 @dataclass(frozen=True, slots=True)
 class Elsewhere:
-    """Another position of a person, with how many tasks can be taken there."""
+    """Another position of a person, with how many tasks wait there, taken or not."""
 
     capacity: Capacity
     count: str
@@ -26,7 +26,7 @@ def work_elsewhere(read: Reading, user: SignedIn) -> Sequence[Elsewhere]:
     for capacity in user.capacities:
         if user.capacity is None or capacity.id == user.capacity.id:
             continue
-        count = count_takeable(read, user.person_id, capacity)
+        count = count_work(read, user.person_id, capacity)
         if count:
             found.append(Elsewhere(capacity, at_most(count, PART_LIMIT)))
     return found

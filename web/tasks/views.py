@@ -42,6 +42,7 @@ from web.tasks.enclosures import chosen_edition
 from web.tasks.inbox import Wish, read_inbox
 from web.tasks.kept import UNSENT, told_end
 from web.tasks.other_positions import work_elsewhere
+from web.tasks.owed_inputs import counted_with, owed_inputs
 from web.tasks.page import (
     TaskPageView,
     build_page,
@@ -104,11 +105,13 @@ def inbox() -> str:
             count_days=count_days,
             holders=lambda tasks: holders_of(read, tasks, reader=current_user),
         )
+        owed = [] if found.searched else owed_inputs(read, current_user)
         open_id = request.args.get("task", "")
         page = _pane(read, open_id, found.wish) if open_id else None
         return render_template(
             "tasks/inbox.html",
-            inbox=found,
+            inbox=counted_with(found, owed),
+            owed=owed if found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after) else (),
             tabs=TABS,
             urgency_names=URGENCY_NAMES,
             open_id=open_id if page else "",

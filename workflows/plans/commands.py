@@ -15,8 +15,9 @@ from workflows.files.store import StoredFile
 from workflows.organization.directory import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
 from workflows.plans import bundles, carrying, copies, cycles, decisions, documents, files
+from workflows.plans.answerers import answerers_in
 from workflows.plans.cycles import NewCycle, get_cycle
-from workflows.plans.errors import IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
+from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
 from workflows.plans.reissues import following, moves
@@ -247,12 +248,15 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
     Raises:
         PlanNotFound: There is no such remark or edition.
         ObservationClosed: Somebody has closed it already.
+        EditionCannotAnswer: The edition is not later than the remark, was sent back, or will never be sent.
         ProofRequired: There is no proof.
     """
     observation, document = _held_remark(uow, observation_id, plan_key)
     if observation.state != ObservationState.OPEN:
         raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
     documents.get_edition(uow.session, document, edition)
+    if edition not in answerers_in(uow.session, document).of(observation.document_id, observation.raised_on):
+        raise EditionCannotAnswer
     decisions.close_observation(
         uow.session,
         observation,

@@ -77,6 +77,12 @@ class ObservationNotDue(DomainError):
     code = "observation_not_due"
 
 
+class EditionCannotAnswer(DomainError):
+    """Expected an edition that was written after a remark and not sent back, but it is none; choose a later one."""
+
+    code = "edition_cannot_answer"
+
+
 class InputTooLate(DomainError):
     """Expected an edition at work that a late input can go into, but the cluster has signed its plan."""
 

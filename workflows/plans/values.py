@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from enum import StrEnum
@@ -13,6 +14,9 @@ from workflows.plans.errors import ValueRefused
 from workflows.thai import trimmed
 
 E = TypeVar("E", bound=StrEnum)
+_AROUND = " •-\t"
+_NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")  # of Thai digits too; 1.5 is none
+_BULLET = re.compile(r"•|-\s")
 
 
 def text(values: Mapping[str, object], name: str) -> str:
@@ -76,5 +80,16 @@ def rows(value: object) -> list[Mapping[str, object]]:
 
 
 def lines(value: object) -> list[str]:
-    """Return the lines of a text that say something."""
-    return [line.strip(" •-\t") for line in str(value or "").splitlines() if line.strip(" •-\t")]
+    """Return the points of a text: one a line, but where they have numbers or bullets, each up to the next of these."""
+    said = [line.strip() for line in str(value or "").splitlines() if line.strip(_AROUND)]
+    mark = next((one for line in said for one in (_NUMBER, _BULLET) if one.match(line)), None)
+    points: list[str] = []
+    is_open = False
+    for line in said:
+        begins = mark is not None and mark.match(line) is not None
+        if is_open and not begins:
+            points[-1] += f" {line}"
+        else:
+            points.append(line)
+        is_open |= begins
+    return [point.strip(_AROUND) for point in points]

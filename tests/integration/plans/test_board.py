@@ -113,6 +113,8 @@ def test_a_plan_at_its_end_waits_for_nothing(session: Session, cycle: Cycle, lam
     row = row_of(session, cycle, "TH-52")
 
     assert row.standing is Standing.DONE
+    lampang.state = DocumentState.REJECTED
+    assert row_of(session, cycle, "TH-52").standing is Standing.REJECTED
     assert {cell.state for cell in row.cells} <= {CellState.DONE, CellState.SKIPPED, CellState.NONE}
 
 

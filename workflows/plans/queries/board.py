@@ -17,7 +17,7 @@ from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
-from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
+from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState, Subject
 from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
 
@@ -48,7 +48,8 @@ class Standing(StrEnum):
     DUE_SOON = "due_soon"
     ON_TIME = "on_time"
     WAITING = "waiting"  # nothing of it is open now
-    DONE = "done"
+    DONE = "done"  # a plan is in force: announced, or kept as it was
+    REJECTED = "rejected"
 
 
 ACTIVE: Final = frozenset({CellState.LATE, CellState.DUE_SOON, CellState.ON_TIME})
@@ -82,6 +83,7 @@ class BoardRow:
     worst: int  # working days that it is late with an open step
     standing: Standing
     pending: tuple[Pending, ...] = ()
+    is_kept: bool = False  # its committee has resolved not to revise the plan
 
     @property
     def active(self) -> tuple[BoardCell, ...]:
@@ -146,6 +148,7 @@ class _Finished:
     name: str
     working_days_late: int
     left_out: bool
+    missed: bool  # one was done after its date, if only on the days off that follow it
 
 
 @dataclass(frozen=True, slots=True)
@@ -162,6 +165,7 @@ class _Facts:
     finished: Mapping[tuple[int, str], _Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
     reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
+    kept: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
     counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
 
@@ -180,11 +184,13 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
     documents = session.scalars(select(Document).where(Document.cycle_id == cycle.id, Document.unit.in_(units))).all()
     ids = [document.id for document in documents]
     dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
-    decided = (
-        select(Decision.document_id, Decision.at, Decision.outcome)
-        .where(Decision.document_id.in_(ids), Decision.body == Body.CABINET)
+    whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
+    decided = session.execute(
+        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body)
+        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether))
         .order_by(Decision.id)  # the latest counts
-    )
+    ).all()
+    revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
     clusters = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
     return _Facts(
         session=session,
@@ -196,7 +202,8 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         pending=pending_of(session, documents),
         finished=_finished(session, cycle, ids),
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
-        reviewed={document: (at, outcome) for document, at, outcome in session.execute(decided) if document},
+        reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
+        kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
         clusters={cluster.unit: cluster for cluster in session.scalars(clusters)},
     )
 
@@ -217,6 +224,7 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
             Step.document_id,
             Step.stage,
             func.max(Step.working_days_late).label("late"),
+            func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
             func.max(Step.id).label("last"),
             func.max(missing).label("missing"),
         )
@@ -224,12 +232,12 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
         .group_by(Step.document_id, Step.stage)
         .subquery()
     )
-    done = select(finished.c.document_id, finished.c.stage, finished.c.late, Step.name, finished.c.missing).join(
-        Step, Step.id == finished.c.last
-    )
+    done = select(
+        finished.c.document_id, finished.c.stage, finished.c.late, finished.c.missed, Step.name, finished.c.missing
+    ).join(Step, Step.id == finished.c.last)
     return {
-        (document_id, stage): _Finished(name, late or 0, bool(is_missing))
-        for document_id, stage, late, name, is_missing in session.execute(done)
+        (document_id, stage): _Finished(name, late or 0, bool(is_missing), bool(missed))
+        for document_id, stage, late, missed, name, is_missing in session.execute(done)
     }
 
 
@@ -245,6 +253,8 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
     }
     pending = facts.pending[document.id] if document is not None else ()
     pressing = {one.stage: one for one in reversed(pending)}
+    is_kept = document is not None and document.id in facts.kept and document.submitted_at is None
+    is_kept |= document is not None and document.state == DocumentState.UNCHANGED
     cells = _with_skipped(
         [
             _cell(facts, unit.unit, document, own[column.code], pressing.get(column.code))
@@ -252,7 +262,7 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
             else BoardCell(column.code, CellState.NONE, None, 0, None, "")
             for column in BOARD_STAGES
         ],
-        ended=document is not None and document.state in FINAL_STATES,
+        ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )
     return BoardRow(
         unit=unit.unit,
@@ -266,6 +276,7 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
         worst=max((cell.working_days for cell in cells if cell.state is CellState.LATE), default=0),
         standing=_standing(cells, document),
         pending=tuple(pending),
+        is_kept=is_kept,
     )
 
 
@@ -284,7 +295,9 @@ def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pen
     if done.left_out:
         return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name)
     late = done.working_days_late
-    return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, done.name)
+    return BoardCell(
+        stage.code, CellState.DONE_LATE if late or done.missed else CellState.DONE, due, late, None, done.name
+    )
 
 
 def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
@@ -341,5 +354,6 @@ def _standing(cells: Sequence[BoardCell], document: Document | None) -> Standing
     ):
         if state in states:
             return standing
-    ended = document is not None and document.state in FINAL_STATES
-    return Standing.DONE if ended else Standing.WAITING
+    if document is None or document.state not in FINAL_STATES:
+        return Standing.WAITING
+    return Standing.REJECTED if document.state == DocumentState.REJECTED else Standing.DONE

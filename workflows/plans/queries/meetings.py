@@ -39,6 +39,7 @@ class Listed:
     title: str
     unit: str
     task_id: str
+    instance_id: str | None  # of the plan
 
 
 def last_meeting(session: Session, position: str, plan_keys: Collection[str]) -> Meeting | None:
@@ -65,18 +66,22 @@ def decided_in_cycle(
 ) -> list[Listed]:
     """Return a page of the decisions in a cycle that somebody sees, the last recorded first."""
     wanted: list[ColumnElement[bool]] = [Decision.cycle_id == cycle.id, _COUNTS]
+    wanted.append(or_(Decision.body != Body.CENTRAL_TEAM, Decision.subject != Subject.REVIEW))  # a receipt is none
     wanted.append(or_(Decision.subject == Subject.CRITERIA, sight.of_units()))
     wanted += [Decision.body == body] if body is not None else []
     wanted += [Decision.id < before] if before is not None else []
     found = session.execute(
-        select(Decision, Document.title, Document.unit)
+        select(Decision, Document.title, Document.unit, Document.process_instance_id)
         .outerjoin(Document, Document.id == Decision.document_id)
         .outerjoin(CycleUnit, _OF_UNIT)
         .where(*wanted)
         .order_by(Decision.id.desc())
         .limit(limit)
     )
-    return [Listed(decision_views([one])[0], title or "", unit or "", one.task_id or "") for one, title, unit in found]
+    return [
+        Listed(decision_views([one])[0], title or "", unit or "", one.task_id or "", str(run) if run else None)
+        for one, title, unit, run in found
+    ]
 
 
 def decided_in_tasks(session: Session, task_ids: Collection[str]) -> dict[str, tuple[DecisionView, ...]]:

@@ -39,6 +39,9 @@ class StageState(StrEnum):
     LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
 
 
+_REACHED = frozenset({StageState.DONE, StageState.CURRENT, StageState.LEFT_OUT})
+
+
 @dataclass(frozen=True, slots=True)
 class StepView:
     """A task of the plan: with whom, since when, until when, by whom done, how late in working days."""
@@ -77,6 +80,7 @@ class StageView:
     runs_until: dt.datetime | None = None  # the date of what presses most in it now; `due` is that of the calendar
     came_late: bool = False
     set_by: str = ""  # the body whose date `due` is, since it returned the plan
+    missed: bool = False  # it was done after its date, also where no working day had passed
     may_consult_first: bool = False  # of the next one after a return
 
 
@@ -98,6 +102,7 @@ def path_of(
     *,
     left_out: Sequence[LeftOutView],
     cells: Mapping[str, BoardCell],
+    is_kept: bool = False,
 ) -> tuple[StageView, ...]:
     """Return the stages of a plan in their order; how late each is, its cell of the board says."""
     unit = session.get(CycleUnit, (cycle.id, document.unit))
@@ -131,11 +136,12 @@ def path_of(
                 left_out=standing.left_out,
                 runs_until=cell.due if cell.state in ACTIVE else None,
                 came_late=cell.came_late,
+                missed=cell.state is CellState.DONE_LATE,
             )
         )
     back = last_return(session, document) if document.submitted_at is not None else None
     found = [_with_lateness(_with_set_date(stage, steps, back), steps) for stage in found]
-    return _with_skipped(found, ended=document.state in FINAL_STATES)
+    return _with_skipped(found, ended=is_kept or document.state in FINAL_STATES)
 
 
 def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision | None) -> StageView:
@@ -168,7 +174,7 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
             return replace(by_code[REVIEW], due=None)
     here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
     following = path[here + 1] if here + 1 < len(path) else None
-    if following is not None and following.code in _GONE_AGAIN and following.state is not StageState.UPCOMING:
+    if following is not None and following.code in _GONE_AGAIN and following.state in _REACHED:
         return replace(following, due=None)
     return next((stage for stage in path if stage.state is StageState.UPCOMING), None)
 

@@ -91,8 +91,10 @@ class PlanPage:
     owed: tuple[OwedView, ...]
     inputs: tuple[InputView, ...]
     kept_inputs: tuple[InputView, ...]  # by earlier plans, for this one
+    inputs_closed_at: dt.datetime | None
     sendings: tuple[SendingView, ...]
     returned: ReturnView | None
+    is_kept: bool  # its committee has resolved not to revise it
     submitted_at: dt.datetime | None
     submission_number: str | None
     announced_on: dt.date | None
@@ -134,7 +136,8 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     steps = tuple(step_view(session, step, document.unit, now=now, working_days=working_days) for step in found)
     left_out = left_out_of(session, document)
     row = row_of(session, cycle, unit, now=now, working_days=working_days)
-    stages = path_of(session, cycle, document, steps, left_out=left_out, cells={one.stage: one for one in row.cells})
+    cells = {one.stage: one for one in row.cells}
+    stages = path_of(session, cycle, document, steps, left_out=left_out, cells=cells, is_kept=row.is_kept)
     return PlanPage(
         summary=summary_of(document, cycle, unit, row.plan_state),
         cycle_name=cycle.name,
@@ -153,8 +156,10 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         owed=owed_to(session, document),
         inputs=inputs_to(session, document) if document.level == Level.CLUSTER else (),
         kept_inputs=kept_for(session, document) if document.level == Level.CLUSTER else (),
+        inputs_closed_at=document.inputs_closed_at,
         sendings=sendings_of(session, document),
         returned=returned_to(session, document),
+        is_kept=row.is_kept,
         submitted_at=document.submitted_at,
         submission_number=document.submission_number,
         announced_on=document.announced_on,

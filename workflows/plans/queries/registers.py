@@ -25,7 +25,7 @@ from workflows.plans.models import (
 from workflows.plans.package import asked_in_package, kept_with, missing_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import AGAINST, DocumentState, InputState, Outcome
+from workflows.plans.states import AGAINST, Body, DocumentState, InputState, Outcome, Subject
 from workflows.plans.verdicts import Verdict, verdicts_on
 
 _YEARS_BACK = 10
@@ -90,6 +90,11 @@ class DecisionView:
     def consents(self) -> bool:
         """Tell whether a body has said yes."""
         return self.outcome not in AGAINST
+
+    @property
+    def is_receipt(self) -> bool:
+        """Tell whether it only records that the letter "no revision" has come: nobody has decided anything."""
+        return (self.body, self.subject) == (Body.CENTRAL_TEAM, Subject.REVIEW)
 
     @property
     def stands(self) -> bool:

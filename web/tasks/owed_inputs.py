@@ -1,0 +1,49 @@
+"""What the office of a cluster waits for although it has passed nothing on: the input of its provinces."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import TaskList
+from web.composition import Reading
+from web.identity import SignedIn
+from web.tasks.inbox import Inbox
+from workflows.plans.inputs import missing_of
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import DocumentState
+
+_MOST_PLANS: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class OwedInput:
+    """A province whose input a plan of its cluster waits for."""
+
+    province: str
+    title: str
+    cycle: str
+    unit: str
+
+
+def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
+    """Return what has not come to the cluster for which somebody acts, while it takes input."""
+    if user.capacity is None or user.capacity.role != "cluster_office":
+        return []
+    taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None))
+    plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
+    return [
+        OwedInput(member.name, plan.title, cycle.code, plan.unit)
+        for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *taking)).all()
+        for member in missing_of(read.session, cycle, plan)
+    ]
+
+
+def counted_with(inbox: Inbox, owed: list[OwedInput]) -> Inbox:
+    """Return an inbox that counts these among what waits for others."""
+    waiting = inbox.counts.get(TaskList.WAITING, "")
+    if not owed or not waiting.isdecimal():
+        return inbox
+    return replace(inbox, counts=inbox.counts | {TaskList.WAITING: str(int(waiting) + len(owed))})

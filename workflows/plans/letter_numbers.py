@@ -1,0 +1,16 @@
+"""A finished task is found by the number of the letter or circular that was recorded in it."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.plans.values import text
+
+
+def keep_letter_number(session: Session, event: object, _now: dt.datetime) -> None:
+    """Give the number to the search (a listener of the engine)."""
+    if isinstance(event, engine.events.TaskCompleted) and (number := text(event.variables, "document_number")):
+        engine.find_task_by(session, event.task_id, number)
