@@ -71,7 +71,6 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
     bodies.do("correct", {"edition": bodies.upload("TH-52"), "substance_changed": False}, unit="TH-52")
     bodies.do("sign_submission", LETTER, "sign", unit="TH-52")
     bodies.do("screen", {}, "approve", plan="TH-52")
-    bodies.body("regional_review", "approve")
     bodies.body("policy_resolution", "approve")
     bodies.body("cabinet_resolution", "approve_with_observations", TH_52={"observations": "๑. เพิ่ม\nค่าฐาน\n๒. ลดงบ"})
     circular = bodies.do("circulate", LETTER | {"document_number": "นร 1112/ว 4471"})
