@@ -6,9 +6,8 @@ import datetime as dt
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
+from flask_babel import ngettext
 
 from web import labels
 from web.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
@@ -23,16 +22,6 @@ DaysBetween = Callable[[dt.datetime, dt.datetime], int]
 
 TitleOf = Callable[[str], str]
 """A candidate group in words."""
-
-_OWED: Mapping[str, LazyString] = {
-    "central_screening": _l("screening"),
-    "regional_review": _l("review of the region"),
-    "policy_committee": _l("resolution of ก.น.บ."),
-    "cabinet": _l("resolution of cabinet"),
-    "notification": _l("circular of the resolution"),
-    INTAKE: _l("input of the provinces"),
-}
-"""What a plan waits for by tasks that are not its own, by the step of the calendar."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +68,7 @@ def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
 
 def name_of(pending: Pending) -> str:
     """Return what is waited for in words."""
-    return pending.name or str(_OWED[pending.step])
+    return pending.name or str(labels.OWED_STEPS[pending.step])
 
 
 def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
