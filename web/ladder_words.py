@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from web.texts import language
 from workflows.clocks.ladder import POSITION, ROLE, Act, Audience, Deed, Rung, Until
+from workflows.organization.lanes import present_name
 from workflows.organization.role_names import SHIPPED, RoleNames, role_names
 
 AUDIENCES: Final[dict[str, LazyString]] = {
@@ -80,6 +81,11 @@ def present_names() -> RoleNames:
     """Return what the roles are called; as shipped where nobody is signed in."""
     names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
     return names
+
+
+def lane_words(name: str) -> str:
+    """Return what a lane is called, now that its role may have another name."""
+    return present_name(name, present_names())
 
 
 def role_words(code: str) -> str:

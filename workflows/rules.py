@@ -43,6 +43,16 @@ NOBODY_MAY_TAKE_IT: Final = Rule(
     "Expected a role or a person for this task, but it has none.",
     "Choose who may take it.",
 )
+ANSWER_WITHOUT_ROLE: Final = Rule(
+    "answer_without_role",
+    "Expected a role for each answer by which this task is given, but answer number {row} has none.",
+    "Choose who takes it after that answer.",
+)
+OTHER_ANSWER_WITHOUT_ROLE: Final = Rule(
+    "other_answer_without_role",
+    "Expected a role in the row “For any other answer, or none”, but it has none.",
+    "Choose one there too, so that the task reaches somebody where the question was left unanswered.",
+)
 TASK_WITHOUT_FORM: Final = Rule(
     "task_without_form",
     "Expected a form for this task, but it has none.",
@@ -97,6 +107,8 @@ DOMAIN_RULES: Final = {
         ROLE_NOT_THERE,
         OUTCOMES_ALIKE,
         NOBODY_MAY_TAKE_IT,
+        ANSWER_WITHOUT_ROLE,
+        OTHER_ANSWER_WITHOUT_ROLE,
         TASK_WITHOUT_FORM,
         STEP_OF_NOBODY,
         FORM_SHAPE,
@@ -131,7 +143,7 @@ FIELD_TYPES = frozenset(
 MAX_FORM_DEPTH = 8
 OWN_WORK: Final = "external."
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
-_NOBODY = re.compile(r" (then null else|else null$)")
+_ANSWER = re.compile(r" then (null else)?")
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
@@ -157,8 +169,9 @@ class KnownRoles:
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=role) for role in sorted(unknown)]
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
             settings = element.user_task
-            if settings is not None and _names_nobody(settings.candidate_groups) and settings.assignee is None:
-                problems.append(_problem(definitions, element, NOBODY_MAY_TAKE_IT))
+            if settings is not None and settings.assignee is None:
+                nobody = _for_nobody(settings.candidate_groups)
+                problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
         return problems
 
 
@@ -317,9 +330,16 @@ def _without_unit(element: Element) -> list[str]:
     return [name for name in names if name and not name.partition("@")[2]]
 
 
-def _names_nobody(groups: Expression | None) -> bool:
-    """Tell whether a task has no role, or none for one of the answers by which it is chosen."""
-    return groups is None or _NOBODY.search(_feel(groups)) is not None
+def _for_nobody(groups: Expression | None) -> Iterator[tuple[Rule, dict[str, str]]]:
+    """Yield that a task has no role, or each answer by which it is chosen that has none."""
+    if groups is None:
+        yield NOBODY_MAY_TAKE_IT, {}
+        return
+    for row, is_empty in enumerate(_ANSWER.findall(_feel(groups)), 1):
+        if is_empty:
+            yield ANSWER_WITHOUT_ROLE, {"row": str(row)}
+    if _feel(groups).rstrip().endswith(" else null"):
+        yield OTHER_ANSWER_WITHOUT_ROLE, {}
 
 
 def _feel(expression: Expression) -> str:

@@ -15,7 +15,7 @@ from tests.support.every_shape import every_shape
 from tests.support.web import DECIDE_FORM, GOVERNOR, Office
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
-NOT_OURS = {"Powered by bpmn.io", "Ctrl+Z", "Ctrl+Y"}  # the mark has to stay as it is
+NOT_OURS = {"Powered by bpmn.io", "Ctrl+Z", "Ctrl+Y", "Ctrl+F"}  # the mark has to stay as it is
 NOT_RUN = {
     "not_executed", "event_position", "multiple_event", "sub_process_start", "event_sub_process_start",
     "error_non_interrupting", "cancel_outside", "instantiate", "parallel_event_gateway", "data_association",

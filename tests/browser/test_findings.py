@@ -12,7 +12,7 @@ from engine.validation import Known, validate
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.broken_rules import E, S
 from tests.support.browser import edit_new_draft, look
-from tests.support.healing import ANSWERS, BESIDE, UNTRIED, examples
+from tests.support.healing import ANSWERS, BESIDE, OTHER_FILES, UNTRIED, examples
 from tests.support.web import Office
 from web.processes.gate_texts import told_all
 from web.processes.remedies import REMEDIES, with_remedies
@@ -24,6 +24,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(
     processes=frozenset({"known", "plan", *ORDER}), decisions=frozenset({"known"}), messages=messages() | {"own"}
 )
+NOT_IN_THE_EDITOR = {"files", "none", "law"}  # the change of a law is named in test_what_approval_asks.py
 # Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.
 PRESS = """async ([xml, problem, answers]) => {
   const { modeler, mend } = window.saanphaenEditor;
@@ -57,8 +58,9 @@ PRESS = """async ([xml, problem, answers]) => {
 }"""
 
 
-def _check(office: Office, data: bytes, *, of_domain: bool) -> list[Problem]:
-    result = validate({"a.bpmn": data, **BESIDE}, known=KNOWN, rules=rules() if of_domain else ())
+def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
+    of_domain, files = rule in DOMAIN_RULES, {**OTHER_FILES.get(rule, {}), "a.bpmn": data, **BESIDE}
+    result = validate(files, known=KNOWN, rules=rules() if of_domain else ())
     if not of_domain:
         return list(result.problems)
     with office.engine.reading() as read:
@@ -76,12 +78,12 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
 
     wrong, tried = [], set()
     for rule, element_id, data in examples():
-        before = _check(office, data, of_domain=rule in DOMAIN_RULES)
+        before = _check(office, data, rule)
         problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
         with office.app.test_request_context():
             told: Any = with_remedies(told_all([problem]))[0]
         for button in filter(None, (told["button"], told["other"])):
-            if button["act"] == "files" or b"BPMNShape" not in data:
+            if button["act"] in NOT_IN_THE_EDITOR or b"BPMNShape" not in data:
                 continue  # where nothing is drawn the editor cannot be opened
             tried.add(rule)
             answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
@@ -91,9 +93,9 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
                 wrong.append(f"{rule} {element_id} {button['act']}: {str(error)[:420]!r}")
                 continue
             others = {(one.rule, one.element_id) for one in before} - {(rule, element_id)}
-            after = _check(office, mended.encode(), of_domain=rule in DOMAIN_RULES)
+            after = _check(office, mended.encode(), rule)
             if left := {(one.rule, one.element_id) for one in after} - others:
                 wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
 
     assert not wrong, "\n".join(wrong)
-    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act != "files"} == UNTRIED
+    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == UNTRIED

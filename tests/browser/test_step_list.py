@@ -118,7 +118,8 @@ def test_the_list_stands_beside_the_diagram_follows_it_and_leads_to_each_step(
     assert violations(desk) == []
     steps.nth(1).get_by_role("link").press("Enter")
 
-    expect(desk.get_by_role("heading", level=1)).to_have_text("2. ร่างแผนฉบับแรก")
+    expect(desk.locator('.selected[data-element-id="draft"]')).to_be_in_viewport()
+    expect(desk.locator("[data-panel]").get_by_label("ชื่อ", exact=True)).to_have_value("ร่างแผนฉบับแรก")
 
 
 def test_the_text_for_another_legal_basis_comes_and_goes_with_that_choice(

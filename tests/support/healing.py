@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
+from html import escape
 from typing import Any
 
 from engine import with_layout
-from tests.support.bpmn_xml import bpmn_file, flow, line
+from tests.support.bpmn_xml import FOR_CAMUNDA_8, bpmn_file, flow, line
 from tests.support.broken_rules import (
     CASES,
     OTHER,
@@ -17,6 +18,7 @@ from tests.support.broken_rules import (
     boundary,
     catch,
     links,
+    message,
     mid,
     node,
     settings,
@@ -50,12 +52,14 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
     ("outcomes_alike", "x", settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', '"g"'))),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
+    ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
+    ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
     ("task_without_form", "x", settings("userTask", _for("governor@TH-52"))),
     ("step_of_nobody", "x", node("task")),
     ("unknown_handler", "x", settings("serviceTask", '<zeebe:taskDefinition type="other"/>')),
     ("unknown_due_step", "x", settings("userTask", WHOLE + '<zeebe:taskSchedule dueDate="cycle:other"/>')),
     ("buddhist_year", "x", catch(timer("timeDate", "2570-01-01T00:00:00+07:00"))),
-]
+]  # fmt: skip
 X = '<bpmn:task id="x"/>'
 THROWS = (
     '<bpmn:subProcess id="y"><bpmn:startEvent id="ys"/><bpmn:endEvent id="x"><bpmn:errorEventDefinition errorRef="{}"/></bpmn:endEvent>'
@@ -66,10 +70,25 @@ CAUGHT = boundary("<bpmn:errorEventDefinition/>", "b", host="y") + line("b", "e"
 LANES = '<bpmn:laneSet id="ls"><bpmn:lane id="l1"><bpmn:flowNodeRef>x</bpmn:flowNodeRef></bpmn:lane><bpmn:lane id="l2"><bpmn:flowNodeRef>{}</bpmn:flowNodeRef></bpmn:lane></bpmn:laneSet>'
 POOLS = '<bpmn:collaboration id="c"><bpmn:participant id="one" processRef="p"/><bpmn:participant id="two" processRef="q"/>{}</bpmn:collaboration><bpmn:process id="q" isExecutable="true">{}</bpmn:process><bpmn:process'
 SECOND = '<bpmn:startEvent id="qs"/><bpmn:endEvent id="qe"/>' + line("qs", "qe")
+BY_TWO = (
+    f'<bpmn:startEvent id="s">{message("A")}</bpmn:startEvent><bpmn:startEvent id="x">{message("B")}</bpmn:startEvent>'
+)
+RETRIEVED = '<bpmn:correlationPropertyRetrievalExpression messageRef="{}"><bpmn:messagePath>number</bpmn:messagePath></bpmn:correlationPropertyRetrievalExpression>'
+ONE_KEY = (
+    f'<bpmn:message id="A" name="a"/><bpmn:message id="B" name="b"/><bpmn:correlationProperty id="n">{RETRIEVED.format("A")}{RETRIEVED.format("B")}</bpmn:correlationProperty>'
+    '<bpmn:collaboration id="c"><bpmn:participant id="one" processRef="p"/><bpmn:correlationKey id="k" name="k"><bpmn:correlationPropertyRef>n</bpmn:correlationPropertyRef></bpmn:correlationKey></bpmn:collaboration>'
+)
 
 
 def _pools(between: str = "", second: str = SECOND) -> bytes:
     return mid(X).replace(b"<bpmn:process", POOLS.format(between, second).encode(), 1)
+
+
+def _plain(data: bytes) -> bytes:
+    """The same file as a tool writes it that knows nothing of Camunda 8."""
+    for part in (FOR_CAMUNDA_8, ROOTS, 'xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"'):
+        data = data.replace(part.encode(), b"")
+    return data
 
 
 INSTEAD: list[tuple[str, str | None, bytes]] = [
@@ -100,18 +119,20 @@ MORE: list[tuple[str, str | None, bytes]] = [
     ("message_flow_end", "mf", _pools('<bpmn:messageFlow id="mf" sourceRef="qs" targetRef="x"/>')),
     ("flow_between_pools", "qs_x", _pools(second=SECOND + line("qs", "x"))),
     ("default_with_condition", "x_b", bpmn_file(XOR.replace("Gateway ", 'Gateway default="x_b" ') + flow("x", "a", "=c") + flow("x", "b", "=d") + line("a", "e") + line("b", "e"))),
+    ("duplicate_process", "twice", bpmn_file(S + E + line("s", "e"), process_id="twice")),
+    ("duplicate_process", "twice", _pools().replace(b'"q"', b'"twice"')),
+    ("assumed_condition", "x_a", _plain(bpmn_file(XOR + flow("x", "a") + flow("x", "b", "=d") + line("a", "e") + line("b", "e")))),
+    ("assumed_executable", "p", _plain(mid('<bpmn:userTask id="x" f:assignee="a"/>', head='xmlns:f="http://flowable.org/bpmn"')).replace(b' isExecutable="true"', b"")),
+    ("named_by_id", "x", _plain(node("serviceTask"))),
+    ("starts_of_one_run", "x", bpmn_file(BY_TWO + E + line("s", "e") + line("x", "e"), roots=ONE_KEY)),
 ]  # fmt: skip
-UNTRIED = {
-    "duplicate_id", "missing_id", "duplicate_process", "too_many_problems", "too_many_warnings",  # of whole files
-    "assumed_condition", "assumed_executable", "named_by_id", "starts_of_one_run", "start_event_value",  # the same buttons as others
-    "result_gone",  # needs a version in force; the same button as feel_syntax
-    "required_step_gone", "required_step_avoided",  # tests/browser/test_what_approval_asks.py
-}  # fmt: skip
-"""Rules with a button of which there is no example here."""
+OTHER_FILES = {"duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"), process_id="twice")}}
+"""By rule: what else the bundle holds."""
+UNTRIED = {"result_gone"}  # needs a version in force; the same button as feel_syntax
 SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
-    **dict.fromkeys(("case_missing", "default_missing", "condition_missing"), ("default",)),
+    **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
     "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import closing
 
 import pytest
 
@@ -10,6 +11,7 @@ from engine import SYSTEM, DiagramSteps, DraftState, validate
 from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
+from web.processes.gate_texts import told_all
 from web.processes.lanes import lanes_of
 from web.processes.result_roles import read_by_result, write_by_result
 from workflows.definitions import bundle
@@ -50,13 +52,35 @@ def test_a_role_from_a_result_is_picked_in_the_list_and_the_task_goes_by_the_ans
         assert list(office.engine.tasks(instance_id=run.id)[0].candidate_groups) == [group]
 
 
-@pytest.mark.parametrize("text", ['=if a.b = "x" then null else "nesdc@TH"', '=if a = true then "nesdc@TH" else null'])
-def test_an_answer_without_a_role_is_read_as_written_and_refused_by_the_check(text: str) -> None:
+@pytest.mark.parametrize(
+    ("text", "row"),
+    [
+        ('=if a.b = "x" then "nesdc@TH" else if a.b = "y" then null else "nesdc@TH"', "ข้อที่ 2"),
+        ('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null', "“กรณีอื่น หรือไม่มีคำตอบ”"),
+    ],
+)
+def test_an_answer_without_a_role_is_read_as_written_and_named_by_the_check(
+    office: Office, text: str, row: str
+) -> None:
     chosen = read_by_result(text)
 
     assert chosen is not None
     assert write_by_result(chosen) == text
-    assert "nobody_may_take_it" in {one.rule for one in validate(_two_steps(text), rules=rules()).problems}
+    with office.app.test_request_context():
+        (told,) = told_all(validate(_two_steps(text), rules=rules()).errors)
+    assert row in told.message
+
+
+def test_who_approves_alone_is_not_told_of_another_administrator(sqlite_url: str) -> None:
+    with closing(Office(sqlite_url, single_administrator=True)) as office:
+        alone = office.browser("admin")
+        _key, draft = _draft(office, _two_steps())
+        pages = [alone.get(draft).text, alone.get(f"{draft}/edit").text]
+        alone.post(f"{draft}/propose", {"revision": 1, "v:note": "ใหม่"})
+        pages += [alone.get(draft).text, alone.get("/processes/drafts").text]
+
+    assert ["ผู้ดูแลระบบอีกคน" in page for page in pages] == [False] * 4
+    assert ["รออนุมัติ" in page for page in pages[2:]] == [True, True]
 
 
 @pytest.mark.usefixtures("english")
@@ -95,6 +119,7 @@ def test_a_renamed_role_is_called_so_at_positions_tasks_and_lanes(drafting: Prod
     assert (taken.status_code, done.status_code, late.status_code) == (422, 303, 409)
     assert "กองแผนงาน จังหวัดลำปาง" in planner.get(f"/tasks/{task.id}").text
     assert 'name="กองแผนงาน"' in planner.get(f"/tasks/{task.id}/diagram.bpmn").text
+    assert "· กองแผนงาน</span>" in admin.get(f"/processes/{task.definition_id}").text
     assert "กองแผนงาน" in admin.get("/substitutes").text
     assert drafting.holder(group).name in admin.get("/users?q=กองแผนงาน").text
     with drafting.engine.reading() as read:

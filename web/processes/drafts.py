@@ -46,7 +46,7 @@ from web.processes.presence import editors_of
 from web.processes.proposal_form import proposal_form, said_in
 from web.processes.scenario_words import ScenarioLine, scenario_lines
 from web.processes.scenarios import ScenariosChanged, require_scenarios
-from web.processes.second_people import SecondPeople, second_people
+from web.processes.second_people import SecondPeople, approves_alone, second_people
 from web.processes.told_decisions import told_decisions
 from web.processes.uploads import read_upload
 from web.task_forms import BoundForm
@@ -60,7 +60,9 @@ _WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
 _ORDER: Final = (*_WAITING, DraftState.DEPLOYED, DraftState.DISCARDED)
 STATES: Final[dict[DraftState, LazyString]] = {
     DraftState.EDITING: _l("is being edited"),
-    DraftState.PROPOSED: _l("waits for a second person"),
+    DraftState.PROPOSED: LazyString(
+        lambda: _("waits for approval") if approves_alone() else _("waits for a second person")
+    ),
     DraftState.APPROVED: _l("approved, waits for its day"),
     DraftState.DEPLOYED: _l("in force"),
     DraftState.DISCARDED: _l("laid aside"),

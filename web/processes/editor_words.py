@@ -31,7 +31,10 @@ OURS: Final = (
     "There is no such day. Until it is mended the earlier one holds.",
     "nothing to mend", "Not given", "Another one (write it yourself)", "Write it here",
     "No step has this name", "From a result", "If it is “{answer}”", "For any other answer, or none",
-    "Whose lane it is", "Let {role} do it", "See it in the diagram",
+    "When it starts", "Once, on a day", "Every day", "Every week", "Every month", "Every year", "Day",
+    "Day of the week", "The last day of the month", "At what time",
+    "What starts by itself belongs to no unit: choose the unit at each task.",
+    "Add a lane", "Whose lane it is", "Let {role} do it", "See it in the diagram",
     "“{step}” stands in the lane “{lane}” now. Shall {role} do it?",
 )  # fmt: skip
 """Of our own panel (web/frontend/src/modeler)."""

@@ -14,8 +14,11 @@ from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.approving import approve_draft
 from web.composition import composition, reading, transact
 from web.processes.scenarios import ScenariosChanged, require_scenarios
+from web.processes.second_people import approves_alone
 
-PROPOSED: Final = _l("Proposed. A second person looks at it now; until then nobody can change it.")
+_FOR_ANOTHER: Final = _l("Proposed. A second person looks at it now; until then nobody can change it.")
+_FOR_ONESELF: Final = _l("Proposed. Look it over, and approve it yourself at the end of this page.")
+PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
 APPROVED: Final = _l("Approved. Running plans stay on their version; new ones use this one from its day on.")
 _ANSWERS: Final[dict[DraftState, LazyString]] = {
     DraftState.PROPOSED: PROPOSED,

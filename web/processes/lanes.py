@@ -9,10 +9,13 @@ from typing import TypedDict
 from flask_babel import gettext as _
 
 from engine import Element, Process
-from web.ladder_words import present_names, role_words
+from web.ladder_words import lane_words, present_names, role_words
+from web.processes.blueprint import blueprint
 from web.processes.written import read_who, usual_unit, write_who
 from workflows.organization.lanes import role_named
 from workflows.organization.roles import ROLES
+
+blueprint.add_app_template_global(lane_words)
 
 
 class Owner(TypedDict):
@@ -76,5 +79,5 @@ def _owner(lane: str, doers: list[tuple[str, str]]) -> Owner | None:
 
 
 def _told(element: Element, lane: str, role: str) -> str:
-    facts = {"step": element.name or _("Task"), "lane": lane, "role": role_words(role)}
+    facts = {"step": element.name or _("Task"), "lane": lane_words(lane), "role": role_words(role)}
     return str(_("“%(step)s” stands in the lane “%(lane)s”, but is done by %(role)s.", **facts))

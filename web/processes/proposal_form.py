@@ -59,7 +59,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
         "type": "textarea",
         "key": "grounds",
         "label": _("The change of the law that allows this"),
-        "description": _("Name the law or order, its section, and from when it holds. The second person confirms it."),
+        "description": _("Name the law or order, its section, and from when it holds. Whoever approves confirms it."),
         "validate": {"required": True, "maxLength": 1000},
     }
     components = [
@@ -68,7 +68,7 @@ def _schema(_locale: str, *, grounds: bool) -> FormSchema:
             "type": "textarea",
             "key": "note",
             "label": _("What changes, and why"),
-            "description": _("The second person reads it first, and it stays with the version for good."),
+            "description": _("Whoever approves reads it first, and it stays with the version for good."),
             "validate": {"required": True, "maxLength": 1000},
         },
         {

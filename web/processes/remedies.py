@@ -24,6 +24,7 @@ class Act(StrEnum):
     MEND = "mend"  # does what is named
     FILES = "files"  # leads to the files of the draft
     LAW = "law"  # leads to the proposal, where a change of the law is named
+    NONE = "none"  # no button: it goes when the other findings go
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,6 +57,7 @@ _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
 _SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
+_BY_ROW: Final = Remedy(Act.FIELD, part="row")
 
 
 def _draw(name: str, *then: str, at: str = "") -> Remedy:
@@ -80,12 +82,12 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
         ),
         _FILES,
     ),
-    "too_many_problems": _mend("first"),
-    "too_many_warnings": _mend("first"),
+    "too_many_problems": Remedy(Act.NONE),
+    "too_many_warnings": Remedy(Act.NONE),
     "name_too_long": _field("name"),
-    "duplicate_id": _mend("id"),
+    "duplicate_id": _FILES,  # the editor reads only one of the two
     "duplicate_process": _mend("id"),
-    "missing_id": _mend("ids"),
+    "missing_id": _FILES,  # what has no id is not drawn
     "bad_attribute": Remedy(Act.CLEAN, part="attribute"),
     "dangling_reference": Remedy(Act.CLEAN, part="attribute"),
     "empty_reference": Remedy(Act.CLEAN, part="attribute"),
@@ -183,7 +185,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "found_by_name": _KEY,
     "start_key_unused": _KEY,
     "start_name_not_literal": _draw("literal", "message-name", "signalName"),
-    "start_event_value": _field("message-name", "message", "signalName", "timerEventDefinitionValue", "wait-kind"),
+    "start_event_value": _FILES,  # found when a version is put in force, where no editor is open
     "starts_of_one_run": _draw("twin"),
     "duplicate_start": _draw("twin"),
     "duplicate_handler": _draw("twin"),
@@ -241,6 +243,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "result_gone": _BY_PLACE,
     "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),
+    "answer_without_role": _BY_ROW,
+    "other_answer_without_role": _field("role-else", "role"),
     "unknown_handler": _field("work-type"),
     "unknown_due_step": _field("due-step", "due-kind"),
     "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
@@ -301,6 +305,8 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
         if mapping := _MAPPING.fullmatch(place):
             kind, target = mapping.groups()
             act, of = Act.MAPPING, (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
+    elif found is _BY_ROW:
+        of = (f"role-{facts.get('row')}", "role")
     elif found.part:
         of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
     if problem.file.endswith((".dmn", ".form")):

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 from engine import DraftState, Process
 from web.access import requires_role
 from web.composition import Reading, directory, reading, transact
-from web.ladder_words import present_names, role_words
+from web.ladder_words import lane_words, present_names, role_words
 from web.page_forms import add_error, page_form, reason_field, schema, text_field
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.choices import MOST_CHOICES
@@ -140,7 +140,7 @@ def _parts(process: Process, code: str) -> Iterator[str]:
     """Yield the lanes that are called by a role, and the steps that it does or that hand it on to another process."""
     for lane in dict.fromkeys(element.lane for element in process.elements.values() if element.lane):
         if role_named(lane, present_names()) == code:
-            yield _("the lane “%(name)s”", name=lane)
+            yield _("the lane “%(name)s”", name=lane_words(lane))
     for element in process.elements.values():
         groups = element.user_task.candidate_groups if element.user_task is not None else None
         said = [one.text for one in (groups, *(mapping.source for mapping in element.inputs)) if one is not None]

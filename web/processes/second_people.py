@@ -24,9 +24,15 @@ class SecondPeople:
     unit: str = NATION  # in which administrators are appointed
 
 
+@blueprint.app_template_global()
+def approves_alone() -> bool:
+    """Tell whether who changes a process approves it too, so that no page speaks of a second person."""
+    return composition().settings.single_administrator
+
+
 def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | None:
     """Return who may approve a draft, or what the signed-in person is about to propose; None where one does alone."""
-    if composition().settings.single_administrator:
+    if approves_alone():
         return None
     authors = set(read.drafts.authors(draft.id) if draft is not None else ())
     if draft is None or draft.state is DraftState.EDITING:

@@ -14,6 +14,14 @@ def role_named(name: str, names: RoleNames) -> str:
     return _meant(name, present, whole=True) or _meant(name, names.former, whole=True) or _in_short(name, names)
 
 
+def present_name(lane: str, names: RoleNames) -> str:
+    """Return the name of a lane; that of a renamed role as the role is called now."""
+    role = role_named(lane, names) if names.former else ""
+    if not role or _meant(lane, {role: _present(names)[role]}, whole=False):
+        return lane
+    return names.roles[role].name_en if lane.isascii() else names.roles[role].name_th
+
+
 def with_present_names(diagram: bytes, names: RoleNames) -> bytes:
     """Return a diagram in which the lanes of renamed roles are called as those are now."""
     if not names.former:
@@ -22,11 +30,7 @@ def with_present_names(diagram: bytes, names: RoleNames) -> bytes:
         steps = DiagramSteps(diagram)
     except DeploymentRejected:
         return diagram
-    outdated = {
-        lane: names.roles[role].name_en if name.isascii() else names.roles[role].name_th
-        for lane, name in steps.lanes().items()
-        if (role := role_named(name, names)) and not _meant(name, {role: _present(names)[role]}, whole=False)
-    }
+    outdated = {lane: now for lane, name in steps.lanes().items() if (now := present_name(name, names)) != name}
     for lane, name in outdated.items():
         steps.rename(lane, name)
     return steps.written() if outdated else diagram

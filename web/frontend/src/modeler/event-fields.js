@@ -2,18 +2,26 @@
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { daysField } from "./number-field.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
+import { startFields, startOf } from "./start-fields.js";
 import { readWait, writeWait } from "./waits.js";
 
 const WAITS = { days: "Some days", period: "A statutory period, which does not end on a day off", due: "Until the task is due", other: "By an expression" };
 const definitionOf = (element, type) => getBusinessObject(element).get("eventDefinitions")?.find((definition) => is(definition, type));
 
-/** Tell how a timer says its time: days, period, due or other; undefined where the element is none. */
+const TIMES = ["timeDate", "timeDuration", "timeCycle"];
+
+/** Tell whether an event starts a process, not a part of one that is running. */
+export const startsProcess = (element) => is(element, "bpmn:StartEvent") && !getBusinessObject(element).$parent?.get("triggeredByEvent");
+
+/** Tell how a timer says its time: days, period, due, a kind of start, or other; undefined where the element is none. */
 export function waitKind(element) {
   const timer = definitionOf(element, "bpmn:TimerEventDefinition");
   if (!timer) return undefined;
   if (getBusinessObject(element).get("saanphaen:at") === "due") return "due";
+  const otherwise = TIMES.some((name) => timer.get(name)) ? "other" : ""; // also while it is empty: its field stays
+  if (startsProcess(element)) return startOf(timer)?.kind ?? otherwise;
   const wait = readWait(timeOf(timer));
-  if (!wait) return timer.get("timeCycle") || timeOf(timer) ? "other" : "";
+  if (!wait) return otherwise;
   return wait.whole ? "period" : "days";
 }
 
@@ -21,11 +29,12 @@ const timeOf = (timer) => (timer.get("timeDuration") ?? timer.get("timeDate"))?.
 
 export function waitFields(element, translate) {
   const timer = definitionOf(element, "bpmn:TimerEventDefinition");
-  const write = ({ modeling, bpmnFactory }, target, text) => {
-    const body = bpmnFactory.create("bpmn:FormalExpression", { body: text });
-    const duration = !text.startsWith("=add working days");
-    modeling.updateModdleProperties(target, timer, { timeCycle: undefined, timeDate: duration ? undefined : body, timeDuration: duration ? body : undefined });
+  const say = ({ modeling, bpmnFactory }, target, property, body) => {
+    const none = Object.fromEntries(TIMES.map((name) => [name, undefined]));
+    modeling.updateModdleProperties(target, timer, { ...none, [property]: bpmnFactory.create("bpmn:FormalExpression", { body }) });
   };
+  if (startsProcess(element)) return startFields(timer, waitKind(element), say, translate);
+  const write = (services, target, text) => say(services, target, text.startsWith("=add working days") ? "timeDate" : "timeDuration", text);
   const atTask = is(element, "bpmn:BoundaryEvent") && is(element.host, "bpmn:UserTask");
   const { due, ...others } = WAITS;
   const kind = waitKind(element);

@@ -20,7 +20,7 @@ export function startFindings({ modeler, place, mend, files }) {
     remedy.textContent = problem.remedy;
     text.append(message, remedy);
     item.append(text);
-    if (mend) item.append(...[problem.button, isHere && problem.other].filter(Boolean).map((one) => button({ ...problem, button: one }, isHere)));
+    if (mend) item.append(...[problem.button, isHere && problem.other].filter((one) => one && one.act !== "none").map((one) => button({ ...problem, button: one }, isHere)));
     return item;
   }
 

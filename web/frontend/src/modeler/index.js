@@ -8,6 +8,7 @@ import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
 import { startFindings } from "./findings.js";
+import { laneDrawingModule } from "./lane-drawing.js";
 import { startLanes } from "./lanes.js";
 import { mender } from "./mending.js";
 import { paletteModule } from "./palette.js";
@@ -40,6 +41,7 @@ async function start() {
       thaiKeys,
       paletteModule,
       betweenModule,
+      laneDrawingModule,
       panelModule(settings),
       wordsModule(settings.words),
     ],
@@ -74,6 +76,11 @@ async function start() {
     ({ saved } = saving);
     startPieces(modeler, place, settings.pieces, bring);
     mend = mender(modeler, again);
+    modeler.on("lanes.added", ({ lane }) => {
+      mend({ button: { act: "field", at: lane.id, of: ["lane-role"] } });
+      openView(modeler);
+      if (modeler.get("canvas").viewbox().inner.height > modeler.get("canvas").viewbox().height) modeler.get("canvas").scrollToElement(lane);
+    });
   }
   const show = startFindings({ modeler, place, mend, files });
   show(settings.problems, settings.file);

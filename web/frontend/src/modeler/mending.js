@@ -4,7 +4,7 @@ import { extensionOf, writeExtension } from "./extensions.js";
 import { redrawer } from "./redrawing.js";
 
 const TURNS = 25;
-const ASKING = ["field", "mapping", "change", "again", "first", "otherwise", "calls"]; // change nothing themselves
+const ASKING = ["field", "mapping", "change", "again", "otherwise", "calls"]; // change nothing themselves
 const soon = () => new Promise((done) => setTimeout(() => requestAnimationFrame(done), 60)); // the panel is drawn with the frames
 const local = (name) => name.split(/[:}]/).pop().toLowerCase();
 
@@ -66,7 +66,6 @@ export function mender(modeler, again) {
       if (is(shape, "bpmn:ScriptTask")) writeExtension({ modeling: get("modeling"), bpmnFactory: get("bpmnFactory") }, shape, "zeebe:Script", {});
       else takeInner(shape, getBusinessObject(shape), "script");
     },
-    first: (_shape, event) => event.target.closest("ul").querySelector("button[data-mend]:not([data-mend=first])")?.click(),
     executable: (_shape, _event, id) => {
       if (definitions().get("rootElements").some((element) => element.id === id && !is(element, "bpmn:Process"))) dropUndrawn(id);
       const processes = definitions().get("rootElements").filter((element) => is(element, "bpmn:Process"));
@@ -77,11 +76,10 @@ export function mender(modeler, again) {
         dropUndrawn(id);
       }
     },
-    id: (shape) => get("modeling").updateProperties(shape, { id: get("moddle").ids.nextPrefixed(`${local(shape.type)}_`) }),
-    ids: () => {
-      for (const node of inside(definitions())) {
-        if (!node.id && node.$descriptor.propertiesByName.id) update(root(), node, { id: get("moddle").ids.nextPrefixed(`${local(node.$type)}_`, node) });
-      }
+    id(shape) {
+      const [{ processRef }, id] = [getBusinessObject(shape), get("moddle").ids.nextPrefixed("process_")];
+      if (processRef) update(shape, processRef, { id });
+      else get("modeling").updateProperties(shape, { id });
     },
     lane: (shape) => {
       const lanes = [...inside(definitions())].filter((node) => is(node, "bpmn:Lane") && node.get("flowNodeRef").includes(getBusinessObject(shape)));

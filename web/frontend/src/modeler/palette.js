@@ -19,7 +19,7 @@ const SHAPES = [
   ["parallel", "gateway", "bpmn-icon-gateway-parallel", "Parallel gateway", { type: "bpmn:ParallelGateway" }],
 ];
 
-function PaletteProvider(palette, create, elementFactory, spaceTool, lassoTool, handTool, globalConnect, translate) {
+function PaletteProvider(palette, create, elementFactory, spaceTool, lassoTool, handTool, globalConnect, laneDrawing, translate) {
   const tools = { spaceTool, lassoTool, handTool, globalConnect };
   this.getPaletteEntries = () => {
     const entries = {};
@@ -31,11 +31,12 @@ function PaletteProvider(palette, create, elementFactory, spaceTool, lassoTool, 
       const begin = (event) => create.start(event, elementFactory.createShape({ ...attributes }));
       entries[`create.${id}`] = { group, className, title: translate(title), action: { dragstart: begin, click: begin } };
     }
+    entries["create.lane"] = { group: "lanes", className: "bpmn-icon-participant", title: translate("Add a lane"), action: { click: laneDrawing.add } };
     return entries;
   };
   palette.registerProvider(this);
 }
-PaletteProvider.$inject = ["palette", "create", "elementFactory", "spaceTool", "lassoTool", "handTool", "globalConnect", "translate"];
+PaletteProvider.$inject = ["palette", "create", "elementFactory", "spaceTool", "lassoTool", "handTool", "globalConnect", "laneDrawing", "translate"];
 
 // Of the menus beside a shape, what the engine would refuse is left out.
 const REFUSED = /data-store|participant-multiplicity|choreography/;

@@ -3,7 +3,7 @@ import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { clauseFields, conditionPlace, firstClause, textOf, writeText } from "./condition-fields.js";
 import { readCondition, writeCondition } from "./conditions.js";
 import { dueFields } from "./due-fields.js";
-import { messageFields, messageHolder, waitFields, waitKind } from "./event-fields.js";
+import { messageFields, messageHolder, startsProcess, waitFields, waitKind } from "./event-fields.js";
 import { entry } from "./fields.js";
 import { laneField } from "./lanes.js";
 import { attribute, inWords, pick, setting, withPresent } from "./pickers.js";
@@ -119,7 +119,7 @@ export function panelModule({ choices, levels, known, pages, file }) {
       const result = setting("result", "zeebe:CalledDecision", "resultVariable", "The result is called");
       groups.push({ id: "decided", label: "Which decision is made", fields: [decision, fileLink(element, decision, "decision", ["Edit this table", "Make a new table"]), result] });
     }
-    if (waitKind(element) !== undefined) groups.push({ id: "wait", label: "How long it waits", fields: waitFields(element, translate) });
+    if (waitKind(element) !== undefined) groups.unshift({ id: "wait", label: startsProcess(element) ? "When it starts" : "How long it waits", fields: waitFields(element, translate) });
     if (messageHolder(element)) groups.push({ id: "told", label: "Which message", fields: messageFields(element, translate, choices) });
     return [...groups, ...conditionGroups(element, translate)].map(({ id, label, fields, isFolded }) => ({
       id: `own-${id}`,
@@ -136,7 +136,11 @@ export function panelModule({ choices, levels, known, pages, file }) {
   }
 
   function OwnProvider(propertiesPanel, translate) {
-    this.getGroups = (element) => (groups) => [...groupsOf(element, translate), ...others(element, groups)].map((group) => ({ ...group, translate }));
+    this.getGroups = (element) => (groups) => {
+      const [own, rest] = [groupsOf(element, translate), others(element, groups)];
+      own.find(({ id }) => id === "own-wait")?.entries.push(...(rest.find(({ id }) => id === "timer")?.entries ?? [])); // right below the choice that asks for them
+      return [...own, ...rest.filter(({ id }) => id !== "timer")].map((group) => ({ ...group, translate }));
+    };
     propertiesPanel.registerProvider(100, this); // last: it sees what the others offer
   }
   OwnProvider.$inject = ["propertiesPanel", "translate"];

@@ -6,12 +6,11 @@ export function startTools(modeler, place, file) {
   const stack = modeler.get("commandStack");
   const stem = file.replace(/\.[^.]+$/, "");
   const whole = place.querySelector('[data-editor-act="window"]');
+  new ResizeObserver(() => modeler.get("canvas").resized()).observe(modeler.get("canvas").getContainer()); // it remembers its size
   const acts = {
-    window: () => {
-      takeWindow(place, whole);
-      modeler.get("canvas").resized();
-    },
+    window: () => takeWindow(place, whole),
     find: findSteps(modeler),
+    lane: () => modeler.get("laneDrawing").add(),
     undo: () => stack.undo(),
     redo: () => stack.redo(),
     fit: () => showWhole(modeler),

@@ -48,7 +48,7 @@ export function whoFields(element, translate, choices, levels, values) {
     const write = (change) => (services, target, who) => writeGroups(services, target, writeByResult({ ...now(target), ...change(now(target), who) }));
     const cases = [...answers].flatMap(([answer, words], number) =>
       roleFields(
-        `-${number}`,
+        `-${number + 1}`,
         translate("If it is “{answer}”", { answer: words }),
         (target) => now(target).cases.get(answer) ?? now(target).otherwise,
         write((before, who) => ({ cases: new Map(before.cases).set(answer, who) })),
