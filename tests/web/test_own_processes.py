@@ -23,6 +23,7 @@ from workflows.matters import Matter, offices_for, start_matter
 from workflows.organization.doers import PLANNING
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
+from workflows.plans.movers import By, Mover
 
 ADMIN, STRATEGY, SUBJECT = "system_admin@TH", "province_strategy@TH-52", "ขอเปลี่ยนพื้นที่โครงการฝาย"
 BY_ANSWER = '=if large = true then "governor@" + unit else "deputy_governor@" + unit'
@@ -190,3 +191,12 @@ def test_the_shipped_processes_have_neither_finding() -> None:
 
     assert set(ORDER) == PLANNING
     assert [(one.element_id, one.facts) for one in problems if one.rule in {"outcomes_alike", "role_not_there"}] == []
+
+
+def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Product, monkeypatch) -> None:
+    run = product.engine.start("change", {"unit": "TH-52", "starting_office": "TH-52"})
+    (task,) = product.engine.tasks(instance_id=run.id)
+    stuck = Mover("FY/TH-52", "แผน", "TH-52", "FY", By.VACANT, task.name, task.id, task.candidate_groups)
+    monkeypatch.setattr("web.operations.stranded.movers", lambda *_given: [stuck])
+
+    assert f'href="/processes/runs/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
