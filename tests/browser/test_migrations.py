@@ -55,7 +55,7 @@ def test_plans_are_tried_out_moved_and_taken_back(phone: Page, address: str, off
 
     phone.goto(f"{address}/processes/{old}")
     phone.get_by_role("link", name="ย้ายแผนที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
-    expect(phone.get_by_text("จะให้ 11 จาก 11 แผนดำเนินต่ออย่างไร")).to_be_visible()
+    expect(phone.get_by_text("จะให้ 11 จาก 11 แผนดำเนินการต่ออย่างไร")).to_be_visible()
     phone.get_by_label("คงวันเดิม").check()
     phone.get_by_role("button", name="ลองดู").click()
     expect(phone.get_by_text("ย้ายได้ 11 จาก 11 แผน")).to_be_visible()

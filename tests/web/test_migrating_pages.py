@@ -41,7 +41,7 @@ def test_a_dry_run_asks_for_what_is_undecided_and_tells_what_would_happen(office
 
     first = admin.get(address).text
     assert 'name="time:draft"' in first
-    assert "จะให้ 2 จาก 2 แผนดำเนินต่ออย่างไร" in first
+    assert "จะให้ 2 จาก 2 แผนดำเนินการต่ออย่างไร" in first
     assert "ย้ายได้ 0" not in first
     assert f'name="run" value="{run}"' not in first
     assert "รอคำตอบของท่าน" in first
