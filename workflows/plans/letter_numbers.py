@@ -10,7 +10,7 @@ import engine
 from workflows.plans.values import text
 
 
-def keep_letter_number(session: Session, event: object, _now: dt.datetime) -> None:
+def keep_letter_number(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
     """Give the number to the search (a listener of the engine)."""
     if isinstance(event, engine.events.TaskCompleted) and (number := text(event.variables, "document_number")):
         engine.find_task_by(session, event.task_id, number)
