@@ -1,0 +1,22 @@
+"""The product's gate tells what reads the result of a step that a new version takes out."""
+
+from __future__ import annotations
+
+from engine import Ports, ProcessEngine
+from tests.support.bpmn import process
+from workflows.lost_results import lost_results
+
+
+def test_the_gate_compares_a_version_with_the_one_in_force(database_url: str) -> None:
+    before = process("p").start().script("sum", "=1", "total").script("twice", "=total * 2", "more").end()
+    after = process("p").start().script("twice", "=total * 2", "more").end()
+    engine = ProcessEngine.open(database_url, ports=Ports(version_rules=(lost_results,)))
+    try:
+        engine.deploy(before.file())
+        with engine.reading() as read:
+            same, found = (read.deployments.check(one.file()) for one in (before, after))
+    finally:
+        engine.close()
+
+    assert same == []
+    assert [(one.rule, one.element_id, one.facts["value"]) for one in found] == [("result_gone", "twice", "total")]
