@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from http import HTTPStatus
 
 import structlog
-from flask import Flask, Response, g, make_response, render_template, request
+from flask import Flask, Response, current_app, g, make_response, render_template, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from flask_wtf.csrf import CSRFError
@@ -28,8 +28,6 @@ from engine import (
     StateConflict,
     StateUnreadable,
 )
-from web.accounts.sessions import EndReason
-from web.accounts.why_ended import why_here
 from web.composition import has_saved
 from web.formatting import file_size
 from web.sent_forms import find_sent_form
@@ -40,6 +38,7 @@ log = structlog.get_logger("web")
 RETRY_AFTER = "10"
 MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
+WHY_SIGNED_OUT = "saanphaen_why_signed_out"  # the room of accounts leaves a function there that has better words
 
 
 @dataclass(frozen=True, slots=True)
@@ -139,19 +138,6 @@ CSRF_TEXT = ErrorText(
     _l("Nothing was changed; drafts that were saved are kept."),
     _l("Go back, load the page again and send once more."),
 )
-_NOT_CARRIED_OUT = _l("What you sent was not carried out; drafts that were saved are kept.")
-_POSITION_OVER: dict[EndReason | None, ErrorText] = {
-    EndReason.AUTHORITY_CHANGED: ErrorText(
-        _l("A position of yours has ended or changed."),
-        _NOT_CARRIED_OUT,
-        _l("The work of a position that has ended goes to whoever holds it now. Sign in again to see what is yours."),
-    ),
-    EndReason.DISABLED: ErrorText(
-        _l("Your positions have ended, or your account was closed."),
-        _NOT_CARRIED_OUT,
-        _l("Your work goes to whoever holds the position now. If that is not right, ask your administrator."),
-    ),
-}
 _STATUS: tuple[tuple[type[Exception], int], ...] = (
     (DatabaseUnavailable, 503),
     (NotFound, 404),
@@ -190,6 +176,7 @@ def status_of(error: Exception) -> int:
 
 def install_errors(app: Flask) -> None:
     """Answer every error by its page."""
+    app.extensions.setdefault(WHY_SIGNED_OUT, lambda: None)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
     app.register_error_handler(TooMuchText, _on_too_much_text)
@@ -258,21 +245,10 @@ def _on_http(error: HTTPException) -> Response:
     if error.code in _DENIED and request.endpoint is not None:
         log.warning("access_denied", endpoint=request.endpoint, status=error.code)
     if error.code == HTTPStatus.UNAUTHORIZED:
-        answer = _session_over()
+        answer = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
         answer.headers[PROBLEM] = "session"
         return answer
     return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
-
-
-def _session_over() -> Response:
-    """Say why the session is over; what was typed in a position that has ended is shown, but not sent again."""
-    try:
-        reason = why_here()
-    except (DatabaseUnavailable, DBAPIError):
-        reason = None
-    if reason in _POSITION_OVER:
-        return error_page(401, _POSITION_OVER[reason])
-    return error_page(401)
 
 
 def _too_large() -> ErrorText:

@@ -22,14 +22,16 @@ from web.accounts.passwords import hash_password, is_outdated, is_password
 from web.accounts.security_log import note, warn
 from web.accounts.sessions import OpenSession, Stage
 from web.accounts.throttle import Bucket, minutes_of
-from web.accounts.why_ended import WHY, why_here
+from web.accounts.why_ended import WHY, position_over, why_here
 from web.composition import Reading, composition, directory, reading, transact
 from web.computing import computing
+from web.errors import WHY_SIGNED_OUT
 from web.people import DemoUnit
 from web.preferences import own_page
 from web.sealing import SealBroken, present_sealer
 
 blueprint = Blueprint("accounts", __name__)
+blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
 
 
 @blueprint.get("/sign-in")

@@ -5,10 +5,13 @@ from __future__ import annotations
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from sqlalchemy.exc import DBAPIError
 
+from engine import DatabaseUnavailable
 from web.accounts import entering, sessions
 from web.accounts.sessions import EndReason
 from web.composition import composition, reading
+from web.errors import ErrorText
 
 WHY: dict[EndReason, LazyString] = {
     EndReason.IDLE: _l("You were signed out because nothing was done for a while. Drafts that were saved are kept."),
@@ -21,6 +24,27 @@ WHY: dict[EndReason, LazyString] = {
     EndReason.BY_ADMINISTRATOR: _l("An administrator has ended this session."),
     EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
 }
+_NOT_CARRIED_OUT = _l("What you sent was not carried out; drafts that were saved are kept.")
+_POSITION_OVER: dict[EndReason | None, ErrorText] = {
+    EndReason.AUTHORITY_CHANGED: ErrorText(
+        _l("A position of yours has ended or changed."),
+        _NOT_CARRIED_OUT,
+        _l("The work of a position that has ended goes to whoever holds it now. Sign in again to see what is yours."),
+    ),
+    EndReason.DISABLED: ErrorText(
+        _l("Your positions have ended, or your account was closed."),
+        _NOT_CARRIED_OUT,
+        _l("Your work goes to whoever holds the position now. If that is not right, ask your administrator."),
+    ),
+}
+
+
+def position_over() -> ErrorText | None:
+    """Return the words for a form that was sent after a position had ended; it is shown, but not sent again."""
+    try:
+        return _POSITION_OVER.get(why_here())
+    except (DatabaseUnavailable, DBAPIError):
+        return None
 
 
 def why_here() -> EndReason | None:
