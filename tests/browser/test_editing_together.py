@@ -30,13 +30,13 @@ def draft(office: Office, address: str, desk: Page, other_desk: Page) -> int:
 
 
 def _draw_in_both(address: str, draft: int, first: Page, other: Page) -> None:
-    """Change one step in each of two windows that were open already; the first one's is kept."""
+    """Change the same step in each of two windows that were open already; the first one's is kept."""
     open_editor(first, address, draft)
     open_editor(other, address, draft)
 
     first.evaluate(RENAME, ["survey", "สำรวจความต้องการ"])
     expect(first.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
-    other.evaluate(RENAME, ["analysis", "สรุปข้อมูล"])
+    other.evaluate(RENAME, ["survey", "สรุปข้อมูล"])
 
 
 def _names(office: Office, draft: int) -> dict[str, str]:
@@ -80,7 +80,7 @@ def test_of_two_who_draw_at_once_each_sees_both_changes_and_keeps_their_own(
     expect(theirs.locator(".change-list li")).to_contain_text("สำรวจความต้องการ")
     expect(theirs.locator(".is-changed")).to_have_attribute("data-element-id", "survey")
     expect(own.locator(".change-list li")).to_have_count(1)
-    expect(own.locator(".is-changed")).to_have_attribute("data-element-id", "analysis")
+    expect(own.locator(".is-changed")).to_have_attribute("data-element-id", "survey")
     assert violations(other_desk) == []
     dialog.get_by_role("button", name="เก็บของฉันเป็นสำเนา").click()
     other_desk.wait_for_url(lambda url: f"/{draft}/" not in url)
@@ -88,5 +88,4 @@ def test_of_two_who_draw_at_once_each_sees_both_changes_and_keeps_their_own(
 
     first, copy = _names(office, draft), _names(office, draft + 1)
     assert first["survey"] == "สำรวจความต้องการ"
-    assert copy["analysis"] == "สรุปข้อมูล"
-    assert first["analysis"] != copy["analysis"]
+    assert copy["survey"] == "สรุปข้อมูล"
