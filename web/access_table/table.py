@@ -12,6 +12,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
+from web.access_table.processes import STARTS_AND_ROLES
 from web.access_table.tasks import MOVERS, TASKS
 from web.access_table.terms import (
     ADMINISTRATORS,
@@ -344,11 +345,7 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "processes.draft_diagram", _l("The diagram of a draft"), managed_lines()),
         Route("POST", "processes.present_at_draft", _l("Who else has a draft open"), managed_lines()),
         Route("POST", "processes.save_draft", _l("Keep what was drawn"), managed_lines()),
-        Route("GET", "processes.new_matter", _l("Start a new matter"), page_lines(SIGNED_IN)),
-        Route("POST", "processes.start", _l("Start this matter"), page_lines(SIGNED_IN, answer=Answer.CHECKED)),
-        Route("GET", "processes.roles", _l("Names of roles"), page_lines(ADMINISTRATORS)),
-        Route("GET", "processes.role", _l("What uses a role, and its name"), managed_lines()),
-        Route("POST", "processes.name_role", _l("Rename the role"), managed_lines()),
+        *STARTS_AND_ROLES,
         Route("GET", "processes.draft_comments", _l("Comments at steps"), managed_lines()),
         Route("POST", "processes.comment_on_draft", _l("Pin a comment to a step, or answer one"), managed_lines()),
         Route("POST", "processes.tell_drawn", _l("What a change of a diagram does"), managed_lines()),
