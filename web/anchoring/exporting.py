@@ -89,7 +89,7 @@ def _write_authority(engine: ProcessEngine, path: Path, acting: set[str]) -> set
                 what = (term.position, term.person_id, "appointment", "", "")
                 if isinstance(term, ActingOrder):
                     capacity = f"{term.position}#{term.id}"
-                    what = (capacity, term.person_id, term.kind, str(harmless(term.number)), term.dated.isoformat())
+                    what = (capacity, term.person_id, term.kind, str(harmless(term.number)), str(term.dated or ""))
                 times = (one.isoformat() if one else "" for one in (term.valid_from, term.valid_to, term.recorded_at))
                 rows.writerow((*what, *times, *authors, term.ended_by or ""))
                 named |= {term.person_id, *authors, term.ended_by or ""}
