@@ -85,7 +85,7 @@ def test_a_field_and_a_rule_are_added_tried_put_in_force_and_decide(office: Offi
     phone.goto(draft)
     expect(phone.get_by_text("ความยาวถนน").first).to_be_visible()  # among what changes
     phone.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ถนนยาวให้ผู้ว่าฯ ลงนาม")
-    phone.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา").click()
+    phone.get_by_role("button", name="เสนอเพื่อตรวจทานและอนุมัติเอง").click()
     phone.get_by_role("button", name="อนุมัติและให้มีผลใช้").click()
     expect(phone.get_by_text("มีผลใช้แล้ว")).to_be_visible()
     task = office.start()

@@ -84,6 +84,21 @@ def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     assert governor.post(f"/tasks/{task}/complete", again).status_code == 303
 
 
+def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signing: tuple[Browser, str, str]) -> None:
+    governor, key, task = signing
+    seen = mark_of(governor.get(f"/tasks/{task}").text)
+    planner = product.browser(product.holder(PLANNER).actor.id, PLANNER)
+    sent = {"role": "minutes", "file": (io.BytesIO(A_PDF + b" "), "ผิด.pdf")}
+    planner.post(f"/plans/{key}/files", sent, content_type="multipart/form-data")
+
+    slipped = governor.post(f"/tasks/{task}/complete", {**LETTER, "v:outcome": "", "shown": seen})
+    mended = governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(slipped.text)})
+
+    assert (slipped.status_code, mended.status_code) == (422, 409)
+    assert "“ผิด.pdf”" in mended.text
+    assert governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(mended.text)}).status_code == 303
+
+
 def test_a_page_that_does_not_say_what_it_showed_decides_nothing(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:

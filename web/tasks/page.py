@@ -76,6 +76,7 @@ class TaskPageView:
     offered: tuple[Shown, ...] = ()  # those of which it sends one on
     lacking: Lacking | None = None  # what an edition that it sends on still needs
     can_take_back: bool = False  # what this person has finished
+    looked_at: str = ""  # the mark of the page that was sent: it holds until its reader is told of a change
     effects: EffectsShown | None = None  # what finishing it does to others, before it is done
     conflict: str = ""
     in_the_way: Sequence[str] = ()  # why the task was not finished
@@ -92,7 +93,7 @@ class TaskPageView:
     @property
     def mark(self) -> str:
         """What the page carries of the editions that it shows, so that these are decided on or sent."""
-        return write_shown(self.shown or self.offered)
+        return self.looked_at or write_shown(self.shown or self.offered)
 
 
 def read_form(read: Reading, task: Task) -> TaskForm | None:

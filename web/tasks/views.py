@@ -55,7 +55,7 @@ from workflows.effects import Effects
 from workflows.errors import DomainError
 from workflows.organization.lanes import with_present_names
 from workflows.plans.queries import any_cycle
-from workflows.plans.showing import ensure_shown, read_shown, shown_by
+from workflows.plans.showing import ShownChanged, ensure_shown, read_shown, shown_by
 
 log = structlog.get_logger("web.tasks")
 blueprint = Blueprint("tasks", __name__)
@@ -210,7 +210,8 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return told
     except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        return _not_finished(task_id, bound, in_the_way=mark_refusal(refused, bound)), status_of(refused)
+        lines, is_told = mark_refusal(refused, bound), isinstance(refused, ShownChanged)
+        return _not_finished(task_id, bound, in_the_way=lines, tells_change=is_told), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
@@ -230,7 +231,12 @@ def diagram(task_id: str) -> Response:
 
 
 def _not_finished(
-    task_id: str, bound: BoundForm | None, *, effects: Effects | None = None, in_the_way: Sequence[str] = ()
+    task_id: str,
+    bound: BoundForm | None,
+    *,
+    effects: Effects | None = None,
+    in_the_way: Sequence[str] = (),
+    tells_change: bool = False,
 ) -> str:
     """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
     version = drafts.sent_version(request.form)
@@ -239,6 +245,7 @@ def _not_finished(
     with reading() as read:
         page = build_page(read, current_user, visible_task(read, current_user, task_id), back=_back_sent(), bound=bound)
         page.draft_version, page.in_the_way = version, in_the_way
+        page.looked_at = "" if tells_change else request.form.get("shown", "")
         page.effects = told_effects(read, effects) if effects is not None else None
         return _render_whole(read, page)
 
