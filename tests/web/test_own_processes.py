@@ -200,3 +200,19 @@ def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Produ
     monkeypatch.setattr("web.operations.stranded.movers", lambda *_given: [stuck])
 
     assert f'href="/processes/runs/{run.id}/repair"' in _as(product, ADMIN).get("/operations").text
+
+
+def test_a_decider_reads_the_request_and_is_given_nobody_elses_reason(product: Product) -> None:
+    own = process("money", "ขอเงิน").start()
+    own.user_task("ask", name="ขอ", groups=STRATEGY, form="sum").user_task("see", name="ดู", groups=STRATEGY, form="why")
+    forms = _form("sum", {"type": "textfield", "key": "ชื่อโครงการ", "label": "ชื่อโครงการ"})
+    forms |= _form("why", _outcome("approve"), {"type": "textarea", "key": "comment", "label": "เหตุผล"})
+    product.engine.deploy(own.end().file() | forms)
+    task = _do(product, product.engine.start("money", {"comment": "ลดวงเงิน"}).id, ชื่อโครงการ="ซ่อมฝาย")
+    decider = _as(product, STRATEGY)
+    decider.post(f"/tasks/{task.id}/claim")
+
+    page = decider.get(f"/tasks/{task.id}").text
+
+    assert re.search(r"data-earlier.*ชื่อโครงการ.*ซ่อมฝาย", page, re.DOTALL)
+    assert re.findall(r'<textarea[^>]*name="v:comment"[^>]*>\s*(.*?)</textarea>', page, re.DOTALL) == [""]

@@ -33,6 +33,7 @@ from web.access_table.terms import (
     Line,
     Route,
     Thing,
+    audited_lines,
     line,
     managed_lines,
     page_lines,
@@ -483,9 +484,7 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "audit.files", _l("Who has read the files"), page_lines(AUDITORS)),
         Route("GET", "audit.accounts", _l("What was done with accounts"), page_lines(AUDITORS)),
         Route("GET", "audit.authority", _l("Appointments and orders"), page_lines(AUDITORS)),
-        Route("GET", "audit.report", _l("Audit report of the plan"), (
-            *(line(plan, AUDITORS, Answer.FORBIDDEN) for plan in _PLANS),
-        )),
+        Route("GET", "audit.report", _l("Audit report of the plan"), audited_lines(*_PLANS)),
         Route("POST", "audit.search", _l("Search by plan, person, act and day"), page_lines(AUDITORS)),
         Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
         Route("GET", "audit.progress", _l("How far the verification is"), page_lines(AUDITORS)),

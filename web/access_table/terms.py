@@ -160,6 +160,12 @@ def seen_lines(*things: Thing) -> tuple[Line, ...]:
     return tuple(line(thing, SEES.get(thing, NOBODY), Answer.UNKNOWN) for thing in (*things, Thing.UNKNOWN))
 
 
+def audited_lines(*things: Thing) -> tuple[Line, ...]:
+    """Return the lines of what only auditors read about a plan."""
+    unknown = line(Thing.UNKNOWN, AUDITORS, Answer.FORBIDDEN, answer=Answer.UNKNOWN)
+    return (*(line(thing, AUDITORS, Answer.FORBIDDEN) for thing in things), unknown)
+
+
 def written_lines(may: Mapping[Thing, Collection[str]], *things: Thing, ends: Answer = Answer.YES) -> tuple[Line, ...]:
     """Return the lines of what some of those do who see the plan; `ends` is the answer for a finished plan."""
     lines = []

@@ -41,7 +41,8 @@ def words_in(bundle: Bundle) -> KnownValues:
 
 def told_data(variables: Mapping[str, object], asked: Iterable[KnownValue]) -> ToldData:
     """Return variables in the words of those who were asked for them; empty ones are left out."""
-    known = {value.name: value for value in asked if not value.label.startswith(value.name)}
+    # A name in Thai was made of its label; one in Latin letters that stands for a label is a programmer's.
+    known = {one.name: one for one in asked if not (one.name.isascii() and one.label.startswith(one.name))}
     lines, rest = [], {}
     for name, value in variables.items():
         parts = {f"{name}.{key}": part for key, part in value.items()} if isinstance(value, Mapping) else {name: value}

@@ -79,6 +79,12 @@ class TaskForm:
             if (name in known or (lists and name.startswith(lists))) and any(values)
         }
 
+    def without_decision(self, variables: Mapping[str, object]) -> Mapping[str, object]:
+        """Return variables without the outcome and reason of an earlier step: whoever decides says their own."""
+        outcome = self._schema.outcome
+        said = {outcome.key, outcome.reason_key} if outcome else set()
+        return {name: value for name, value in variables.items() if name not in said}
+
     def open(
         self,
         variables: Mapping[str, object],

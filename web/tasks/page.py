@@ -264,9 +264,8 @@ def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[s
     if form is None:
         return _empty_form()
     proposed = composition().panels.proposed(read, task)
-    return form.open(
-        composition().panels.variables(read, task), draft.typed if draft else None, chosen=chosen, proposed=proposed
-    )
+    known = form.without_decision(composition().panels.variables(read, task))
+    return form.open(known, draft.typed if draft else None, chosen=chosen, proposed=proposed)
 
 
 def _empty_form() -> BoundForm:
