@@ -63,7 +63,7 @@ def test_a_calendar_is_pasted_asked_about_sent_back_kept_and_approved(phone: Pag
     complaints = Complaints(phone)
     table = "\r\n".join(f"{step.name}\t{day} ก.พ. ๗๐" for step, day in zip(STEPS, DAYS, strict=True))
     send = phone.get_by_role("button", name="เสนอ ก.น.บ.")
-    done = phone.get_by_text("เสร็จแล้ว เลขอ้างอิง")
+    done = phone.get_by_text("แล้ว เลขอ้างอิง")
     with served(product.app) as address:
         take(phone, address, product, NESDC, "draft_criteria")
         phone.get_by_label("หลักเกณฑ์และที่มา").fill("มติ ก.น.บ. ครั้งที่ 3/2569")

@@ -15,11 +15,13 @@ from openpyxl import load_workbook
 import web
 from tests.support.product import Product
 from tests.support.task_forms import form, typed
-from tests.web.test_acts_that_others_feel import PLANNER, begin, filled
+from tests.web.test_acts_that_others_feel import LAMPHUN, PLANNER, begin, filled
 from tests.web.test_date_limits import parts
-from tests.web.test_plan_files import A_PDF, files_of, send
+from tests.web.test_plan_files import A_PDF, fetch, files_of, send
 from tests.web.test_shown_editions import to_the_draft
 from web.deadlines.sheets import Sheet, as_file
+
+GOVERNOR = f"governor@{LAMPHUN}"
 
 
 @pytest.fixture
@@ -80,6 +82,52 @@ def test_minutes_begin_no_edition_and_a_replaced_book_is_named(product: Product)
     assert f"ใช้ “แผน_v4.pdf” แทน “{book.name}” ในฉบับที่ 2 แล้ว" in replaced.text
     send(planner, name="เฉพาะฉบับ.pdf", address=address, role="minutes", keep="edition")
     assert files_of(product)[-1].edition_id is not None
+
+
+def test_sealed_minutes_are_superseded_and_stay_as_they_were(product: Product) -> None:
+    key = to_the_meeting(product)
+    planner, address = begin(product, key, "hold_meeting", PLANNER)[0], f"/plans/{key}"
+
+    def rows() -> list[str]:
+        page = html.fromstring(planner.get(f"{address}?tab=documents").text)
+        return [" ".join(row.text_content().split()) for row in page.xpath("(//ul[@class='file-rows'])[last()]/li")]
+
+    def offered() -> list[str]:
+        page = html.fromstring(planner.get(f"{address}?tab=documents").text)
+        return [one.get("value") for one in page.xpath("//*[@id='upload-replaces']/optgroup/option")]
+
+    send(planner, A_PDF + b"1", "ผิด.pdf", address=address, role="minutes")
+    wrong = files_of(product)[-1]
+    product.act(key, "hold_meeting", {"held_on": product.day(-5), "summary": "สรุป", "opinions": []})
+    product.act(key, "committee_resolution", {"meeting_no": "3/2569", "meeting_date": product.day()}, "approve")
+    assert "นำออกไม่ได้" in rows()[0]
+    assert offered() == [str(wrong.id)]
+    told = planner.get(f"{address}?tab=consultations").text
+    assert "ลงนามหนังสือเชิญหลังวันประชุม" in told
+    assert "เพียง 0 วัน" not in told
+    product.clock.advance(minutes=1)
+
+    send(planner, A_PDF + b"2", "ถูก.pdf", address=address, role="minutes")
+    said = send(planner, A_PDF + b"2", "ถูก.pdf", address=address, replaces=str(wrong.id), headers={"HX-Request": "1"})
+    assert "ใช้ “ถูก.pdf” แทน “ผิด.pdf”" in said.text
+    assert 'id="edition-2"' not in said.text
+    send(planner, A_PDF + b"3", "ถูก.pdf", address=address, role="minutes")
+    send(planner, A_PDF + b"4", "ถูกกว่า.pdf", address=address, replaces=offered()[0])
+    first, last = rows()
+    assert first.startswith("ถูกกว่า.pdf รายงานการประชุม")
+    assert re.match("ผิด.pdf.*ถูกแทนที่ด้วย “ถูกกว่า.pdf”", last)
+    assert offered() == [str(files_of(product)[-1].id)]
+    assert fetch(planner, wrong, address).data == A_PDF + b"1"
+    assert product.engine.verify_audit().verified
+    signer, task = begin(product, key, "sign_submission", GOVERNOR)
+    assert "ถูกแทนที่ด้วย “ถูกกว่า.pdf”" in signer.get(f"/tasks/{task}").text
+
+    planner.post(f"{address}/files/{files_of(product)[-1].id}/remove", {})
+    assert ["ถูกแทนที่" in row for row in rows()] == [False]
+
+    back = filled(signer.get(f"/tasks/{task}").text) | {"v:outcome": "return", "v:comment": "แก้รายงาน"}
+    after = signer.get(signer.post(f"/tasks/{task}/complete", back).headers["Location"]).text
+    assert "“ลงนามส่งแผน (ฉบับที่ 1)”: บันทึกผล “ส่งกลับแก้ไข” แล้ว" in after
 
 
 @pytest.mark.usefixtures("english")

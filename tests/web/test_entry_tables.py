@@ -93,6 +93,22 @@ def test_a_pasted_opinion_keeps_its_columns_and_its_text(pasted: str, expected: 
     assert remarks(bound) == []
 
 
+@pytest.mark.parametrize("title", ["สรุปการประชุม\t\t\t\n", "ความเห็น\n", "สรุปการประชุม\n\nวันที่\t4 มี.ค. 69\n"])
+def test_a_title_above_the_headings_is_left_out_and_told(title: str) -> None:
+    bound = minutes({"opinions:pasted": f"{title}ที่\tความเห็น\tภาคส่วน\tผู้เสนอ\n1\tขอฝาย\tเอกชน\tหอการค้า"})
+    came = minutes({"attendance:pasted": f"{title}การมาประชุม\nไม่มา\nมา\nผู้แทน"})
+
+    assert table(bound, "opinions") == [["business", "หอการค้า", "", "ขอฝาย"]]
+    assert f"“{title.split(maxsplit=1)[0]}” stands above the headings and was left out." in remarks(bound)
+    assert table(came, "attendance") == [["absent"], ["attended"], ["represented"]]
+
+
+def test_an_opinion_above_words_that_might_be_headings_is_no_title() -> None:
+    bound = minutes({"opinions:pasted": "เทศบาล\tน้ำ\tขอฝาย\nผู้แทน\tประเด็น\tขอถนน"})
+
+    assert [row[-1] for row in table(bound, "opinions")] == ["ขอฝาย", "ขอถนน"]
+
+
 def test_pasting_writes_over_nothing_and_tells_what_has_no_place() -> None:
     bound = minutes({"opinions:n0:text": "พิมพ์ไว้", "opinions:pasted": "ชาวนา\tกลุ่ม\tน้ำ\tขอฝาย\tด่วน"})
 

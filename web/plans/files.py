@@ -36,7 +36,7 @@ from web.preferences import local_address
 from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE, PDF
 from workflows.plans import commands
-from workflows.plans.commands import Uploaded
+from workflows.plans.commands import Uploaded, Vacated
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.files import get_file
@@ -76,13 +76,23 @@ def upload(cycle: str, unit: str) -> AnyResponse:
 
         def attach(uow: UnitOfWork) -> tuple[list[Uploaded], str]:
             commands.ensure_room(uow, key, coming=coming.size, quota=composition().settings.plan_quota)
-            kind, gone = (role, "") if wanted.replaces is None else commands.give_way(uow, key, wanted.replaces)
+            place = Vacated(role, "", to_edition=not whole)
+            if wanted.replaces is not None:
+                place = commands.give_way(uow, key, wanted.replaces)
             uploaded = [
-                commands.attach_file(uow, key, file.stored, name=name, role=kind, to_edition=not whole)
+                commands.attach_file(
+                    uow,
+                    key,
+                    file.stored,
+                    name=name,
+                    role=place.role,
+                    to_edition=place.to_edition,
+                    supersedes=place.supersedes,
+                )
                 for name, file in coming.files
             ]
             coming.keep()
-            return uploaded, gone
+            return uploaded, place.name
 
         try:
             uploaded, replaced = transact(attach)
@@ -90,7 +100,7 @@ def upload(cycle: str, unit: str) -> AnyResponse:
             told = _("This plan is finished and takes no more files.")
             return _refused(key, wanted, [UploadProblem("upload-file", told)])
         except PlanNotFound:
-            told = _("The file that was to be replaced is no longer in the edition. Choose again.")
+            told = _("The file that was to be replaced is no longer there. Choose again.")
             return _refused(key, wanted, [UploadProblem("upload-replaces", told)])
         except FileRefused as refused:
             return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
@@ -207,10 +217,12 @@ def _to_draft(document: Document) -> None:
 
 def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyResponse:
     edition = uploaded[-1].edition
-    if edition is None:
+    names = ", ".join(one.name for one in uploaded)
+    if edition is None and replaced:
+        told = _("“%(new)s” has replaced “%(old)s” with the plan as a whole.", new=names, old=replaced)
+    elif edition is None:
         told = ngettext("%(num)d file is with the plan now.", "%(num)d files are with the plan now.", len(uploaded))
     elif replaced:
-        names = ", ".join(one.name for one in uploaded)
         told = _("“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition)
     else:
         told = ngettext(

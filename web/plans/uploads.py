@@ -69,7 +69,7 @@ class Wanted:
 
     role: FileRole | None = FileRole.PLAN
     keep: str = ""  # `plan` or `edition`; else by its kind
-    replaces: int | None = None  # the file that gives way; those that come are of its kind
+    replaces: int | None = None  # the file that gives way; those that come take its kind and its place
 
     @classmethod
     def from_form(cls) -> Wanted:
@@ -85,7 +85,7 @@ class Wanted:
     @property
     def whole_plan(self) -> bool:
         """Whether the files stay with the plan as a whole: minutes and reports do, unless somebody says otherwise."""
-        by_kind = self.keep != "edition" and self.replaces is None and self.role in ALSO_OF_THE_PLAN
+        by_kind = self.keep != "edition" and self.role in ALSO_OF_THE_PLAN
         return self.keep == "plan" or by_kind
 
     def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
@@ -98,9 +98,7 @@ class Wanted:
             found.append(UploadProblem("upload-file", _("Choose at most %(num)s files at once.", num=most)))
         if self.role is None:
             found.append(UploadProblem("upload-role", _("Choose what the file is.")))
-        elif self.whole_plan and self.replaces is not None:
-            found.append(UploadProblem("upload-keep", _("A file that replaces another belongs to the same edition.")))
-        elif self.whole_plan and self.role not in OF_THE_PLAN:
+        elif self.replaces is None and self.whole_plan and self.role not in OF_THE_PLAN:
             found.append(UploadProblem("upload-keep", _("The plan document and its forms belong to one edition.")))
         return found
 

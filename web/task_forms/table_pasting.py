@@ -19,6 +19,7 @@ Typed = dict[str, Sequence[str]]
 Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
 """Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
+_TITLE_LINES: Final = 5  # so many may stand above the headings
 
 
 @dataclass(slots=True)
@@ -46,9 +47,30 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written) -
         if at in child.field.names()
     )
     row, column = next(cells, (0, 0))
+    above = _above_headings(lines, node.field, written)
+    titles, lines = [line.text for line in lines[:above] if line.text], lines[above:]
     if node.field.fixed_rows:
-        return _choose(node, lines, now, written, first=row)
-    return _add(node, [line for line in lines if line.text], now, written, start=(row, column))
+        put = _choose(node, lines, now, written, first=row)
+    else:
+        put = _add(node, [line for line in lines if line.text], now, written, start=(row, column))
+    put.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in titles]
+    return put
+
+
+def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> int:
+    """Return how many lines stand above the headings, as a title does: narrower than they are, and with no choice."""
+    choices = [entry for entry in _asked(parent) if entry.type in _CHOICES]
+    widest = 0
+    for index, line in enumerate(lines[: _TITLE_LINES + 1]):
+        cells = [cell for cell in line.cells if cell]
+        called = sum(is_heading(cell, parent.children) for cell in cells)
+        heads = (called > 1 and len(cells) > widest) or (parent.fixed_rows and index > 0 and called == len(cells) > 0)
+        if heads and _is_heading(line, parent.children, written):
+            return index
+        if any(written(entry, cell) for entry in choices for cell in cells):
+            break
+        widest = max(widest, len(cells))
+    return 0
 
 
 def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, first: int) -> Put:

@@ -3,17 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import Final
 
 from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import Task, TaskFilter
+from web import labels
 from web.composition import Reading, directory
 from web.holders import NAMED, holders_of, with_the_rest
 from workflows.plans.documents import find_document
 from workflows.plans.showing import Shown
 from workflows.plans.standing import REVIEW, pending_of
 from workflows.plans.steps import CALENDAR_NAMES
+
+_DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
 
 
 def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
@@ -22,9 +26,25 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     steps = (_next_body(read, task) if decided else "") or _next_tasks(read, task)
+    if outcome := _outcome(read, task):
+        told = _(
+            "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
+            name=name,
+            outcome=outcome,
+            id=task.id,
+        )
+        return f"{told} {_('Next: %(steps)s.', steps=steps)}" if steps else str(told)
     if not steps:
         return str(_("“%(name)s” is finished. Reference %(id)s.", name=name, id=task.id))
     return str(_("“%(name)s” is finished. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
+
+
+def _outcome(read: Reading, task: Task) -> str:
+    """Return the outcome in the word that was chosen, as the history has it; empty where the task has none."""
+    if task.form_id is None:
+        return ""
+    done = read.history.latest(task.instance_id, limit=_DONE_MEANWHILE, kinds=("task_completed",))
+    return next((labels.outcome_word(one.details) for one in done if one.details.get("task") == task.id), "")
 
 
 def _next_tasks(read: Reading, task: Task) -> str:

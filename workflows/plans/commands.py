@@ -47,6 +47,16 @@ class Uploaded:
     doubles: bool = False  # one of its name stays: of another kind, or sealed with the plan as a whole
 
 
+@dataclass(frozen=True, slots=True)
+class Vacated:
+    """The place of a file that gives way: what kind comes there, where, and which sealed file it supersedes."""
+
+    role: FileRole
+    name: str
+    to_edition: bool
+    supersedes: int | None = None
+
+
 def open_cycle(uow: UnitOfWork, new: NewCycle) -> str:
     """Open a cycle and start its process; returns its code.
 
@@ -171,7 +181,14 @@ def reissue_due(
 
 
 def attach_file(
-    uow: UnitOfWork, plan_key: str, stored: StoredFile, *, name: str, role: FileRole, to_edition: bool = True
+    uow: UnitOfWork,
+    plan_key: str,
+    stored: StoredFile,
+    *,
+    name: str,
+    role: FileRole,
+    to_edition: bool = True,
+    supersedes: int | None = None,
 ) -> Uploaded:
     """Attach a stored file to the working edition of a plan (the next one when the last is frozen), or to the plan.
 
@@ -187,11 +204,14 @@ def attach_file(
     called = clean_name(name, KIND_OF_TYPE[stored.media_type])
     before = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
     file = files.add_file(
-        uow.session, document, stored, name=name, role=role, edition=edition, actor=uow.actor, now=uow.now
-    )
-    after = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
+        uow.session, document, stored, name=name, role=role, edition=edition, supersedes=supersedes,
+        actor=uow.actor, now=uow.now,
+    )  # fmt: skip
+    beside = files.namesakes(uow.session, document, place, called)
+    after = {(one.role, one.sha256) for one in beside}
+    doubles = len({(one.role, one.sha256) for one in beside if one.id != file.supersedes}) > 1
     number = edition.number if edition is not None else None
-    return Uploaded(file.id, number, file.sha256, file.name, replaced=bool(before - after), doubles=len(after) > 1)
+    return Uploaded(file.id, number, file.sha256, file.name, replaced=bool(before - after), doubles=doubles)
 
 
 def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
@@ -204,8 +224,8 @@ def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
     return copies.begin_as_copy(uow.session, _at_work(uow, plan_key), actor=uow.actor, now=uow.now).number
 
 
-def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> tuple[FileRole, str]:
-    """Take a file, or its copy, out of the working edition for another to come; returns its kind and name.
+def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
+    """Take a file, or its copy, out for another to come; a sealed one of the plan as a whole stays, to be superseded.
 
     Raises:
         PlanNotFound: There is no such plan, or the working edition holds no such file.
@@ -213,11 +233,19 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> tuple[FileRole, st
     """
     document = _at_work(uow, plan_key)
     named = files.get_file(uow.session, file_id)
+    if named.document_id == document.id and named.edition_id is None:
+        stays = files.went_with_an_edition(uow.session, named)
+        place = Vacated(
+            FileRole(named.role), named.name, to_edition=False, supersedes=named.id if stays else named.supersedes
+        )
+        if not stays:
+            files.remove_file(uow.session, named, now=uow.now)
+        return place
     edition = copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
     file = copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
     if file is None:
         raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)
-    gone = FileRole(file.role), file.name
+    gone = Vacated(FileRole(file.role), file.name, to_edition=True)
     files.remove_file(uow.session, file, now=uow.now)
     return gone
 

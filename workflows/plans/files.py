@@ -30,10 +30,12 @@ def add_file(
     actor: Actor,
     now: dt.datetime,
     edition: Edition | None = None,
+    supersedes: int | None = None,
 ) -> PlanFile:
     """Attach a stored file to a draft edition, or to the plan as a whole; what is sent twice is there once.
 
     It takes the place of a file of its kind and name, unless that one has gone to a body with the plan as a whole.
+    Such a one stays as it is; the new file names it in `supersedes`.
 
     Raises:
         EditionFrozen: The edition does not change any more.
@@ -45,9 +47,11 @@ def add_file(
     place = edition.id if edition is not None else None
     clean = clean_name(name, KIND_OF_TYPE[stored.media_type])
     same = [one for one in namesakes(session, document, place, clean) if one.role == role]
-    known = next((one for one in same if one.sha256 == stored.sha256 and not one.copied), None)
+    alike = (one for one in same if one.sha256 == stored.sha256 and not one.copied)
+    known = next((one for one in alike if supersedes in {None, one.supersedes}), None)
     for one in same:
         if one is not known and (edition is not None or not went_with_an_edition(session, one)):
+            supersedes = supersedes or one.supersedes
             remove_file(session, one, now=now)
     if known is not None:
         return known
@@ -62,6 +66,7 @@ def add_file(
         uploaded_at=now if edition is not None else _after_sealing(session, document, now),
         uploaded_by=actor.id,
         capacity=actor.capacity,
+        supersedes=supersedes,
     )
     session.add(file)
     session.flush()
@@ -74,6 +79,12 @@ def namesakes(session: Session, document: Document, edition_id: int | None, name
     """Return the files of an edition, or of the plan as a whole, that are called so, in capitals or not."""
     here = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.edition_id == edition_id)
     return [file for file in session.scalars(here.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
+
+
+def with_successors(files: Sequence[PlanFile]) -> list[tuple[PlanFile, tuple[str, ...]]]:
+    """Return files, each with the names of those that supersede it; the superseded ones come last."""
+    named = [(file, tuple(one.name for one in files if one.supersedes == file.id)) for file in files]
+    return sorted(named, key=lambda pair: bool(pair[1]))
 
 
 def _after_sealing(session: Session, document: Document, now: dt.datetime) -> dt.datetime:

@@ -90,3 +90,4 @@ class PlanFile(Base):
     uploaded_by: Mapped[Txt]
     capacity: Mapped[Txt]
     copied: Mapped[bool] = mapped_column(server_default=false())  # from the edition before: it takes no more room
+    supersedes: Mapped[int | None] = mapped_column(BIG)  # a sealed file of the plan as a whole, which is never deleted

@@ -11,6 +11,7 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.files import with_successors
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
 from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
@@ -30,6 +31,7 @@ class NamedFile:
     name: str
     is_pdf: bool
     after_signature: bool
+    superseded_by: tuple[str, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,7 +113,9 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 title=document.title,
                 instance_id=document.process_instance_id,
                 edition=number,
-                files=tuple(_named(file, document) for file in (*own[number], *own[None])),
+                files=tuple(
+                    _named(file, document, names) for file, names in with_successors([*own[number], *own[None]])
+                ),
                 decisions=decisions[document.id],
                 changes=_changes(own, number, decisions[document.id], body),
                 said=tuple(one for one in dict.fromkeys(said[document.id, number]) if one not in with_decisions),
@@ -133,9 +137,16 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
     return session.scalar(select(Document).where(*earlier).order_by(Document.id.desc()).limit(1))
 
 
-def _named(file: PlanFile, document: Document) -> NamedFile:
+def _named(file: PlanFile, document: Document, superseded_by: tuple[str, ...]) -> NamedFile:
     late = file.edition_id is None and document.submitted_at is not None and file.uploaded_at > document.submitted_at
-    return NamedFile(file.id, file.role, file.name, file.media_type == "application/pdf", after_signature=late)
+    return NamedFile(
+        file.id,
+        file.role,
+        file.name,
+        file.media_type == "application/pdf",
+        after_signature=late,
+        superseded_by=superseded_by,
+    )
 
 
 def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:

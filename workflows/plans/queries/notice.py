@@ -28,9 +28,14 @@ class MeetingNotice:
         return max(((self.held_on or self.meeting_date) - self.invited_on).days, 0)
 
     @property
+    def came_afterwards(self) -> bool:
+        """Whether the invitation was signed after the day of the meeting."""
+        return (self.held_on or self.meeting_date) < self.invited_on
+
+    @property
     def is_short(self) -> bool:
         """Whether they had fewer than the cycle asks for."""
-        return self.days < self.asked
+        return self.came_afterwards or self.days < self.asked
 
 
 def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:

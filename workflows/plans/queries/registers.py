@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
-from workflows.plans.files import sealed_until
+from workflows.plans.files import sealed_until, with_successors
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -46,6 +46,7 @@ class FileView:
     edition: int | None
     copied: bool
     went_out: bool = False  # of the plan as a whole, and there when an edition was sent on
+    superseded_by: tuple[str, ...] = ()  # the names of the files that count in its place
 
 
 @dataclass(frozen=True, slots=True)
@@ -185,11 +186,11 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
 
 
 def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
-    """Return the files that hang on the plan as a whole."""
+    """Return the files that hang on the plan as a whole, the superseded ones last."""
     until = sealed_until(session, document)
     return tuple(
-        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until)
-        for file in kept_with(session, document)
+        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=names)
+        for file, names in with_successors(kept_with(session, document))
     )
 
 
