@@ -77,7 +77,7 @@ def test_a_file_is_exchanged_once_and_copies_take_no_room(product: Product) -> N
     exchange("ร่างที่สอง.pdf")
     again = exchange("ร่างที่สาม.pdf")
 
-    assert "ไม่อยู่ในฉบับนี้แล้ว" in words(again, "//*[@data-error-summary]")
+    assert "ไม่พบไฟล์เดิม" in words(again, "//*[@data-error-summary]")
     assert words(again, "//*[@id='edition-2']//a[@download]") == "เล่มสอง.pdf ร่างที่สอง.pdf"
     assert words(again, "//*[@id='edition-2']//li//*[@class='chip']") == "เล่มแผน สำเนาจากฉบับก่อน เล่มแผน"
     with product.engine.unit_of_work() as uow:
