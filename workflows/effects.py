@@ -18,12 +18,14 @@ from sqlalchemy import select
 
 import engine
 from engine import TaskFilter
+from workflows.calendar import end_of
 from workflows.organization.models import Holding, Position
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
 from workflows.plans.cycles import due_row, find_cycle, get_cycle
 from workflows.plans.inputs import missing_of
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, Document
+from workflows.plans.set_dates import date_to_be_back
 from workflows.plans.states import Level, ReviewStage
 from workflows.plans.steps import CALENDAR_NAMES
 
@@ -199,13 +201,14 @@ def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
     awaited = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
     plans = select(Document).where(Document.cycle_id == cycle.id, Document.review_stage.in_(awaited))
     for plan in uow.session.scalars(plans.order_by(Document.unit)):
-        due = due_row(uow.session, cycle, "submission", plan.unit)
+        usual = due_row(uow.session, cycle, "submission", plan.unit)
+        back = date_to_be_back(uow.session, plan.plan_key)
         yield Effect(
             fate=Fate.LATER,
             name=plan.title,
             unit=plan.unit,
             subject=plan.plan_key,
-            due=due.due if due is not None else None,
+            due=end_of(back) if back else usual.due if usual else None,
             key=plan.plan_key,
         )
 

@@ -220,6 +220,7 @@ def handed_in(product: Product, state: DocumentState, stage: ReviewStage) -> Non
     with product.engine.unit_of_work(SYSTEM) as uow:
         document = uow.session.scalars(select(Document).where(Document.unit == "TH-52")).one()
         document.state, document.review_stage, document.submitted_at = state, stage, uow.now
+        document.bundle = 0 if stage is ReviewStage.ARRIVED else 1
         done = update(Step).where(Step.document_id == document.id, Step.state == StepState.OPEN)
         uow.session.execute(done.values(state=StepState.DONE, done_at=uow.now))
 

@@ -192,6 +192,9 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -
     recall(bodies, cabinet)
     plan = text_of(bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-50')}").text, "//main")
     assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in plan
+    listed = bodies.browser(NESDC).get("/plans").text
+    assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in text_of(listed, "//li[contains(a, 'เชียงใหม่')]")
+    assert "ผ่านการพิจารณาแล้ว" not in text_of(listed, "//li[contains(a, 'ลำปาง')]")
     assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ[^“]*“หนังสือแจ้งมติ”", plan)
     circular = bodies.task("circulate")
     listed = text_of(bodies.page(circular).text, "//*[@data-circular]")

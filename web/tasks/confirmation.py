@@ -61,6 +61,5 @@ def _next_body(read: Reading, task: Task) -> str:
     review = next((one for one in waits if one.stage == REVIEW and one.step), None)
     if review is None:
         return ""
-    return (
-        f"{CALENDAR_NAMES[review.step]} ({', '.join(directory().group_titles(read.session, review.groups).values())})"
-    )
+    whom = ", ".join(directory().group_titles(read.session, review.groups).values())
+    return f"{review.name or CALENDAR_NAMES[review.step]} ({whom})"

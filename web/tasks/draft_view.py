@@ -12,7 +12,7 @@ from flask_login import current_user
 
 from engine import NotAuthorized, Task, TaskNotActive, UnitOfWork
 from web.access import signed_in
-from web.composition import Reading, directory, unit_of_work
+from web.composition import Reading, composition, directory, unit_of_work
 from web.intake import takes_long_form
 from web.sight import visible_task
 from web.task_forms import DifferentLine, differing
@@ -39,6 +39,7 @@ def draft(task_id: str) -> Response:
         if form is None:
             return make_response("")
         typed = form.keep_declared(request.form.to_dict(flat=False))
+        variables = composition().panels.variables(uow, task)
         try:
             saved = drafts.save_draft(
                 uow.session,
@@ -50,13 +51,13 @@ def draft(task_id: str) -> Response:
                 now=uow.now,
             )
         except drafts.StaleDraft as stale:
-            mine = describe_typed(form, task.variables, typed)
-            theirs = describe_typed(form, task.variables, stale.present.typed)
+            mine = describe_typed(form, variables, typed)
+            theirs = describe_typed(form, variables, stale.present.typed)
             difference = _difference(uow, differing(mine, theirs), stale.present)
             return make_response(render_template("tasks/_draft_state.html", difference=difference, task=task))
         except drafts.DraftTooLarge:
             abort(413)
-        hidden = form.open(task.variables, typed).hidden_boxes
+        hidden = form.open(variables, typed).hidden_boxes
         now = uow.now
     answer = make_response(render_template("tasks/_draft_state.html", draft=saved, now=now, task=task))
     told = {"form": f"task-form-{task_id}", "version": saved.version, "hidden": hidden}

@@ -56,7 +56,7 @@ def _move_drafts(uow: UnitOfWork, parts: Sequence[Task], united: Task) -> None:
         for name, values in draft.typed.items() if draft else ():
             found = _IN_ROW.fullmatch(name)
             if found is None:
-                typed[name] = values
+                typed[name] = values if any(values) else typed.get(name, values)
             elif found[2] in moved:
                 typed[f"{found[1]}{moved[found[2]]}{found[3]}"] = values
         drafts.drop_draft(uow.session, part.id)

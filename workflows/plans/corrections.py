@@ -22,7 +22,7 @@ from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.recorded import Recorded, recorded_in, steps_after
 from workflows.plans.results import tell_decided
 from workflows.plans.states import FORWARD, Body, ObservationState, Outcome, StepState, Subject
-from workflows.plans.values import code, day, lines, text
+from workflows.plans.values import as_one_text, code, day, lines, points_of, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -58,7 +58,7 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
     ensure_complete(outcome, said)
     meeting = {"meeting_no": text(said, "meeting_no"), "meeting_date": day(said, "meeting_date")}
     words = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
-    changed = meeting | words | {"remarks": "\n".join(lines(said.get("observations")))}
+    changed = meeting | words | {"remarks": as_one_text(lines(said.get("observations")))}
     if not _differs(recorded, changed):
         return False
     if _differs(recorded, meeting):
@@ -129,7 +129,7 @@ def _follow_remarks(uow: UnitOfWork, recorded: Recorded, new: Decision, edition:
     """Let the register hold the observations of the version that stands; what was answered or carried on stays."""
     session, document = uow.session, recorded.document
     assert document is not None
-    wanted = new.remarks.splitlines()
+    wanted = points_of(new.remarks)
     made = (Observation.document_id == document.id, Observation.decision_id == recorded.standing.id)
     carried = set(session.scalars(select(Carrying.observation_id).join(Observation).where(*made)))
     for observation in session.scalars(select(Observation).where(*made).with_for_update()).all():

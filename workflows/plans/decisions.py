@@ -25,7 +25,7 @@ from workflows.plans.states import (
     Outcome,
     Subject,
 )
-from workflows.plans.values import code, day, lines, mapping, text
+from workflows.plans.values import as_one_text, code, day, lines, mapping, text
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -85,7 +85,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         capacity=actor.capacity,
         at=now,
         word=text(mapping(values.get("words")), outcome),
-        remarks="\n".join(remarks),
+        remarks=as_one_text(remarks),
         task_id=text(values, "task_id") or None,
         fix_by=day(values, "fix_by") if outcome is Outcome.RETURN else None,
     )

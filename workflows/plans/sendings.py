@@ -17,7 +17,7 @@ from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.papers import SENT, papers_of
 from workflows.plans.states import EditionState, FileRole, Outcome, StepState, Subject
-from workflows.plans.values import text
+from workflows.plans.values import points_of, text
 
 
 def send_on(
@@ -169,10 +169,10 @@ def standing_return(session: Session, document: Document) -> Decision | None:
 
 
 def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
-    """Return the observations that came with a decision."""
-    return session.scalars(
-        select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
-    ).all()
+    """Return the observations that came with a decision, in the order in which it has them."""
+    places = {point: place for place, point in enumerate(points_of(decision.remarks))}
+    found = select(Observation.text).where(Observation.decision_id == decision.id).order_by(Observation.id)
+    return sorted(session.scalars(found), key=lambda point: places.get(point, len(places)))
 
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:

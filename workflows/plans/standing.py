@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from sqlalchemy import ColumnElement, and_, case, func, or_, select
@@ -32,6 +32,13 @@ _REVIEWS: Final[Mapping[str, tuple[str, str]]] = {
     ReviewStage.FINAL: ("nesdc@TH", "notification"),
 }
 """Whom a plan that was handed in waits for, and until which step of the calendar; the tasks are the cycle's."""
+_OPEN_INTAKE: Final = and_(
+    Step.state == StepState.OPEN,
+    Step.document_id.is_(None),
+    Step.process_id == "national-review",
+    Step.element_id == "close_intake",
+)
+"""The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -99,7 +106,10 @@ def is_overdue(now: dt.datetime) -> ColumnElement[bool]:
         .order_by(CycleDue.unit.desc())
         .limit(1)
     )
-    return or_(task.exists(), and_(Document.state == DocumentState.SUBMITTED, due.scalar_subquery() < now))
+    closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
+    is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
+    owed = func.coalesce(case((is_gathered, closing)), due.scalar_subquery())
+    return or_(task.exists(), and_(Document.state == DocumentState.SUBMITTED, owed < now))
 
 
 def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
@@ -154,12 +164,29 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
     homes = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
     regions = {(cycle, unit): region for cycle, unit, region in session.execute(homes)}
     last = _last_decided(session, sent)
+    intakes = _open_intakes(session, sent)
     for one in sent:
         group, step = _REVIEWS[one.review_stage]
         groups = (group.format(region=regions[one.cycle_id, one.unit]),)
         since = max(filter(None, (one.opened_at, one.submitted_at, last.get(one.id))), default=None)
-        if since is not None:
-            yield one.id, Pending(stage=REVIEW, since=since, due=due_of(one, step), step=step, groups=groups)
+        if since is None:
+            continue
+        owed = Pending(stage=REVIEW, since=since, due=due_of(one, step), step=step, groups=groups)
+        if _is_gathered(one) and (intake := intakes.get(one.cycle_id)):
+            desk = tuple(intake.groups.split(","))
+            owed = replace(owed, name=intake.name, due=intake.due or owed.due, step="central_screening", groups=desk)
+        yield one.id, owed
+
+
+def _is_gathered(document: Document) -> bool:
+    return document.review_stage == ReviewStage.SCREENED and not document.bundle
+
+
+def _open_intakes(session: Session, documents: Sequence[Document]) -> dict[int, Step]:
+    """Return by cycle the open intake in which some of these plans wait."""
+    cycles = {one.cycle_id for one in documents if _is_gathered(one)}
+    found = session.scalars(select(Step).where(Step.cycle_id.in_(cycles), _OPEN_INTAKE)) if cycles else ()
+    return {step.cycle_id: step for step in found}
 
 
 def _takes_inputs(document: Document) -> bool:

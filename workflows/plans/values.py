@@ -17,6 +17,7 @@ E = TypeVar("E", bound=StrEnum)
 _AROUND = " •-\t"
 _NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")  # of Thai digits too; 1.5 is none
 _BULLET = re.compile(r"•|-\s")
+_SUB_POINT = re.compile(rf"\(?(?:ข้อ ?)?(\d{{1,2}})\.\d|\(?[ก-ฮa-z][.)]\s|{_BULLET.pattern}")
 
 
 def text(values: Mapping[str, object], name: str) -> str:
@@ -88,8 +89,24 @@ def lines(value: object) -> list[str]:
     for line in said:
         begins = mark is not None and mark.match(line) is not None
         if is_open and not begins:
-            points[-1] += f" {line}"
+            points[-1] += f"\n{line}" if mark is _NUMBER and _is_below(line, points[-1]) else f" {line}"
         else:
             points.append(line)
         is_open |= begins
     return [point.strip(_AROUND) for point in points]
+
+
+def _is_below(line: str, point: str) -> bool:
+    """Tell whether a line begins a sub-point of a numbered point: 2.5 below 1 is an amount."""
+    found = _SUB_POINT.match(line)
+    return found is not None and (found[1] is None or int(found[1]) == int(re.findall(r"\d{1,2}", point)[0]))
+
+
+def as_one_text(points: Sequence[str]) -> str:
+    """Return points as a decision keeps them: one a line, their sub-points indented below them."""
+    return "\n".join(point.replace("\n", "\n ") for point in points)
+
+
+def points_of(kept: str) -> list[str]:
+    """Return the points of `as_one_text`."""
+    return [point.replace("\n ", "\n") for point in re.split(r"\n(?! )", kept) if point]

@@ -26,6 +26,7 @@ from workflows.plans.package import asked_in_package, kept_with, missing_of
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
 from workflows.plans.states import AGAINST, Body, DocumentState, InputState, Outcome, Subject
+from workflows.plans.values import points_of
 from workflows.plans.verdicts import Verdict, verdicts_on
 
 _YEARS_BACK = 10
@@ -207,7 +208,7 @@ def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] 
         DecisionView(
             row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
             row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
-            tuple(row.remarks.splitlines()), row.correction, row.id in replaced,
+            tuple(points_of(row.remarks)), row.correction, row.id in replaced,
         )
         for row in found
     )  # fmt: skip

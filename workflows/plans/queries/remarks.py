@@ -12,15 +12,16 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Carrying, Cycle, Document, Observation
+from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
+from workflows.plans.values import points_of
 
 MOST_OF_A_UNIT: Final = 500
 """So many remarks are read for each unit, the open ones first."""
 
 
 class RemarkStanding(StrEnum):
-    """What a plan has done with a remark, in the order in which they are shown."""
+    """What a plan has done with a remark."""
 
     OPEN = "open"  # it is due here, and nobody has said anything
     CARRIED = "carried"
@@ -100,7 +101,7 @@ class RemarksOfPlan:
 def observations(session: Session, unit: str, *, only_open: bool = False) -> tuple[ObservationView, ...]:
     """Return the remarks on a unit's plans over the years, the open ones first."""
     which = [Observation.state == ObservationState.OPEN] if only_open else []
-    return tuple(_read(session, [unit], *which))
+    return tuple(sorted(_read(session, [unit], *which), key=lambda one: one.state != ObservationState.OPEN))
 
 
 def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
@@ -130,8 +131,7 @@ def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) 
         standing = _standing(remark, document, year, ways)
         if standing is not None:
             found.append(RemarkInPlan(remark, standing, is_named=CarriedBy.ANNOUNCEMENT in ways))
-    order = list(RemarkStanding)
-    found.sort(key=lambda one: (order.index(one.standing), one.remark.id))
+    found.sort(key=lambda one: one.standing is RemarkStanding.NEW)
     return RemarksOfPlan(document.plan_key, document.title, tuple(found))
 
 
@@ -147,12 +147,14 @@ def _standing(remark: ObservationView, document: Document, year: int, ways: set[
 
 
 def _read(session: Session, units: Collection[str], *which: ColumnElement[bool]) -> list[ObservationView]:
-    found = session.scalars(
-        select(Observation)
+    rows = session.execute(
+        select(Observation, Decision.remarks)
+        .outerjoin(Decision, Decision.id == Observation.decision_id)
         .where(Observation.unit.in_(units), *which)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(MOST_OF_A_UNIT * len(units))
-    ).all()
+    )
+    found = _as_written([(row, written or "") for row, written in rows])
     if not found:
         return []
     plans: dict[str, list[tuple[str, Cycle]]] = defaultdict(list)
@@ -172,6 +174,16 @@ def _read(session: Session, units: Collection[str], *which: ColumnElement[bool])
         )
         for row in found
     ]  # fmt: skip
+
+
+def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
+    """Return remarks by their decisions, and in the order in which each has them, whatever became of them since."""
+
+    def place(row: Observation, written: str) -> tuple[int, int, int]:
+        points = points_of(written)
+        return row.decision_id or 0, points.index(row.text) if row.text in points else len(points), row.id
+
+    return [row for row, _written in sorted(rows, key=lambda one: place(*one))]
 
 
 def _carried(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:

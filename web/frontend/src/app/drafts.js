@@ -9,6 +9,7 @@ export function startDrafts() {
   const sending = new WeakMap();
   const onTheWay = new Set();
   const held = new Map(); // by which button a form is to be sent as soon as the save before it is through
+  const following = new Map(); // by draft: the other form of its task, and its button, that goes once all is saved
 
   document.addEventListener("input", (event) => {
     const form = event.target.closest("form[data-draft]");
@@ -33,10 +34,34 @@ export function startDrafts() {
     if (!form) return;
     onTheWay.delete(form);
     sendHeld(form);
-    if (!event.detail.successful) return;
+    const next = following.get(form);
+    if (!event.detail.successful) {
+      following.delete(form); // the page stays, with what is typed and why it was not saved
+      return;
+    }
     kept.set(form, sending.get(form));
-    if (changed.get(form) !== kept.get(form)) tellUnsaved(form);
+    if (changed.get(form) !== kept.get(form)) {
+      tellUnsaved(form);
+      return;
+    }
+    following.delete(form);
+    if (!form.querySelector(".draft-state [role=alert]")) next?.other.requestSubmit(next.button);
   });
+
+  // Uniting tasks takes along the draft that the server has: that is saved first.
+  document.addEventListener(
+    "submit",
+    (event) => {
+      const other = event.target;
+      const form = other.closest("[data-task]")?.querySelector("form[data-draft]");
+      if (!form || !other.matches("[data-after-draft]") || changed.get(form) === kept.get(form)) return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+      following.set(form, { other, button: event.submitter });
+      form.dispatchEvent(new Event("change", { bubbles: true }));
+    },
+    true,
+  );
 
   // A form that overtakes its own save would not know that version, and take it for another window's.
   const sendHeld = (form) => {

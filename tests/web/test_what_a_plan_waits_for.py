@@ -1,0 +1,77 @@
+"""Around the intake a plan names whom it truly waits for and by when; its remarks stand as they were written."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+
+from lxml import html
+from sqlalchemy import select, update
+
+from engine import SYSTEM
+from tests.support.bodies import Bodies, fields_of
+from tests.support.product import NESDC
+from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
+from workflows.plans.models import Document, Step
+from workflows.plans.queries.remarks import observations, remarks_in
+from workflows.plans.standing import is_overdue
+
+__all__ = ["bodies"]
+
+POINTS = ["๑. เพิ่มแบบ จ.1", "๒. ปรับตัวชี้วัด\n๒.๑ ด้านท่องเที่ยว\n๒.๒ ด้านเกษตร", "๓. ทบทวนงบประมาณ"]
+
+
+def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: Bodies) -> None:
+    bodies.to_review("TH-52")
+    bodies.do("screen", {}, "approve", plan="TH-52")
+    desk = bodies.browser(NESDC)
+
+    def said() -> list[str]:
+        page = text_of(desk.get(f"/plans/{bodies.key('TH-52')}").text, "//main")
+        return [page, text_of(desk.get("/plans").text, "//li[contains(a, 'ลำปาง')]")]
+
+    assert [("“ปิดรับแผนชุดนี้”" in one, "“ผลพิจารณาระดับภาค”" in one) for one in said()] == [(True, False)] * 2
+    assert "สศช." in said()[1]
+    with bodies.engine.unit_of_work(SYSTEM) as uow:
+        late = select(Document.unit).where(is_overdue(uow.now), Document.unit == "TH-52")
+        assert uow.session.scalar(late) is None
+        uow.session.execute(update(Step).where(Step.element_id == "close_intake").values(due=uow.now - dt.timedelta(1)))
+        assert uow.session.scalar(late) == "TH-52"
+    bodies.do("close_intake", {}, "close")
+    assert [("“ปิดรับแผนชุดนี้”" in one, "“ผลพิจารณาระดับภาค”" in one) for one in said()] == [(False, True)] * 2
+
+
+def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_form(bodies: Bodies) -> None:
+    bodies.to_review("TH-50")
+    bodies.to_review("TH-52")
+    bodies.do("screen", {}, "approve", plan="TH-50")
+    said = {"fix_by": dt.date(2026, 3, 19), "observations": "\n".join(POINTS)}
+    bodies.do("screen", said, "return", plan="TH-52", comment="ไม่ครบ")
+
+    asked = bodies.send(bodies.task("close_intake"), {"v:outcome": "close"})
+    assert "19 มี.ค. 69" in text_of(asked.text, "//tr[contains(., 'ไปอยู่ในชุดถัดไป')]")
+
+    task = bodies.task("correct", "TH-52")
+    bodies.post(task, "/claim", {})
+    page = bodies.page(task)
+    boxes = html.fromstring(page.text).xpath("//*[@data-conditional][contains(., 'ข้อสังเกตที่ต้องตอบในฉบับนี้')]/@id")
+    saved = bodies.post(task, "/draft", fields_of(page))
+    assert boxes
+    assert not set(boxes) & set(json.loads(saved.headers["HX-Trigger"])["draft-saved"]["hidden"])
+    shown = html.fromstring(page.text).xpath("//*[@data-remarks]//*[@class='typed']")
+    assert POINTS[1] in [one.text_content() for one in shown]
+
+
+def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: Bodies) -> None:
+    screened(bodies)
+    first = "\n".join(POINTS).replace("เกษตร", "ประมง")
+    region = bodies.decide("regional_review", "agree", "approve_with_observations", observations=first)
+
+    assert correct(bodies, region, corrections(bodies, region)[1], {"v:observations": "\n".join(POINTS)}) == 303
+
+    with bodies.engine.reading() as read:
+        assert [one.text for one in observations(read.session, "TH-52")] == POINTS
+        (plan,) = remarks_in(read.session, [bodies.key("TH-52")])
+    assert [one.remark.text for one in plan.remarks] == POINTS
+    listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")
+    assert POINTS[1] in [one.text_content() for one in listed]
