@@ -13,7 +13,6 @@ from markupsafe import Markup
 from web import labels
 from web.assets import icon
 from web.formatting import came_late_words, short_date
-from web.plans.standing import name_of
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState
@@ -81,7 +80,8 @@ def present_words(row: BoardRow) -> str:
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
     first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
-    step = name_of(first) if first.step else _STAGES.get(first.stage, first.name)
+    owed = first.name or labels.label(labels.OWED_STEPS, first.step)
+    step = owed if first.step else _STAGES.get(first.stage, first.name)
     return str(_("Waiting for: %(step)s", step=step))
 
 
