@@ -228,7 +228,10 @@ def test_each_plan_ends_as_an_official_would_expect_and_the_cycle_with_them(year
 def test_whoever_decides_has_the_remarks_before_them(year: Year, task: str) -> None:
     rows = [words(row, ".") for row in year.seen[task].xpath(f"{REMARKS}//li")]
 
-    (left, carried, answered) = rows
+    ((left,), (carried,), (answered,)) = (
+        [row for row in rows if row.startswith(text)] for text in (OPEN, CARRIED, ANSWERED)
+    )
+    assert len(rows) == 3
     assert left.startswith(f"{OPEN} ยังไม่ได้ตอบ")
     assert carried.startswith(f"{CARRIED} ยกไปฉบับถัดไป")
     assert carried.endswith("โครงการยังไม่แล้วเสร็จ")

@@ -18,12 +18,12 @@ from workflows.definitions import bundle
 pytestmark = pytest.mark.browser
 
 PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง"
-SELECT = """() => {
+SELECT = """chosen => {
   const { modeler } = window.saanphaenEditor;
   const step = modeler.get("elementRegistry").get("survey");
   modeler.get("canvas").zoom(1);
   modeler.get("canvas").viewbox({ ...modeler.get("canvas").viewbox(), x: step.x - 450, y: step.y - 200 });
-  modeler.get("selection").select(step);
+  modeler.get("selection").select(chosen ? step : null);
 }"""
 MENU = """() => {
   const { modeler } = window.saanphaenEditor;
@@ -62,7 +62,9 @@ def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page) -> None
         desk.context.clear_cookies()
         sign_in(desk, site, "ผู้ดูแลระบบ")
         open_editor(desk, site, draft)
-        desk.evaluate(SELECT)
+        desk.evaluate(SELECT, arg=False)  # with a step chosen, the drawing moves to keep it in view
+        measured.append(lost_rows(desk, "[data-canvas]"))
+        desk.evaluate(SELECT, arg=True)
         expect(desk.get_by_label("ชื่อ", exact=True)).to_be_visible()
         measured.append(lost_rows(desk, "[data-editor]"))
         desk.evaluate(MENU)

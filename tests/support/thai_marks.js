@@ -34,6 +34,7 @@ window.thaiMarks = (() => {
     if (height < 6 || element.getBoundingClientRect().height < 6 || !element.checkVisibility({ visibilityProperty: true, opacityProperty: true })) return false;
     const drawing = element.closest("svg")?.getBoundingClientRect();
     if (drawing && (top - height < drawing.top || bottom + height > drawing.bottom)) return false;
+    if (drawing && (left < drawing.left || right > drawing.right)) return false;
     if (top < 0 || bottom + 8 > innerHeight) return false;
     return [left + 4, right - 4].every((x) => {
       const hit = document.elementFromPoint(x, (top + bottom) / 2);
@@ -90,6 +91,7 @@ window.thaiMarks = (() => {
       for (const element of kinds.values()) write(element, text);
       document.body.getBoundingClientRect();
       await document.fonts.ready;
+      for (let frame = 0; frame < 4; frame++) await new Promise(requestAnimationFrame); // a drawing follows its canvas's new size
       samples = [];
       for (const [kind, element] of kinds) {
         if (!isSeen(element)) continue;

@@ -136,6 +136,7 @@ def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[in
     found = (
         select(stages, Step.task_id, Step.name, Step.groups, Step.opened_at)
         .join(Step, Step.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
+        .where(Step.cycle_id.in_({one.cycle_id for one in documents}), Step.state == StepState.OPEN)
         .order_by(Step.id)
     )
     for row in session.execute(found):

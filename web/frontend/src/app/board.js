@@ -5,7 +5,7 @@ export function startBoard() {
   if (!board) return;
 
   const more = document.querySelector("[data-board-more]");
-  const hint = () => more.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
+  const hint = () => more?.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
   board.addEventListener("scroll", hint, { passive: true });
   new ResizeObserver(hint).observe(board);
 
