@@ -18,9 +18,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.formatting import date_time, long_date
 from workflows.lists.dates import read_date
-from workflows.thai import BUDDHIST_ERA, whole_year
+from workflows.thai import BUDDHIST_ERA
 
-_BUDDHIST_YEAR: Final = re.compile(r"^(\d\d|2[4-6]\d\d)(?=-\d\d-\d\d$)")
+_SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # no day is so high
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
 _SHOWN: Final = 200  # characters; longer values are folded
 
@@ -99,7 +99,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
             raise UnreadableValue(_("Write yes or no."))
         return _ANSWERS[stripped.lower()]
     if kind == ValueKind.DATE:
-        if (day := read_date(_BUDDHIST_YEAR.sub(_common_year, stripped))) is None:
+        if (day := read_date(_SHORT_YEAR_FIRST.sub("25", stripped))) is None:
             raise UnreadableValue(_("Write the date with day, month and year of the Buddhist era: 25/11/2569."))
         return day
     return evaluate(stripped)
@@ -114,10 +114,6 @@ def _moment(value: dt.datetime | dt.time) -> str:
     if isinstance(value.tzinfo, ZoneInfo):
         return f"{value.replace(tzinfo=None).isoformat()}@{value.tzinfo.key}"
     return value.isoformat()
-
-
-def _common_year(typed: re.Match[str]) -> str:
-    return str(whole_year(int(typed[0])) - BUDDHIST_ERA)
 
 
 def _duration(value: dt.timedelta) -> str:

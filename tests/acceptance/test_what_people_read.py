@@ -180,8 +180,17 @@ def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opin
     assert isinstance(rows, list)
     news(story, FARMS)
     answers = [{"id": row["id"], "disposition": "declined", "reason": "งบไม่พอ"} for row in rows]
-    story.do("answer", {"answers": answers}, unit="TH-52")
+    task = story.task("answer", "TH-52")
+    with story.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, {"answers": answers})
 
     ((answered,),) = news(story, FARMS)
     assert (answered.kind, answered.facts["answers"]) == (MessageKind.OPINION_ANSWERED, {"declined": 2})
     assert "งบไม่พอ" in story.browser(FARMS).get(f"/notifications/{answered.id}", follow_redirects=True).text
+
+    with story.engine.unit_of_work() as uow:
+        uow.reopenings.reopen(task.id, reason="ตอบผิด")
+    story.do("answer", {"answers": [{**one, "disposition": "accepted"} for one in answers]}, unit="TH-52")
+
+    ((corrected,),) = news(story, FARMS)
+    assert corrected.facts["answers"] == {"accepted": 2}

@@ -117,7 +117,7 @@ def test_a_moment_keeps_the_name_of_its_zone(text: str) -> None:
     assert feel_text(evaluate(written, {})) == written
 
 
-@pytest.mark.parametrize("text", ["69-11-25", "2569-11-25", "2026-11-25"])
+@pytest.mark.parametrize("text", ["69-11-25", "25-11-69", "25-11-26", "2569-11-25", "2026-11-25"])
 def test_an_administrator_types_a_date_in_either_era(text: str) -> None:
     assert read_value("date", text, str) == dt.date(2026, 11, 25)
 

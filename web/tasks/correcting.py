@@ -46,6 +46,7 @@ from workflows.plans.recorded import recorded_in
 from workflows.plans.values import text
 
 _LONGEST_ID: Final = 18
+_LONGEST_NUMBER: Final = 40  # of a meeting
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,10 +170,10 @@ def _fields(
 
 def _meeting_number(first: Field | None, *, hint: str) -> dict[str, object]:
     """Return the field for the number of a meeting, which takes what the task's own form takes."""
-    field = text_field("meeting_no", _("Number of the meeting"), hint=hint, longest=40)
+    field = text_field("meeting_no", _("Number of the meeting"), hint=hint, longest=_LONGEST_NUMBER)
     if first is None or first.pattern is None:
         return field
-    validate = {"required": True, "pattern": first.pattern.text}
+    validate = {"required": True, "maxLength": _LONGEST_NUMBER, "pattern": first.pattern.text}
     return field | {"validate": validate, "saanphaen": {"patternMessage": first.pattern_message}}
 
 

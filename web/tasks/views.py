@@ -314,7 +314,7 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
         else:
             page.conflict = page.refused or _("This task has changed meanwhile.")
         if form and task.ended_at is None:
-            page.kept = describe_typed(form, task.variables, kept)
+            page.kept = describe_typed(form, composition().panels.variables(read, task), kept)
         return _render_whole(read, page), 409
 
 

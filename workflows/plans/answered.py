@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from collections import Counter
 
 from sqlalchemy.orm import Session
@@ -27,13 +28,19 @@ def tell_answered(session: Session, consultation: Consultation, document: Docume
         holder.person: Notice(
             person_id=holder.person,
             kind=MessageKind.OPINION_ANSWERED,
-            key=f"answered:{consultation.id}",
+            key=f"answered:{consultation.id}:{_mark(given[holder.position])}",
             facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
             | _answers(given[holder.position]),
         )
         for holder in holders_of_any(session, given, now)
     }
     notify(session, list(notices.values()), now=now)
+
+
+def _mark(opinions: list[Opinion]) -> str:
+    """Return what differs when answers were taken back and given otherwise: those are told anew."""
+    said = [(opinion.id, str(opinion.disposition), opinion.reason) for opinion in opinions]
+    return hashlib.sha256(repr(said).encode()).hexdigest()[:16]
 
 
 def _answers(opinions: list[Opinion]) -> dict[str, object]:
