@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from functools import lru_cache
 from typing import Any, Final
 
@@ -23,6 +23,7 @@ from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
 from engine.services.authority import check
 from engine.services.bundles import Bundle, BundleFile, Files, bundle_of
+from engine.services.change_findings import of_change
 from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
 from engine.services.pages import bounded
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
@@ -320,19 +321,8 @@ class Deployments:
         messages = frozenset(self._tx.ports.messages)
         known = Known(processes=deployed, decisions=deployed_decisions(self._tx), messages=messages)
         result = validate(files, rules=self._tx.ports.rules, limits=self._limits(), known=known)
-        return dataclasses.replace(result, problems=(*result.problems, *self._of_change(result, deployed, files)))
-
-    def _of_change(self, result: GateResult, deployed: frozenset[str], files: Files) -> Iterator[Problem]:
-        rules, comparing = self._tx.ports.change_rules, self._tx.ports.version_rules
-        for definitions in result.definitions if rules or comparing else ():
-            for process in executable_processes(definitions):
-                newest = self.latest(process.id).id if process.id in deployed else None
-                in_force = self.process(newest) if newest is not None else None
-                for rule in rules:
-                    yield from rule(self._tx.session, definitions.file, process, in_force)
-                if comparing and newest is not None and in_force is not None:
-                    both = (process, {**files, **forms_inside([definitions])}), (in_force, self.files(newest))
-                    yield from (found for compare in comparing for found in compare(definitions.file, *both))
+        found = of_change(self._tx, self, result, deployed, files)
+        return dataclasses.replace(result, problems=(*result.problems, *found))
 
     def _define(self, act: _Act, definitions: Definitions, process: Process) -> tuple[ProcessDefinition, bool]:
         tx = self._tx

@@ -12,7 +12,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.access_table.processes import STARTS_AND_ROLES
+from web.access_table.audit import AUDIT
+from web.access_table.processes import PROCESSES
 from web.access_table.tasks import MOVERS, TASKS
 from web.access_table.terms import (
     ADMINISTRATORS,
@@ -24,7 +25,9 @@ from web.access_table.terms import (
     GUESTS,
     IN_OFFICE,
     NOBODY,
+    OVERSEERS,
     PLANNERS,
+    PLANS,
     PROVINCE,
     READERS,
     SEES,
@@ -33,7 +36,6 @@ from web.access_table.terms import (
     Line,
     Route,
     Thing,
-    audited_lines,
     line,
     managed_lines,
     page_lines,
@@ -41,18 +43,12 @@ from web.access_table.terms import (
     written_lines,
 )
 
-_PLANS: Final = (
-    Thing.OWN_PLAN, Thing.CLUSTERS_PLAN, Thing.NEIGHBOURS_PLAN, Thing.PLAN_IN_REGION, Thing.FAR_PLAN,
-    Thing.FINISHED_PLAN,
-)  # fmt: skip
 _FILES: Final = (Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.FINISHED_PLAN)
 _CYCLES: Final = (Thing.CYCLE, Thing.FINISHED_CYCLE, Thing.FAR_CYCLE)
-_OVERSEERS: Final = ADMINISTRATORS | AUDITORS
-"""Who reads the rules of the system: versions of processes, repairs, ladders, orders."""
 _HEADS: Final = ADMINISTRATORS | {"governor", "province_office_head"}
 _NO_OFFICE: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: ADMINISTRATORS}, Answer.FORBIDDEN)
 _STAFFED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN), _NO_OFFICE)
-_NONE_TO_READ: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: _OVERSEERS}, Answer.FORBIDDEN)
+_NONE_TO_READ: Final = Line(Thing.UNKNOWN, {Answer.UNKNOWN: OVERSEERS}, Answer.FORBIDDEN)
 _STAFFED_CHECKED: Final = (line(Thing.KNOWN, _HEADS, Answer.FORBIDDEN, answer=Answer.CHECKED), _NO_OFFICE)
 _OWN: Final = (
     line(Thing.OWN_RECORD, SIGNED_IN, Answer.UNKNOWN),
@@ -200,8 +196,8 @@ ROUTES: Final[tuple[Route, ...]] = (
     *_in(
         "plans",
         Route("GET", "plans.index", _l("The list of the plans that one sees"), page_lines(SIGNED_IN)),
-        Route("GET", "plans.plan", _l("The page of a plan"), seen_lines(*_PLANS)),
-        Route("GET", "plans.diagram", _l("The diagram of a plan's process"), seen_lines(*_PLANS)),
+        Route("GET", "plans.plan", _l("The page of a plan"), seen_lines(*PLANS)),
+        Route("GET", "plans.diagram", _l("The diagram of a plan's process"), seen_lines(*PLANS)),
         Route("GET", "plans.due_sum", _l("Why a step of a plan is due that day"), seen_lines(
             Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN,
         )),
@@ -220,11 +216,11 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("GET", "plans.readers.index", _l("Who has read the files of a plan"), (
             *written_lines(
                 {
-                    **dict.fromkeys(_PLANS, ADMINISTRATORS | AUDITORS),
+                    **dict.fromkeys(PLANS, ADMINISTRATORS | AUDITORS),
                     Thing.OWN_PLAN: READERS, Thing.FINISHED_PLAN: READERS,
                     Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS | {"cluster_head"} | ADMINISTRATORS | AUDITORS,
                 },
-                *_PLANS,
+                *PLANS,
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
@@ -233,7 +229,7 @@ ROUTES: Final[tuple[Route, ...]] = (
                 {
                     Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
                 },
-                *_PLANS, ends=Answer.CHECKED,
+                *PLANS, ends=Answer.CHECKED,
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
@@ -242,7 +238,7 @@ ROUTES: Final[tuple[Route, ...]] = (
                 {
                     Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
                 },
-                *_PLANS,
+                *PLANS,
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
@@ -297,104 +293,17 @@ ROUTES: Final[tuple[Route, ...]] = (
     ),
     *_in(
         "administration",
-        Route("GET", "processes.index", _l("The deployed processes"), page_lines(_OVERSEERS)),
-        Route("GET", "processes.version", _l("A version of a process"), managed_lines(who=_OVERSEERS)),
-        Route(
-            "GET", "processes.standing", _l("Where the running plans of a version stand"), managed_lines(who=_OVERSEERS)
-        ),
-        Route("GET", "processes.plans_at_step", _l("The running plans at a step"), managed_lines(who=_OVERSEERS)),
-        Route("GET", "processes.diagram", _l("The diagram of a version"), managed_lines(who=_OVERSEERS)),
-        Route("GET", "processes.file", _l("A file of a version"), managed_lines(who=_OVERSEERS)),
-        Route("GET", "processes.archive", _l("All files of a version"), managed_lines(who=_OVERSEERS)),
-        Route("GET", "processes.compare", _l("Two versions of a process compared"), managed_lines(who=_OVERSEERS)),
-        Route("GET", "processes.undone", _l("What going back to an earlier version changes"), managed_lines()),
-        Route("POST", "processes.put_back", _l("Propose to go back to an earlier version"), managed_lines()),
-        Route("GET", "processes.deploy", _l("The form for a new version"), page_lines(ADMINISTRATORS)),
-        Route("POST", "processes.deploy_submit", _l("Propose a new version by its files"), page_lines(ADMINISTRATORS)),
-        Route("GET", "processes.drafts", _l("The drafts of processes"), page_lines(ADMINISTRATORS)),
-        Route("POST", "processes.begin_draft", _l("Begin a draft"), page_lines(ADMINISTRATORS)),
-        Route("GET", "processes.draft", _l("A draft with what the check says"), managed_lines()),
-        Route("GET", "processes.held_back", _l("Running plans that could not go over to a draft"), managed_lines()),
-        Route("GET", "processes.edit_draft", _l("The editor of diagrams"), managed_lines()),
-        Route("GET", "processes.draft_steps", _l("The steps of a draft as a list"), managed_lines()),
-        Route("GET", "processes.draft_step", _l("A step of a draft"), managed_lines()),
-        Route("POST", "processes.save_step", _l("Say who does a step, and until when"), managed_lines()),
-        Route("GET", "processes.draft_condition", _l("When a way of a draft is taken"), managed_lines()),
-        Route("POST", "processes.save_condition", _l("Say when a way is taken"), managed_lines()),
-        Route("POST", "processes.change_steps", _l("Add, move, connect or take out steps"), managed_lines()),
-        Route("POST", "processes.undo_step", _l("Undo the latest change from the list"), managed_lines()),
-        Route("GET", "processes.draft_forms", _l("The forms of a draft"), managed_lines()),
-        Route("GET", "processes.draft_form", _l("A form of a draft, and how people see it"), managed_lines()),
-        Route("POST", "processes.begin_form", _l("Begin a form"), managed_lines()),
-        Route("POST", "processes.save_form", _l("Change the fields of a form"), managed_lines()),
-        Route("POST", "processes.name_form", _l("Give a form another name"), managed_lines()),
-        Route("POST", "processes.preview_form", _l("Try a form out"), managed_lines()),
-        Route(
-            "POST", "processes.remove_form", _l("Take a form out of a draft"), managed_lines(answer=Answer.CHECKED)
-        ),
-        Route("GET", "processes.draft_decisions", _l("The decisions of a draft"), managed_lines()),
-        Route("GET", "processes.draft_decision", _l("The table of a decision"), managed_lines()),
-        Route("GET", "processes.decision_file", _l("A decision file of a draft"), managed_lines()),
-        Route("POST", "processes.begin_decision", _l("Begin a table"), managed_lines()),
-        Route("POST", "processes.save_decision", _l("Change or try the table of a decision"), managed_lines()),
-        Route("POST", "processes.import_decisions", _l("Take decisions of other tools into a draft"), managed_lines()),
-        Route(
-            "POST", "processes.remove_decision", _l("Take a decision out of a draft"),
-            managed_lines(answer=Answer.CHECKED),
-        ),
-        Route("GET", "processes.draft_archive", _l("All files of a draft"), managed_lines()),
-        Route("GET", "processes.draft_diagram", _l("The diagram of a draft"), managed_lines()),
-        Route("POST", "processes.present_at_draft", _l("Who else has a draft open"), managed_lines()),
-        Route("POST", "processes.save_draft", _l("Keep what was drawn"), managed_lines()),
-        *STARTS_AND_ROLES,
-        Route("GET", "processes.draft_comments", _l("Comments at steps"), managed_lines()),
-        Route("POST", "processes.comment_on_draft", _l("Pin a comment to a step, or answer one"), managed_lines()),
-        Route("POST", "processes.tell_drawn", _l("What a change of a diagram does"), managed_lines()),
-        Route("POST", "processes.compare_meanwhile", _l("What two drew on a draft at the same time"), managed_lines()),
-        Route("POST", "processes.copy_draft", _l("Keep what was drawn as a draft of its own"), managed_lines()),
-        Route("POST", "processes.propose_draft", _l("Propose a draft to a second person"), managed_lines()),
-        Route("POST", "processes.act_on_draft", _l("Approve, return, take back or lay aside a draft"), managed_lines()),
-        Route("GET", "processes.migration", _l("Where running plans can go"), managed_lines()),
-        Route(
-            "POST", "processes.migrate", _l("Move running plans to another version"),
-            managed_lines(answer=Answer.CHECKED),
-        ),
-        Route("GET", "processes.moved", _l("What has become of plans that were moved"), managed_lines()),
-        Route("POST", "processes.move_back", _l("Take back the move of many plans"), managed_lines()),
-        Route("POST", "processes.undo_migration", _l("Take the move of a plan back"), managed_lines()),
-        Route("GET", "processes.try_draft", _l("The own trial of a draft"), managed_lines()),
-        Route("POST", "processes.begin_draft_trial", _l("Begin a trial of a draft"), managed_lines()),
-        Route("POST", "processes.play_trial", _l("Answer, wait or take a message in the own trial"), managed_lines()),
-        Route("GET", "processes.system_answer", _l("What the system answers in the own trial"), managed_lines()),
-        Route("POST", "processes.choose_system_answer", _l("Choose what the system answers there"), managed_lines()),
-        Route("POST", "processes.turn_trial_back", _l("Take back what was done in the own trial"), managed_lines()),
-        Route("POST", "processes.keep_scenario", _l("Keep the own trial as a scenario of the draft"), managed_lines()),
-        Route("POST", "processes.act_on_scenarios", _l("Play, accept or remove scenarios of a draft"), managed_lines()),
-        Route("GET", "processes.instance", _l("A run of a process"), managed_lines(who=_OVERSEERS)),
-        Route("POST", "processes.act_on_instance", _l("Pause a run, let it go on, or end it"), managed_lines()),
-        Route("POST", "processes.choose", _l("Begin optional work of a run"), managed_lines()),
-        Route("GET", "processes.repair", _l("What can be done to put a run right"), managed_lines()),
-        Route(
-            "POST", "processes.carry_out_repair", _l("Put a run right, or see what would come of it"),
-            managed_lines(),
-        ),
-        Route("GET", "processes.repair_requests", _l("Repairs that were asked for"), page_lines(_OVERSEERS)),
-        Route(
-            "POST", "processes.save_repair_rule", _l("Say when a second person is asked"),
-            page_lines(ADMINISTRATORS),
-        ),
-        Route("GET", "processes.repair_request", _l("A repair that was asked for"), managed_lines(who=_OVERSEERS)),
-        Route("POST", "processes.answer_repair_request", _l("Approve, refuse or take back a repair"), managed_lines()),
+        *PROCESSES,
         Route("GET", "first_steps.index", _l("What begins an installation"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.health", _l("Workers, and what waits for them"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.watch", _l("Whether a worker lives"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.index", _l("What is stuck"), page_lines(ADMINISTRATORS)),
         Route("GET", "operations.show", _l("A case that is stuck"), managed_lines()),
-        Route("GET", "operations.asked_acts", _l("What waits for a second administrator"), page_lines(_OVERSEERS)),
-        Route("POST", "operations.found_acts", _l("Search in what was asked for"), page_lines(_OVERSEERS)),
+        Route("GET", "operations.asked_acts", _l("What waits for a second administrator"), page_lines(OVERSEERS)),
+        Route("POST", "operations.found_acts", _l("Search in what was asked for"), page_lines(OVERSEERS)),
         Route(
             "GET", "operations.asked_act", _l("An act that waits for a second administrator"),
-            managed_lines(who=_OVERSEERS),
+            managed_lines(who=OVERSEERS),
         ),
         Route("POST", "operations.answer_act", _l("Approve, refuse or take back an act for two"), managed_lines()),
         Route("POST", "operations.retry", _l("Try a failed step again"), managed_lines()),
@@ -409,15 +318,15 @@ ROUTES: Final[tuple[Route, ...]] = (
             "POST", "message_texts.save", _l("Change a text of messages"),
             page_lines(ADMINISTRATORS, answer=Answer.CHECKED),
         ),
-        Route("GET", "ladders.index", _l("The ladders of reminders"), page_lines(_OVERSEERS)),
-        Route("GET", "enclosures.index", _l("Which files a step asks for"), page_lines(_OVERSEERS)),
+        Route("GET", "ladders.index", _l("The ladders of reminders"), page_lines(OVERSEERS)),
+        Route("GET", "enclosures.index", _l("Which files a step asks for"), page_lines(OVERSEERS)),
         Route("POST", "enclosures.save", _l("Change which files a step asks for"), page_lines(ADMINISTRATORS)),
-        Route("GET", "substitutes.index", _l("Who may act for whom"), page_lines(_OVERSEERS)),
-        Route("GET", "substitutes.show", _l("Who may act for a role"), managed_lines(who=_OVERSEERS)),
+        Route("GET", "substitutes.index", _l("Who may act for whom"), page_lines(OVERSEERS)),
+        Route("GET", "substitutes.show", _l("Who may act for a role"), managed_lines(who=OVERSEERS)),
         Route("POST", "substitutes.change", _l("Change who may act for a role"), managed_lines()),
         Route("POST", "ladders.assign", _l("Say for whom a ladder is"), page_lines(ADMINISTRATORS)),
-        Route("GET", "ladders.ahead", _l("Who would be told on a day"), page_lines(_OVERSEERS)),
-        Route("GET", "ladders.show", _l("A ladder with its versions"), managed_lines(who=_OVERSEERS)),
+        Route("GET", "ladders.ahead", _l("Who would be told on a day"), page_lines(OVERSEERS)),
+        Route("GET", "ladders.show", _l("A ladder with its versions"), managed_lines(who=OVERSEERS)),
         Route("POST", "ladders.save", _l("Change a ladder"), managed_lines()),
         Route("GET", "staffing.show", _l("Who holds a position and acts in it"), (
             line(Thing.KNOWN, _HEADS | AUDITORS | PLANNERS, Answer.FORBIDDEN), _NONE_TO_READ,
@@ -480,15 +389,7 @@ ROUTES: Final[tuple[Route, ...]] = (
         Route("POST", "holidays.announced_submit", _l("Set until when days off are announced"), _MANAGED_CHECKED),
         Route("GET", "holidays.change", _l("A change of the days off, with what it moved"), managed_lines()),
         Route("POST", "holidays.go_on", _l("Let due dates follow a change of the days off"), managed_lines()),
-        Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
-        Route("GET", "audit.files", _l("Who has read the files"), page_lines(AUDITORS)),
-        Route("GET", "audit.accounts", _l("What was done with accounts"), page_lines(AUDITORS)),
-        Route("GET", "audit.authority", _l("Appointments and orders"), page_lines(AUDITORS)),
-        Route("GET", "audit.report", _l("Audit report of the plan"), audited_lines(*_PLANS)),
-        Route("POST", "audit.search", _l("Search by plan, person, act and day"), page_lines(AUDITORS)),
-        Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
-        Route("GET", "audit.progress", _l("How far the verification is"), page_lines(AUDITORS)),
-        Route("POST", "audit.export", _l("Export the whole history"), page_lines(AUDITORS)),
+        *AUDIT,
         Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
     ),
 )  # fmt: skip

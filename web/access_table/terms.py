@@ -70,6 +70,8 @@ SIGNED_IN: Final = IN_OFFICE | {NO_POSITION, ELSEWHERE}
 EVERYBODY: Final = SIGNED_IN | {ANONYMOUS}
 ADMINISTRATORS: Final = frozenset({"system_admin"})
 AUDITORS: Final = frozenset({"auditor"})
+OVERSEERS: Final = ADMINISTRATORS | AUDITORS
+"""Who reads the rules of the system: versions of processes, repairs, ladders, orders."""
 CYCLE_DESK: Final = frozenset({"nesdc"})
 PLANNERS: Final = frozenset({"province_strategy"})
 CLUSTER_PLANNERS: Final = frozenset({"cluster_office"})
@@ -117,6 +119,12 @@ class Route:
     lines: tuple[Line, ...]
     trace: LazyString | None = None
     room: str = ""
+
+
+PLANS: Final = (
+    Thing.OWN_PLAN, Thing.CLUSTERS_PLAN, Thing.NEIGHBOURS_PLAN, Thing.PLAN_IN_REGION, Thing.FAR_PLAN,
+    Thing.FINISHED_PLAN,
+)  # fmt: skip
 
 
 def line(thing: Thing, who: Collection[str], otherwise: Answer, *, answer: Answer = Answer.YES) -> Line:

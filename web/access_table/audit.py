@@ -1,0 +1,21 @@
+"""Who gets which answer at the addresses of the auditor's pages."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.access_table.terms import AUDITORS, PLANS, Route, audited_lines, page_lines
+
+AUDIT: Final = (
+    Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
+    Route("GET", "audit.files", _l("Who has read the files"), page_lines(AUDITORS)),
+    Route("GET", "audit.accounts", _l("What was done with accounts"), page_lines(AUDITORS)),
+    Route("GET", "audit.authority", _l("Appointments and orders"), page_lines(AUDITORS)),
+    Route("GET", "audit.report", _l("Audit report of the plan"), audited_lines(*PLANS)),
+    Route("POST", "audit.search", _l("Search by plan, person, act and day"), page_lines(AUDITORS)),
+    Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
+    Route("GET", "audit.progress", _l("How far the verification is"), page_lines(AUDITORS)),
+    Route("POST", "audit.export", _l("Export the whole history"), page_lines(AUDITORS)),
+)
