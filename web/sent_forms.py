@@ -48,8 +48,8 @@ class SentForm:
 
     def place_of(self, text: str) -> int | None:
         """Return which of the entries holds a text: that which is nearest to it in length."""
-        places = range(len(self.entries))
-        return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - len(tidy(text))), default=None)
+        places, length = range(len(self.entries)), len(tidy(text))
+        return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - length), default=None)
 
 
 def find_sent_form() -> SentForm | None:

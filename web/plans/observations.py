@@ -37,13 +37,13 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     )
     with reading() as read:
         document = _owned(read, key, observation_id)
-        view = build_view(read, current_user, document)
         remark = read.session.get_one(Observation, observation_id)
         known = {
             str(number) for number in answerers_in(read.session, document).of(remark.document_id, remark.raised_on)
         }
         problems = _problems(closing, known)
         if problems:
+            view = build_view(read, current_user, document)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
 

@@ -309,6 +309,7 @@ def _show(read: Reading, draft_id: int, *, refused: str = "", note: str = "", fo
     files = read.drafts.files(draft_id)
     problems = told_all(read.drafts.problems(draft_id), files)
     names = directory().names_of(read.session, {*people, current_user.person_id})
+    processes = [bundle.process for bundle in read.drafts.bundles(draft_id)]
     page = DraftPage(
         draft=found,
         base=read.deployments.get(found.base_id) if found.base_id else None,
@@ -323,14 +324,14 @@ def _show(read: Reading, draft_id: int, *, refused: str = "", note: str = "", fo
         files=sorted(files),
         form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems)),
         touched=touched_by(read, found) if found.state is not DraftState.DEPLOYED else (),
-        decisions=told_decisions([bundle.process for bundle in read.drafts.bundles(draft_id)], files),
+        decisions=told_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),
         goes_back_to=read.proposals.goes_back_to(draft_id),
     )
     return render_template(
         "processes/draft.html",
         comments=comments_of(read, draft_id),
-        strays=lanes_of(bundle.process for bundle in read.drafts.bundles(draft_id))["strays"],
+        strays=lanes_of(processes)["strays"],
         page=page,
         states=STATES,
         events=EVENTS,

@@ -137,12 +137,12 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     if typed.usual is not None and typed.act in ENDS_SOMETHING:
         typed.times |= dict.fromkeys(_undecided(preview(typed.plan(instance_id))), typed.usual)
     plan = typed.plan(instance_id, request.form.get("revision", type=int))
-    with reading() as read:
-        asks, stays = needs_second(read.session, plan), _stays(read, plan)
     if acts:
         typed.check_reason()
     if not acts or typed.errors or request.form.get("seen") != typed.seal(instance_id):
         return _preview(instance_id, typed, changed=acts and not typed.errors)
+    with reading() as read:
+        asks, stays = needs_second(read.session, plan), _stays(read, plan)
     try:
         if asks:
             asked = ask_second_person(plan, typed.reason)

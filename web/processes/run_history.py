@@ -68,6 +68,7 @@ class _Known:
     offices: Mapping[str, str]
     holders: Mapping[str, Sequence[str]]  # the offices that could take a task, by its id
     words: KnownValues
+    capacities: Mapping[str, str]
 
 
 def run_history(
@@ -86,19 +87,21 @@ def run_history(
     groups = {*offered, *(group for found in holders.values() for group in found)}
     told = [one.details.get(name) for one in shown for name in ("asked_by", "assignee", "previous")]
     then = directory().names_then(read.session, {one.actor for one in shown} | {*_texts(told)})
+    acted_as = {one.capacity for one in shown if one.actor != SYSTEM.id}
     known = _Known(
         steps=names,
         then=then,
         people={person: one.name for person, one in then.people.items()},
         offices=directory().group_titles(read.session, groups) if groups else {},
         holders=holders,
+        capacities={one: directory().capacity_title(read.session, one) for one in acted_as},
         words=words,
     )
-    lines = [_line(read, entry, known) for entry in shown]
+    lines = [_line(entry, known) for entry in shown]
     return RunHistory(lines, shown[-1].seq if len(entries) > limit else None)
 
 
-def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
+def _line(entry: HistoryEntry, known: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS)
     about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
@@ -110,7 +113,7 @@ def _line(read: Reading, entry: HistoryEntry, known: _Known) -> RunLine:
         seq=entry.seq,
         at=entry.at,
         text=f"{text}: {about}" if about else text,
-        who=" · ".join(part for part in (_who(entry, known.then), _capacity(read, entry)) if part),
+        who=" · ".join(part for part in (_who(entry, known.then), _capacity(entry, known)) if part),
         outcome=labels.outcome_word(entry.details, step),
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
@@ -175,7 +178,5 @@ def _who(entry: HistoryEntry, names: NamesThen) -> str:
     return names.at(entry.actor, entry.at) or entry.actor
 
 
-def _capacity(read: Reading, entry: HistoryEntry) -> str:
-    if entry.actor == SYSTEM.id:
-        return ""
-    return directory().capacity_title(read.session, entry.capacity)
+def _capacity(entry: HistoryEntry, known: _Known) -> str:
+    return "" if entry.actor == SYSTEM.id else known.capacities[entry.capacity]

@@ -33,28 +33,24 @@ def is_unsent(task: Task, draft: Draft) -> bool:
     return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
 
 
-def told_unsent(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Lines:
-    """Return as label and text what was typed into a task that is over."""
-    return told(form.answered({**task.variables, **(given_in(read, task) or {})}, typed))
-
-
 def not_recorded(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Lines:
     """Return what was typed into a task that is over, but for what it was finished with."""
-    given = given_in(read, task)
-    answers = told(form.answered({**task.variables, **given})) if given else []
+    answers, unsent = _answers_and_typed(read, task, form, typed)
     recorded = {(label, canonical(text)) for label, text in answers}
-    return [
-        (label, text)
-        for label, text in told_unsent(read, task, form, typed)
-        if (label, canonical(text)) not in recorded
-    ]
+    return [(label, text) for label, text in unsent if (label, canonical(text)) not in recorded]
 
 
 def went_with_it(read: Reading, task: Task, form: TaskForm, typed: Typed) -> bool:
     """Tell whether a task was finished with all that is typed: a save may arrive after its own form."""
+    answers, unsent = _answers_and_typed(read, task, form, typed)
+    return {canonical(text) for _label, text in unsent} <= {canonical(text) for _label, text in answers}
+
+
+def _answers_and_typed(read: Reading, task: Task, form: TaskForm, typed: Typed) -> tuple[Lines, Lines]:
+    """Return as labels and texts with what a task was finished, and what was typed into it."""
     given = given_in(read, task)
-    answers = {canonical(text) for _label, text in told(form.answered({**task.variables, **given}))} if given else set()
-    return all(canonical(text) in answers for _label, text in told_unsent(read, task, form, typed))
+    known = {**task.variables, **(given or {})}
+    return told(form.answered(known)) if given else [], told(form.answered(known, typed))
 
 
 def told_end(read: Reading, task: Task, person_id: str) -> str:

@@ -73,7 +73,8 @@ class Batch:
         notices: list[Notice] = []
         for number, events in self._events.items():
             if whose[number]:
-                people = {one: group for one, group in whose[number].items() if one != _taken_from(events)}
+                loser = _taken_from(events)
+                people = {one: group for one, group in whose[number].items() if one != loser}
                 notices += self._notices(tasks[str(number)], people, events)
         losses = self._losses(positions, notices)  # before what they were told counts as read
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})

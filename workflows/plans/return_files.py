@@ -15,6 +15,7 @@ from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
+from workflows.organization.directory import split_capacity
 from workflows.organization.roles import group, split_group
 from workflows.plans.documents import find_document
 from workflows.plans.errors import PlanNotFound
@@ -129,4 +130,4 @@ def readable_file(session: Session, document: Document, file_id: int, actor: Act
 
 
 def _seat(actor: Actor) -> str:
-    return split_group(actor.capacity.partition("#")[0])[1]
+    return split_group(split_capacity(actor.capacity)[0])[1]
