@@ -109,7 +109,7 @@ def sweep(*, apply: bool) -> None:
 
 @command.command()
 def inventory() -> None:
-    """Write the inventory as the table of docs/privacy.md."""
+    """Write what is kept of persons, why and how long, as a Markdown table."""
     from web.privacy.inventory_page import as_markdown
 
     say(as_markdown())

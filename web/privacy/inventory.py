@@ -1,7 +1,7 @@
 """What is kept of persons: every table, every column of text, why, on which basis, who sees it, how long, how it goes.
 
 A column of text that stands in no entry fails a test, so that nothing personal is kept without somebody having said
-why. `docs/privacy.md` shows the same as a table; a test compares the two.
+why. `saanphaen privacy inventory` prints it as a table.
 """
 
 from __future__ import annotations

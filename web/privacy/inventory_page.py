@@ -1,4 +1,4 @@
-"""The inventory of personal data as the table of `docs/privacy.md`."""
+"""The inventory of personal data as the table that `saanphaen privacy inventory` prints."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from web.privacy.kept import Sort, Way
 
 
 def as_markdown() -> str:
-    """Return the inventory as the table of docs/privacy.md: what is personal, table by table."""
+    """Return the inventory as a Markdown table: what is personal, table by table."""
     heads = ("table", "columns about persons", "why", "basis (PDPA)", "seen by", "kept", "when anonymised")
     lines = [f"| {' | '.join(heads)} |", f"|{' --- |' * len(heads)}"]
     for kept in INVENTORY:

@@ -1,4 +1,4 @@
-"""The inventory of personal data: nothing that holds text is missing, and the page that people read says the same."""
+"""The inventory of personal data: nothing that holds text is missing, and its table shows all of it."""
 
 from __future__ import annotations
 
@@ -15,7 +15,7 @@ from web.privacy.inventory_page import as_markdown
 from web.privacy.kept import Sort, Way
 from web.privacy.words import KEPT_WORDS, TABLE_WORDS
 
-PAGE = Path(__file__).resolve().parents[3] / "docs" / "privacy.md"
+ROOT = Path(__file__).resolve().parents[3]
 
 
 def texts() -> dict[str, set[str]]:
@@ -35,9 +35,7 @@ def test_every_column_that_may_hold_something_about_persons_is_classified() -> N
         if columns - classified.get(table, set())
     }
 
-    assert not missing, (
-        "say in web/privacy/inventory.py what these columns hold, why and how long; then docs/privacy.md"
-    )
+    assert not missing, "say in web/privacy/inventory.py what these columns hold, why and how long"
 
 
 def test_the_inventory_names_nothing_that_is_not_there() -> None:
@@ -55,13 +53,16 @@ def test_every_table_with_personal_data_is_at_hand_where_it_is_needed() -> None:
     """A room of its own whose tables web/privacy/tables.py does not know would fail only when somebody asks."""
     script = "from web.privacy.tables import table; from web.privacy.inventory import PERSONAL; [table(k.table) for k in PERSONAL]"
 
-    subprocess.run([sys.executable, "-c", script], check=True, cwd=PAGE.parents[1])
+    subprocess.run([sys.executable, "-c", script], check=True, cwd=ROOT)
 
 
-def test_the_page_says_what_the_inventory_says() -> None:
-    shown = PAGE.read_text("utf-8").partition("<!-- inventory: saanphaen privacy inventory -->")[2]
+def test_the_printed_table_names_every_table_once() -> None:
+    shown = as_markdown()
 
-    assert shown.partition("<!-- end of inventory -->")[0].strip() == as_markdown().strip()
+    assert [kept.table for kept in INVENTORY if shown.count(f"`{kept.table}`") != 1] == []
+    assert (
+        "| `org_person` | person: `id`; name: `name`; contact: `email`; secret: `name_order` | who may act |" in shown
+    )
 
 
 def test_what_holds_personal_data_has_a_reason_and_an_end() -> None:

@@ -103,7 +103,7 @@ def test_a_sweep_changes_nothing_unless_it_is_asked_to(database: Path) -> None:
     assert "removed" in swept.output
 
 
-def test_the_inventory_is_written_as_the_page_shows_it(database: Path) -> None:
+def test_the_inventory_is_written_as_a_table(database: Path) -> None:
     assert run(database, "privacy", "inventory").output.strip() == as_markdown().strip()
 
 
