@@ -17,7 +17,7 @@ from engine.execution.migration_rows import Beside, entered
 from engine.execution.opening import stands_for_due
 from engine.execution.rows import Columns, task_view
 from engine.execution.run import Run
-from engine.execution.stepper import SpiffProcess, StepFailed
+from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.migration import Obstacle, ObstacleCode, TimeMove
 from engine.repair import RepairPlan, RepairStep, RepairVerdict, Waiting
 from engine.spiff.repairing import Earlier, Refused, RepairedProcess, Times
@@ -71,7 +71,7 @@ def carry_out(
     submitted = {name: value for step in steps for name, value in step.variables.items()}
     repaired: list[RepairedProcess] = []
 
-    def repair(process: SpiffProcess) -> None:
+    def repair(process: LoadedProcess) -> None:
         assert isinstance(process, RepairedProcess)
         repaired.append(process)
         process.repair(steps, times, frozenset(visited))

@@ -23,7 +23,7 @@ from engine.execution.lent import lent_functions
 from engine.execution.run import Run
 from engine.execution.sync import Sync
 from engine.execution.transaction import Transaction
-from engine.spiff.process import SpiffProcess
+from engine.spiff.process import LoadedProcess
 from engine.spiff.steps import ProcessState, StateChange, StepContext, StepFailed
 from engine.store import InstanceRow, StatePartRow, TaskRow
 from engine.store.prepared import Prepared
@@ -32,7 +32,7 @@ from engine.views import Token
 
 __all__ = [
     "Act",
-    "SpiffProcess",
+    "LoadedProcess",
     "StepFailed",
     "advance",
     "begin",
@@ -71,7 +71,7 @@ _WRITE: Final = Prepared(
 )
 _REMOVE: Final = Prepared(delete(StatePartRow).where(_P.instance_id == bindparam("run"), _P.part == bindparam("name")))
 
-Act = Callable[[SpiffProcess], None]
+Act = Callable[[LoadedProcess], None]
 
 
 def begin(run: Run, variables: Mapping[str, object], *, start_element_id: str | None = None, keep: bool = True) -> None:
@@ -82,8 +82,8 @@ def begin(run: Run, variables: Mapping[str, object], *, start_element_id: str | 
     """
     model = run.deployed.model
 
-    def make(context: StepContext, _parts: ProcessState) -> SpiffProcess:
-        return SpiffProcess.start(model, dict(variables), context, start_element_id=start_element_id)
+    def make(context: StepContext, _parts: ProcessState) -> LoadedProcess:
+        return LoadedProcess.start(model, dict(variables), context, start_element_id=start_element_id)
 
     _step(_Step(run, make, submitted=variables), keep=keep)
 
@@ -98,7 +98,7 @@ def advance(
     keep: bool = True,
     steps_before: int = 0,
     retried: str | None = None,
-    kind: type[SpiffProcess] = SpiffProcess,
+    kind: type[LoadedProcess] = LoadedProcess,
 ) -> None:
     """Do an act in a run and run it to its next wait states.
 
@@ -118,7 +118,7 @@ def advance(
     """
     model = run.deployed.model
 
-    def make(context: StepContext, state: ProcessState) -> SpiffProcess:
+    def make(context: StepContext, state: ProcessState) -> LoadedProcess:
         process = kind.load(model, state, context)
         act(process)
         return process
@@ -131,7 +131,7 @@ def is_waiting(run: Run, wait_id: str, part: str) -> bool:
     tx = run.tx
     state = load_state(tx, run.id, part)
     run.head = state.parts[_HEAD]
-    return SpiffProcess.load(run.deployed.model, state, context_of(tx, HandlerCalls(tx, {}))).is_waiting(wait_id)
+    return LoadedProcess.load(run.deployed.model, state, context_of(tx, HandlerCalls(tx, {}))).is_waiting(wait_id)
 
 
 def visible_variables(
@@ -195,17 +195,17 @@ def read_variables(text: str) -> dict[str, Any]:
 
 def _look(
     tx: Transaction, run_id: int, part: str, definition_id: int | None = None, head: bytes | None = None
-) -> SpiffProcess:
+) -> LoadedProcess:
     if definition_id is None:
         definition_id = _DEFINITION.scalar(tx.connection, {"run": run_id})
     model = tx.models.get(tx.connection, definition_id).model
-    return SpiffProcess.load(model, load_state(tx, run_id, part, head), context_of(tx, HandlerCalls(tx, {})))
+    return LoadedProcess.load(model, load_state(tx, run_id, part, head), context_of(tx, HandlerCalls(tx, {})))
 
 
 @dataclass(slots=True)
 class _Step:
     run: Run
-    make: Callable[[StepContext, ProcessState], SpiffProcess]
+    make: Callable[[StepContext, ProcessState], LoadedProcess]
     part: str = _HEAD
     submitted: Mapping[str, object] = field(default_factory=dict)
     handled: frozenset[str] = frozenset()

@@ -17,7 +17,7 @@ from engine.execution.jobs import hold_jobs
 from engine.execution.reserved import expect_free
 from engine.execution.rows import instance_view
 from engine.execution.run import Run, lock_run
-from engine.execution.stepper import SpiffProcess, StepFailed
+from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
@@ -170,7 +170,7 @@ class Instances:
         run.record("variables_set", None, {"variables": handed, "reason": reason}, by=self._tx.actor)
         process_id = run.deployed.process.id
 
-        def repair(process: SpiffProcess) -> None:
+        def repair(process: LoadedProcess) -> None:
             process.set_variables(process_id, handed)
             process.take_up()
 

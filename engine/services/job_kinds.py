@@ -15,7 +15,7 @@ from engine.execution.closing import close_run
 from engine.execution.rows import Columns
 from engine.execution.run import Run
 from engine.execution.start_events import next_start_timer
-from engine.execution.stepper import SpiffProcess, StepFailed
+from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.gathering import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
@@ -95,7 +95,7 @@ def _hear_child(run: Run, job: Job, child: Mapping[str, Any], told: Mapping[str,
         return
     handed = dict(told.get("handed") or {})
 
-    def throw(process: SpiffProcess) -> None:
+    def throw(process: LoadedProcess) -> None:
         process.child_told(wait, part, variables)
         if error is not None:
             process.throw_error(wait, part, error, told.get("message") or "", handed)
@@ -172,7 +172,7 @@ def _start_of(tx: Transaction, job: Job) -> Element:
     return tx.models.get(tx.connection, job["definition_id"]).process.elements[job["element_id"]]
 
 
-def _nothing(_process: SpiffProcess) -> None:
+def _nothing(_process: LoadedProcess) -> None:
     """Going on needs no act."""
 
 

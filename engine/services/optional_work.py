@@ -17,7 +17,7 @@ from engine.states import InstanceState
 from engine.views import AdHocChoice, Instance
 
 if TYPE_CHECKING:
-    from engine.spiff.process import SpiffProcess
+    from engine.spiff.process import LoadedProcess
 
 
 class OptionalWork:
@@ -96,7 +96,7 @@ class OptionalWork:
         named: tuple[str, str],
         arguments: Mapping[str, object],
         details: Mapping[str, object],
-        act: Callable[[SpiffProcess], None],
+        act: Callable[[LoadedProcess], None],
         idempotency_key: str | None,
     ) -> Instance:
         """Do one act in an ad-hoc sub-process; `named` are the command and its line in the history."""

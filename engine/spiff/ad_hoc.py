@@ -3,28 +3,26 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import AdHoc, Element
 from engine.errors import InvalidArgument, StateConflict
 from engine.spiff.expressions import condition, evaluate
+from engine.spiff.instance import Instance
 from engine.spiff.mappings import named, own_scope, write
-from engine.spiff.multi_instance import MultiInstanceSpec, body_scopes, variable_of
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.multi_instance import MultiInstanceActivity, body_scopes, variable_of
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import LIVE, ScopeSpec, Token
 from engine.spiff.steps import StepFailed
-from engine.spiff.sub_processes import SubProcessSpec
-from engine.spiff.tokens import LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.sub_processes import SubProcess
 
 _NOTHING_SAID = AdHoc()
 _CHOICE = "+"  # what follows from a choice is named by its sub-process's id and this; no XML id has it
 
 
-class ChoiceSpec(NodeSpec):
+class Choice(Node):
     """What follows from one choice, where results are collected: with variables of its own, so that none get mixed."""
 
     holds_choice = True
@@ -34,9 +32,9 @@ class ChoiceSpec(NodeSpec):
         super().__init__(inside, element, f"{element.id}{_CHOICE}")
         self.settings = settings
 
-    def begin(self, workflow: Any, chosen: NodeSpec) -> None:
+    def begin(self, workflow: Any, chosen: Node) -> None:
         """Begin what is chosen."""
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         token = instance.new_token(self, workflow)
         token.mark(LIVE)
         scope, result = own_scope(token), variable_of(self.settings.output_element)
@@ -58,20 +56,20 @@ class ChoiceSpec(NodeSpec):
         """Nothing: the mappings are those of the sub-process."""
 
     @override
-    def _on_complete_hook(self, my_task: Token) -> None:
+    def leave(self, token: Token) -> None:
         """Add the result to the others."""
-        instance: InstanceWorkflow = my_task.workflow.top_workflow
-        around, name = my_task.workflow, self.settings.output_collection
+        instance: Instance = token.workflow.top_workflow
+        around, name = token.workflow, self.settings.output_collection
         if name is not None and self.settings.output_element is not None:
-            result = evaluate(self.settings.output_element, my_task.scope, instance.context, self.element.id)
+            result = evaluate(self.settings.output_element, token.scope, instance.context, self.element.id)
             others = around.scope.values.get(name)
             around.scope.values[name] = [*(others if isinstance(others, list) else ()), result]
             instance.note_variable(around.scope, name)
-        around.records.add(my_task.records or ())
-        instance.move_on(my_task, ())
+        around.records.add(token.records or ())
+        instance.move_on(token, ())
 
 
-class AdHocSpec(SubProcessSpec):
+class AdHocSubProcess(SubProcess):
     """An ad-hoc sub-process; its token lives until its completion condition holds, or somebody says that it is done.
 
     Without a condition one whose elements an expression names is over when all of them are (as in Camunda 8).
@@ -82,33 +80,33 @@ class AdHocSpec(SubProcessSpec):
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
         super().__init__(scope_spec, element, name)
         self.settings = element.ad_hoc or _NOTHING_SAID
-        self._choice: ChoiceSpec | None = None
+        self._choice: Choice | None = None
 
     def collect(self, inside: ScopeSpec) -> None:
         """Get ready to collect results, where that is asked for."""
         if self.settings.output_collection is not None:
-            self._choice = ChoiceSpec(inside, self.element, self.settings)
+            self._choice = Choice(inside, self.element, self.settings)
 
     @override
-    def _run_hook(self, my_task: Token) -> bool | None:
-        instance: InstanceWorkflow = my_task.workflow.top_workflow
-        self.make_scope(my_task)
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        self.make_scope(token)
         name = self.settings.output_collection
-        if name is not None and name not in my_task.scope.values:
-            my_task.scope.values[name] = []
-        chosen = self._chosen_by_expression(instance, my_task)
-        inside = instance.create_subprocess(my_task, self.element.id)
-        my_task.mark(LIVE)
-        my_task.asks = (self.settings.completion_condition is None and self.settings.active_elements is None) or None
+        if name is not None and name not in token.scope.values:
+            token.scope.values[name] = []
+        chosen = self._chosen_by_expression(instance, token)
+        inside = instance.create_subprocess(token, self.element.id)
+        token.mark(LIVE)
+        token.asks = (self.settings.completion_condition is None and self.settings.active_elements is None) or None
         instance.listen(inside)
         self._begin(instance, inside, chosen)
-        return None
+        return False
 
     @override
     def bring(self, token: Token) -> None:
         """Hand on what was collected, then what the mappings say; the body of a multi-instance keeps it to itself."""
         name = self.settings.output_collection
-        is_body = token.wrapper is not None and isinstance(token.wrapper.task_spec, MultiInstanceSpec)
+        is_body = token.wrapper is not None and isinstance(token.wrapper.task_spec, MultiInstanceActivity)
         if name is not None and not is_body and not token.brought:
             collected = named(token, name, token.scope.values.get(name))
             write(token.workflow.top_workflow, token.workflow.scope, collected, within=body_scopes(token))
@@ -117,13 +115,13 @@ class AdHocSpec(SubProcessSpec):
     @override
     def inner_left(self, workflow: Any) -> None:
         """Ask whether it is complete: each time that something inside is over."""
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         host = workflow.host
         until = self.settings.completion_condition
         if until is not None and not host.closing:
             enough = condition(until, workflow.scope, instance.context, self.element.id)
             if enough and self.settings.cancel_remaining:
-                instance.cancel_scope(workflow)
+                instance.terminate_scope(workflow)
             host.closing = enough or None
             host.queued = None if enough else host.queued
         if host.queued and not workflow.is_busy():
@@ -141,7 +139,7 @@ class AdHocSpec(SubProcessSpec):
         Raises:
             StateConflict: A condition ends it, or it is about to end.
         """
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         if not self.may_conclude(workflow):
             raise StateConflict(
                 f"Expected that somebody ends {self.element.id!r}, but its condition does, or it is about to end.",
@@ -149,11 +147,11 @@ class AdHocSpec(SubProcessSpec):
             )
         workflow.host.closing, workflow.host.queued = True, None
         if self.settings.cancel_remaining:
-            instance.cancel_scope(workflow)
+            instance.terminate_scope(workflow)
         if instance.is_empty(workflow):
             instance.close_scope(workflow)
 
-    def choices(self, workflow: Any) -> list[NodeSpec]:
+    def choices(self, workflow: Any) -> list[Node]:
         """Return what may be begun now; nothing while one of a sequence runs, or when it only waits for the rest."""
         host: Token = workflow.host
         busy = self.settings.sequential and workflow.is_busy()
@@ -180,7 +178,7 @@ class AdHocSpec(SubProcessSpec):
             )
         self._begin(workflow.top_workflow, workflow, list(element_ids))
 
-    def _begin(self, instance: InstanceWorkflow, workflow: Any, element_ids: list[str]) -> None:
+    def _begin(self, instance: Instance, workflow: Any, element_ids: list[str]) -> None:
         now = element_ids[:1] if self.settings.sequential else element_ids
         workflow.host.queued = element_ids[len(now) :] or None
         specs = {spec.element.id: spec for spec in workflow.spec.begins}
@@ -190,7 +188,7 @@ class AdHocSpec(SubProcessSpec):
         for element_id in now:
             self._choice.begin(workflow, specs[element_id])
 
-    def _chosen_by_expression(self, instance: InstanceWorkflow, token: Token) -> list[str]:
+    def _chosen_by_expression(self, instance: Instance, token: Token) -> list[str]:
         expression = self.settings.active_elements
         if expression is None:
             return []

@@ -6,14 +6,12 @@ import datetime as dt
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.instance import Instance
 
 
 @contextmanager
-def as_of(instance: InstanceWorkflow, moment: dt.datetime) -> Iterator[None]:
+def as_of(instance: Instance, moment: dt.datetime) -> Iterator[None]:
     """Let a run be looked at as if it were another moment."""
     context = instance.context
     instance.context = replace(context, now=moment)

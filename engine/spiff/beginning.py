@@ -7,15 +7,15 @@ from typing import Any
 
 from engine.bpmn.model import ElementKind
 from engine.bpmn.starts import entries
+from engine.spiff.event_gateway import EventGateway
 from engine.spiff.expressions import evaluate
-from engine.spiff.instance import InstanceWorkflow
-from engine.spiff.listeners import EventGatewaySpec
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import copied
-from engine.spiff.specs import NodeSpec
+from engine.spiff.specs import Node
 from engine.spiff.steps import StepFailed, VariableChanged
 
 
-def begin(instance: InstanceWorkflow, variables: Mapping[str, Any], element_id: str | None) -> None:
+def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:
     """Set out the first tokens.
 
     Args:
@@ -36,9 +36,9 @@ def begin(instance: InstanceWorkflow, variables: Mapping[str, Any], element_id: 
             instance.end_if_empty(instance)
         return
     spec = root.task_specs.get(element_id)
-    if isinstance(spec, NodeSpec) and spec.element.kind is ElementKind.START_EVENT:
+    if isinstance(spec, Node) and spec.element.kind is ElementKind.START_EVENT:
         _begin_at_start(instance, spec, variables)
-    elif isinstance(spec, NodeSpec) and spec.element in entries(instance.model.process):
+    elif isinstance(spec, Node) and spec.element in entries(instance.model.process):
         _begin_at_event(instance, spec, variables)
     else:
         raise StepFailed(element_id, "no_start", "Expected a start event with this id, but there is none.")
@@ -46,7 +46,7 @@ def begin(instance: InstanceWorkflow, variables: Mapping[str, Any], element_id: 
     instance.listen(instance)
 
 
-def _begin_at_start(instance: InstanceWorkflow, spec: NodeSpec, variables: Mapping[str, Any]) -> None:
+def _begin_at_start(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
     if not spec.element.outputs:
         give(instance, variables)
     (token,) = instance.set_out(instance, [spec])
@@ -54,20 +54,20 @@ def _begin_at_start(instance: InstanceWorkflow, spec: NodeSpec, variables: Mappi
         token.results = copied(dict(variables))
 
 
-def _begin_at_event(instance: InstanceWorkflow, spec: NodeSpec, variables: Mapping[str, Any]) -> None:
+def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
     """Begin where a message has come to a receive task or behind an event-based gateway."""
     results = copied(dict(variables))
     sources = [instance.model.root.sources[flow] for flow in spec.incoming]
-    gateway = next((source for source in sources if isinstance(source, EventGatewaySpec)), None)
+    gateway = next((source for source in sources if isinstance(source, EventGateway)), None)
     if gateway is not None:
         gateway.begin_with(instance, spec, results)
         return
     token = instance.new_token(spec, instance)
     spec.announce(token)
-    instance.finish(token, results)
+    instance.complete(token, results)
 
 
-def first_values(instance: InstanceWorkflow, variables: Mapping[str, Any]) -> dict[str, Any]:
+def first_values(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
     """Return what data objects of the process hold from the beginning, unless they are given another value."""
     process = instance.model.process
     return {
@@ -77,7 +77,7 @@ def first_values(instance: InstanceWorkflow, variables: Mapping[str, Any]) -> di
     }
 
 
-def give(instance: InstanceWorkflow, variables: Mapping[str, Any]) -> None:
+def give(instance: Instance, variables: Mapping[str, Any]) -> None:
     """Give variables of the process their first values."""
     scope = instance.scope
     for name, value in variables.items():

@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.bpmn.model import EventDefinition, EventKind, Expression, MultiInstance
 from engine.spiff.expressions import condition, evaluate
-from engine.spiff.listeners import BoundarySpec
+from engine.spiff.instance import Instance
+from engine.spiff.listeners import BoundaryEvent
 from engine.spiff.scopes import Scope
-from engine.spiff.tokens import Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.spiffworkflow import Token
 
 
-def events_due(
-    instance: InstanceWorkflow, wrapper: Token, settings: MultiInstance, scope: Scope
-) -> list[EventDefinition]:
+def events_due(instance: Instance, wrapper: Token, settings: MultiInstance, scope: Scope) -> list[EventDefinition]:
     """Return what is thrown now that an instance has completed; `scope` is that instance's.
 
     Raises:
@@ -35,7 +31,7 @@ def events_due(
     ]
 
 
-def throw_behavior(instance: InstanceWorkflow, wrapper: Token, event: EventDefinition, facts: dict[str, Any]) -> None:
+def throw_behavior(instance: Instance, wrapper: Token, event: EventDefinition, facts: dict[str, Any]) -> None:
     """Take an event to the boundary events of the whole that catch it: a signal to all of them, others to the first."""
     for boundary in wrapper.task_spec.boundary:
         if not any(_catches(instance, wrapper, caught, event) for caught in boundary.element.events):
@@ -46,15 +42,15 @@ def throw_behavior(instance: InstanceWorkflow, wrapper: Token, event: EventDefin
             return
 
 
-def _catch(wrapper: Token, boundary: BoundarySpec, results: dict[str, Any]) -> None:
+def _catch(wrapper: Token, boundary: BoundaryEvent, results: dict[str, Any]) -> None:
     listener = next((child for child in wrapper.children if child.task_spec is boundary), None)
     if listener is None:
         boundary.catch(wrapper, results)
     else:
-        boundary.fired(listener, results)
+        boundary.triggered(listener, results)
 
 
-def _catches(instance: InstanceWorkflow, wrapper: Token, caught: EventDefinition, thrown: EventDefinition) -> bool:
+def _catches(instance: Instance, wrapper: Token, caught: EventDefinition, thrown: EventDefinition) -> bool:
     if caught.kind is not thrown.kind:
         return False
     if thrown.kind in (EventKind.ERROR, EventKind.ESCALATION) and caught.code is None:

@@ -7,65 +7,75 @@ from typing import Final
 
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.starts import begins_alone
-from engine.spiff import private
-from engine.spiff.activities import CallSpec, DecisionSpec, JobSpec, ScriptSpec, SendSpec, UserTaskSpec
-from engine.spiff.ad_hoc import AdHocSpec
-from engine.spiff.compensation import CancelSpec, CompensateSpec
-from engine.spiff.complex_gateways import ComplexJoinSpec
-from engine.spiff.ends import TerminateSpec, ThrowingEndSpec, ThrowSpec
-from engine.spiff.event_sub_processes import EventSubProcessSpec, ScopeListenerSpec
-from engine.spiff.gateways import InclusiveJoinSpec, ParallelJoinSpec, PassSpec
-from engine.spiff.listeners import BoundarySpec, CatchSpec, EventGatewaySpec
-from engine.spiff.loops import LoopSpec
+from engine.spiff.activities import ServiceTask
+from engine.spiff.ad_hoc import AdHocSubProcess
+from engine.spiff.business_rule_task import BusinessRuleTask
+from engine.spiff.call_activity import CallActivity
+from engine.spiff.cancel_event import CancelEvent
+from engine.spiff.catch_event import CatchEvent
+from engine.spiff.compensation import CompensationEvent
+from engine.spiff.complex_gateways import ComplexJoin
+from engine.spiff.ends import ThrowEvent, ThrowingEndEvent
+from engine.spiff.event_gateway import EventGateway
+from engine.spiff.event_sub_processes import EventSubProcess, ScopeListener
+from engine.spiff.inclusive_gateway import InclusiveJoin
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.loops import LoopActivity
 from engine.spiff.model import ProcessModel
-from engine.spiff.multi_instance import MultiInstanceSpec
-from engine.spiff.quantities import QuantitySpec
+from engine.spiff.multi_instance import MultiInstanceActivity
+from engine.spiff.parallel_gateway import ParallelJoin
+from engine.spiff.quantities import StartQuantity
 from engine.spiff.relations import relate_events, relate_links, relate_undoing, watched_by
-from engine.spiff.specs import Flow, NodeSpec, ScopeSpec
-from engine.spiff.sub_processes import SubProcessSpec
+from engine.spiff.script_task import ScriptTask
+from engine.spiff.send_task import SendTask
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import Flow, ScopeSpec, quiet
+from engine.spiff.sub_processes import SubProcess
+from engine.spiff.terminate_event import TerminateEvent
+from engine.spiff.user_task import UserTask
 
-private.quiet()
+quiet()
 
-_KINDS: Final[Mapping[ElementKind, type[NodeSpec]]] = {
-    ElementKind.TASK: PassSpec,
-    ElementKind.MANUAL_TASK: PassSpec,
-    ElementKind.USER_TASK: UserTaskSpec,
-    ElementKind.SERVICE_TASK: JobSpec,
-    ElementKind.SCRIPT_TASK: ScriptSpec,
-    ElementKind.SEND_TASK: SendSpec,
-    ElementKind.RECEIVE_TASK: CatchSpec,
-    ElementKind.BUSINESS_RULE_TASK: DecisionSpec,
-    ElementKind.CALL_ACTIVITY: CallSpec,
-    ElementKind.SUB_PROCESS: SubProcessSpec,
-    ElementKind.TRANSACTION: SubProcessSpec,
-    ElementKind.AD_HOC_SUB_PROCESS: AdHocSpec,
-    ElementKind.EXCLUSIVE_GATEWAY: PassSpec,
-    ElementKind.EVENT_BASED_GATEWAY: EventGatewaySpec,
-    ElementKind.START_EVENT: PassSpec,
-    ElementKind.INTERMEDIATE_CATCH_EVENT: CatchSpec,
-    ElementKind.BOUNDARY_EVENT: BoundarySpec,
+_KINDS: Final[Mapping[ElementKind, type[Node]]] = {
+    ElementKind.TASK: Node,
+    ElementKind.MANUAL_TASK: Node,
+    ElementKind.USER_TASK: UserTask,
+    ElementKind.SERVICE_TASK: ServiceTask,
+    ElementKind.SCRIPT_TASK: ScriptTask,
+    ElementKind.SEND_TASK: SendTask,
+    ElementKind.RECEIVE_TASK: CatchEvent,
+    ElementKind.BUSINESS_RULE_TASK: BusinessRuleTask,
+    ElementKind.CALL_ACTIVITY: CallActivity,
+    ElementKind.SUB_PROCESS: SubProcess,
+    ElementKind.TRANSACTION: SubProcess,
+    ElementKind.AD_HOC_SUB_PROCESS: AdHocSubProcess,
+    ElementKind.EXCLUSIVE_GATEWAY: Node,
+    ElementKind.EVENT_BASED_GATEWAY: EventGateway,
+    ElementKind.START_EVENT: Node,
+    ElementKind.INTERMEDIATE_CATCH_EVENT: CatchEvent,
+    ElementKind.BOUNDARY_EVENT: BoundaryEvent,
 }
-_ENDS: Final[Mapping[EventKind, type[NodeSpec]]] = {
-    EventKind.NONE: PassSpec,
-    EventKind.MESSAGE: SendSpec,
-    EventKind.SIGNAL: ThrowingEndSpec,
-    EventKind.ERROR: ThrowingEndSpec,
-    EventKind.ESCALATION: ThrowingEndSpec,
-    EventKind.COMPENSATE: CompensateSpec,
-    EventKind.CANCEL: CancelSpec,
-    EventKind.TERMINATE: TerminateSpec,
+_ENDS: Final[Mapping[EventKind, type[Node]]] = {
+    EventKind.NONE: Node,
+    EventKind.MESSAGE: SendTask,
+    EventKind.SIGNAL: ThrowingEndEvent,
+    EventKind.ERROR: ThrowingEndEvent,
+    EventKind.ESCALATION: ThrowingEndEvent,
+    EventKind.COMPENSATE: CompensationEvent,
+    EventKind.CANCEL: CancelEvent,
+    EventKind.TERMINATE: TerminateEvent,
 }
-_THROWS: Final[Mapping[EventKind, type[NodeSpec]]] = {
-    EventKind.NONE: PassSpec,
-    EventKind.MESSAGE: SendSpec,
-    EventKind.SIGNAL: ThrowSpec,
-    EventKind.ESCALATION: ThrowSpec,
-    EventKind.COMPENSATE: CompensateSpec,
-    EventKind.LINK: PassSpec,
+_THROWS: Final[Mapping[EventKind, type[Node]]] = {
+    EventKind.NONE: Node,
+    EventKind.MESSAGE: SendTask,
+    EventKind.SIGNAL: ThrowEvent,
+    EventKind.ESCALATION: ThrowEvent,
+    EventKind.COMPENSATE: CompensationEvent,
+    EventKind.LINK: Node,
 }
-_JOINS: Final[Mapping[ElementKind, type[NodeSpec]]] = {
-    ElementKind.PARALLEL_GATEWAY: ParallelJoinSpec,
-    ElementKind.INCLUSIVE_GATEWAY: InclusiveJoinSpec,
+_JOINS: Final[Mapping[ElementKind, type[Node]]] = {
+    ElementKind.PARALLEL_GATEWAY: ParallelJoin,
+    ElementKind.INCLUSIVE_GATEWAY: InclusiveJoin,
 }
 _INNER: Final = "#"  # an activity that runs several times is named by its id and this; no XML id has it
 
@@ -81,12 +91,12 @@ def build(process: Process) -> ProcessModel:
         NotExecutable: An element is of a kind that is not executed.
     """
     scopes = {scope_id: ScopeSpec(scope_id) for scope_id in process.children}
-    specs: dict[str, NodeSpec] = {}
+    specs: dict[str, Node] = {}
     for element in process.elements.values():
         specs[element.id] = _spec(scopes[element.scope], element)
     for spec in specs.values():
         if spec.element.start_quantity > 1:
-            spec.door = QuantitySpec(spec)
+            spec.door = StartQuantity(spec)
     for spec in specs.values():
         _connect(spec, specs, process)
     for scope_id, scope in scopes.items():
@@ -94,7 +104,7 @@ def build(process: Process) -> ProcessModel:
         _find_starts(scope, nodes, triggered_by_event=around is not None and around.triggered_by_event)
         _find_handlers(scope, nodes, process)
         for found in (spec.inner or spec for spec in nodes):
-            if isinstance(found, AdHocSpec):
+            if isinstance(found, AdHocSubProcess):
                 found.collect(scopes[found.element.id])
     relate_links(process, specs)
     relate_undoing(process, scopes, specs)
@@ -104,35 +114,35 @@ def build(process: Process) -> ProcessModel:
     return ProcessModel(process, scopes[process.id], scopes, specs, has_ad_hoc, watched)
 
 
-def _spec(scope: ScopeSpec, element: Element) -> NodeSpec:
+def _spec(scope: ScopeSpec, element: Element) -> Node:
     if element.activation is not None and element.incoming:
-        return ComplexJoinSpec(scope, element, element.activation)
+        return ComplexJoin(scope, element, element.activation)
     many, loop = element.multi_instance, element.standard_loop
     if (many is None and loop is None) or element.triggered_by_event:
         return _class_of(element)(scope, element)
     inner = _class_of(element)(scope, element, f"{element.id}{_INNER}")
     if many is not None:
-        return MultiInstanceSpec(scope, element, inner, many)
+        return MultiInstanceActivity(scope, element, inner, many)
     assert loop is not None
-    return LoopSpec(scope, element, inner, loop)
+    return LoopActivity(scope, element, inner, loop)
 
 
-def _class_of(element: Element) -> type[NodeSpec]:
+def _class_of(element: Element) -> type[Node]:
     found = _KINDS.get(element.kind)
     if element.kind in _JOINS:
-        found = _JOINS[element.kind] if len(element.incoming) > 1 else PassSpec
+        found = _JOINS[element.kind] if len(element.incoming) > 1 else Node
     elif element.kind is ElementKind.COMPLEX_GATEWAY and len(element.incoming) < 2:  # noqa: PLR2004 - it only splits
-        found = PassSpec
+        found = Node
     elif element.kind is ElementKind.END_EVENT:
-        found = ThrowingEndSpec if len(element.events) > 1 else _ENDS.get(element.event_kind)
+        found = ThrowingEndEvent if len(element.events) > 1 else _ENDS.get(element.event_kind)
     elif element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and element.event_kind is EventKind.LINK:
-        found = PassSpec
+        found = Node
     elif element.kind is ElementKind.INTERMEDIATE_THROW_EVENT:
-        found = ThrowSpec if len(element.events) > 1 else _THROWS.get(element.event_kind)
-    if found in (SendSpec, DecisionSpec) and element.work is not None:
-        found = JobSpec
+        found = ThrowEvent if len(element.events) > 1 else _THROWS.get(element.event_kind)
+    if found in (SendTask, BusinessRuleTask) and element.work is not None:
+        found = ServiceTask
     if element.triggered_by_event:
-        found = EventSubProcessSpec
+        found = EventSubProcess
     if found is None:
         raise NotExecutable(
             f"Expected elements that the deploy gate lets through, but {element.id!r} is a {element.kind} "
@@ -141,7 +151,7 @@ def _class_of(element: Element) -> type[NodeSpec]:
     return found
 
 
-def _connect(spec: NodeSpec, specs: Mapping[str, NodeSpec], process: Process) -> None:
+def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
     element = spec.element
     flows = []
     for flow_id in element.outgoing:
@@ -154,10 +164,10 @@ def _connect(spec: NodeSpec, specs: Mapping[str, NodeSpec], process: Process) ->
     found = [specs[boundary_id] for boundary_id in element.boundary]
     for boundary in found:
         boundary.host = spec
-    spec.boundary = tuple(boundary for boundary in found if isinstance(boundary, BoundarySpec))
+    spec.boundary = tuple(boundary for boundary in found if isinstance(boundary, BoundaryEvent))
 
 
-def _find_starts(scope: ScopeSpec, nodes: list[NodeSpec], *, triggered_by_event: bool) -> None:
+def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: bool) -> None:
     for spec in nodes:
         element = spec.element
         if element.kind is ElementKind.START_EVENT:
@@ -167,13 +177,13 @@ def _find_starts(scope: ScopeSpec, nodes: list[NodeSpec], *, triggered_by_event:
             scope.begins.append(spec.door or spec)
 
 
-def _find_handlers(scope: ScopeSpec, nodes: list[NodeSpec], process: Process) -> None:
+def _find_handlers(scope: ScopeSpec, nodes: list[Node], process: Process) -> None:
     """Put the start event of each event sub-process beside the scope around it."""
     for spec in nodes:
-        if isinstance(spec, EventSubProcessSpec):
+        if isinstance(spec, EventSubProcess):
             inside = [process.elements[element_id] for element_id in process.children[spec.element.id]]
             start = next(element for element in inside if element.kind is ElementKind.START_EVENT)
             if start.event_kind is EventKind.COMPENSATE:
                 scope.compensation = spec
             else:
-                scope.handlers.append(ScopeListenerSpec(scope, start, spec))
+                scope.handlers.append(ScopeListener(scope, start, spec))

@@ -9,16 +9,14 @@ that conditional events have still to look at (`c`); any head names the parked t
 from __future__ import annotations
 
 import datetime as dt
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from engine.errors import StateUnreadable
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import Scope
+from engine.spiff.spiffworkflow import AT_A_JOIN, ITEMS_IN_A_PART, Token
 from engine.spiff.steps import WaitKind
 from engine.spiff.timers import Cycle
-from engine.spiff.tokens import AT_A_JOIN, ITEMS_IN_A_PART, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 FORMAT: Final = 1
 FORMAT_WITH_VARIABLES_APART: Final = 2
@@ -56,7 +54,7 @@ _PLAIN: Final = {
 }
 
 
-def write_parts(instance: InstanceWorkflow) -> None:
+def write_parts(instance: Instance) -> None:
     """Write the head and every part that is loaded; unchanged ones are left as they are."""
     scopes: dict[str, list[Any]] = {part: [] for part in instance.counters}
     newest = {token.part for token in instance.index.values() if _is_new(token)}
@@ -84,7 +82,7 @@ def write_parts(instance: InstanceWorkflow) -> None:
     instance.parts.write(HEAD, head)
 
 
-def load_head(instance: InstanceWorkflow) -> None:
+def load_head(instance: Instance) -> None:
     """Fill an empty instance from its head."""
     head = _checked(instance.parts.value(HEAD))
     instance.data.load(head["d"], head.get("a", ()))
@@ -100,11 +98,11 @@ def load_head(instance: InstanceWorkflow) -> None:
                     token.task_spec.foretell(token)
     for part in head.get("j", ()):
         instance.find(part)  # loads it
-    instance.parked = dict.fromkeys(head.get("p", ()))
+    instance.parked.update(dict.fromkeys(head.get("p", ())))
     instance.changed, instance.to_look = set(head.get("c", ())), "c" in head
 
 
-def load_body(instance: InstanceWorkflow, wrapper: Token, index: int) -> None:
+def load_body(instance: Instance, wrapper: Token, index: int) -> None:
     """Load a body from its part, or its output when it is finished."""
     name = wrapper.task_spec.part_of(wrapper, index)
     part = _checked(instance.parts.value(name))
@@ -127,7 +125,7 @@ def _format_of(scopes: list[Any]) -> int:
     return {4: FORMAT_WITH_RECORDS_APART, 5: FORMAT_WITH_CHOICES}.get(max(map(len, scopes), default=0), FORMAT)
 
 
-def _going_on(instance: InstanceWorkflow) -> dict[str, list[str]]:
+def _going_on(instance: Instance) -> dict[str, list[str]]:
     """Return what the next step takes up, as far as there is any."""
     found = {
         "m": [token.id for token in (*instance.endings.held, *instance.moving) if token.alive],
@@ -139,7 +137,7 @@ def _going_on(instance: InstanceWorkflow) -> dict[str, list[str]]:
     return going_on | {"c": sorted(instance.changed)} if instance.to_look else going_on
 
 
-def _parts_going_on(instance: InstanceWorkflow) -> list[str]:
+def _parts_going_on(instance: Instance) -> list[str]:
     """Return the parts in which a join may be ready, or an event has still to look, when a step was cut short."""
     if not instance.unfinished:
         return []
@@ -181,7 +179,7 @@ def _row(token: Token) -> Row:
     return [*row, rest] if rest else row
 
 
-def _load_scopes(instance: InstanceWorkflow, scopes: list[Any]) -> None:
+def _load_scopes(instance: Instance, scopes: list[Any]) -> None:
     for host_id, rows, *records in scopes:
         if host_id == "":
             workflow: Any = instance
@@ -194,7 +192,7 @@ def _load_scopes(instance: InstanceWorkflow, scopes: list[Any]) -> None:
             _load_row(instance, workflow, row, workflow.part)
 
 
-def _load_row(instance: InstanceWorkflow, workflow: Any, row: Row, part: str) -> None:
+def _load_row(instance: Instance, workflow: Any, row: Row, part: str) -> None:
     token_id, name, state, above_id = row[:4]
     spec = workflow.spec.task_specs[name]
     above = instance.index[above_id] if above_id else workflow.task_tree
@@ -231,7 +229,7 @@ def _waits_for_items(token: Token) -> bool:
     return many is not None and many.items is not None and many.spawned < many.total
 
 
-def _write_many(instance: InstanceWorkflow, token: Token) -> None:
+def _write_many(instance: Instance, token: Token) -> None:
     """Write the outputs of bodies that this step has finished, and the items that are still to come."""
     many, spec = token.many, token.task_spec
     assert many is not None

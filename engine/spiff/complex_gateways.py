@@ -6,24 +6,21 @@ reset (BPMN 2.0.2, table 13.5).
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element, Expression
 from engine.spiff.expressions import condition
-from engine.spiff.gateways import JoinSpec
+from engine.spiff.gateways import Join
+from engine.spiff.instance import Instance
 from engine.spiff.routing import flows_that_hold
 from engine.spiff.scopes import Scope
-from engine.spiff.specs import ScopeSpec
+from engine.spiff.spiffworkflow import AT_A_JOIN, ScopeSpec, Token
 from engine.spiff.steps import ElementLeft
-from engine.spiff.tokens import AT_A_JOIN, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 
-class ComplexJoinSpec(JoinSpec):
+class ComplexJoin(Join):
     """A complex gateway with an activation condition."""
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, activation: Expression) -> None:
@@ -31,9 +28,9 @@ class ComplexJoinSpec(JoinSpec):
         self.activation = activation
 
     @override
-    def _update_hook(self, my_task: Token) -> bool:
-        super()._update_hook(my_task)
-        self._look(my_task.workflow)
+    def arrive(self, token: Token) -> bool:
+        super().arrive(token)
+        self._look(token.workflow)
         return False
 
     @override
@@ -53,7 +50,7 @@ class ComplexJoinSpec(JoinSpec):
     @override
     def go_on(self, workflow: Any) -> None:
         """Take in what came late; the conditions are asked once more, and may send tokens out once more."""
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         memory = self._memory(workflow)
         assert memory is not None
         lines = workflow.joining[self]
@@ -73,9 +70,9 @@ class ComplexJoinSpec(JoinSpec):
         self._look(workflow)
 
     @override
-    def depart(self, token: Token) -> None:
+    def take_flows(self, token: Token) -> None:
         token.scope = self._scope(token, waiting=True)
-        super().depart(token)
+        super().take_flows(token)
 
     def _look(self, workflow: Any) -> None:
         """Do what the tokens that are here allow: activate, or start over when none is missing any more."""
@@ -91,7 +88,7 @@ class ComplexJoinSpec(JoinSpec):
 
     def _activate(self, workflow: Any) -> None:
         """Let the first token of each line go on as one; flows that had none are waited for."""
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         merged = sorted((line[0] for line in workflow.joining[self].values()), key=instance.age)
         taken_in = [flow for flow in self.incoming if flow in workflow.joining[self]]
         for token in merged:
@@ -107,7 +104,7 @@ class ComplexJoinSpec(JoinSpec):
             del workflow.joining[self]
         merged[0].flow, merged[0].taken_in = None, taken_in
         self.enter(merged[0])
-        merged[0].run()
+        self.run(merged[0])
         self._look(workflow)
 
     def _take(self, workflow: Any, token: Token) -> None:

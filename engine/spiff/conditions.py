@@ -7,18 +7,14 @@ This is done before anything else moves, so that no change is missed.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from engine.spiff.expressions import evaluate
+from engine.spiff.instance import Instance
+from engine.spiff.spiffworkflow import Token
 from engine.spiff.steps import StepFailed, WaitKind
 from engine.spiff.throwing import load_hearing_bodies
-from engine.spiff.tokens import Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 
-def look(instance: InstanceWorkflow) -> None:
+def look(instance: Instance) -> None:
     """Let the events happen whose condition has become true, the oldest first, those of scopes before others.
 
     Raises:
@@ -44,18 +40,18 @@ def look(instance: InstanceWorkflow) -> None:
             raise
 
 
-def look_again(instance: InstanceWorkflow, token: Token) -> None:
+def look_again(instance: Instance, token: Token) -> None:
     """Let a token that was stopped here be looked at anew."""
     token.held, instance.to_look = None, True
     if token.wait is WaitKind.MESSAGE and token.name is not None:
         instance.changed.add(token.name)
 
 
-def _look_at(instance: InstanceWorkflow, token: Token, names: set[str]) -> None:
+def _look_at(instance: Instance, token: Token, names: set[str]) -> None:
     spec = token.task_spec
     if token.held is not None and not names & spec.names:
         return
     holds = evaluate(spec.definition.condition, spec.scope_for(token), instance.context, spec.element.id) is True
     happens, token.held = holds and not token.held, holds
     if happens:
-        spec.fired(token, {})
+        spec.triggered(token, {})

@@ -6,19 +6,18 @@ the end event did not end the scope after all.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from collections import deque
+from collections.abc import Container
 
-from engine.spiff.tokens import DUE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.spiffworkflow import DUE, Token
 
 
 class Endings:
     """End events that are due, by the scopes that they end, and the tokens that are held for them."""
 
-    def __init__(self, instance: InstanceWorkflow) -> None:
-        self._instance = instance
+    def __init__(self, moving: deque[Token], parked: Container[str]) -> None:
+        self._moving = moving
+        self._parked = parked
         self._due: dict[str, Token] = {}
         self.held: list[Token] = []
 
@@ -40,12 +39,12 @@ class Endings:
         """Let what was held go on, in its order; what is still to end is asked again. Tells whether there was any."""
         if not self.held:
             return False
-        self._instance.moving.extendleft(reversed(self.held))
+        self._moving.extendleft(reversed(self.held))
         self.held.clear()
         return True
 
     def _stands(self, event: Token) -> bool:
-        return event.alive and event.state == DUE and event.id not in self._instance.parked
+        return event.alive and event.state == DUE and event.id not in self._parked
 
 
 def _around(token: Token) -> list[str]:

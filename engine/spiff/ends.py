@@ -1,24 +1,24 @@
-"""Throw and end events: what they throw, and how a branch or a whole scope ends."""
+"""Throw and end events of signals, errors and escalations, and those with several events."""
 
 from __future__ import annotations
 
 from collections.abc import Iterable
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element, EventDefinition, EventKind
-from engine.spiff.compensation import CancelSpec, Undoing
+from engine.spiff.cancel_event import CancelEvent
+from engine.spiff.compensation import Undoing
 from engine.spiff.expressions import required_text
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import copied
-from engine.spiff.specs import ScopeSpec, WorkSpec
-from engine.spiff.steps import ElementLeft, EndKind
+from engine.spiff.specs import WorkNode
+from engine.spiff.spiffworkflow import ScopeSpec, Token
+from engine.spiff.steps import ElementLeft
+from engine.spiff.terminate_event import end_scope
 from engine.spiff.throwing import broadcast, end_with_error, escalate, foretell_end, publish
-from engine.spiff.tokens import Token
 from engine.spiff.undoing import transaction_of
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 # Of several events one is thrown first after which the others can still be thrown. What is undone is waited for.
 _ORDER: Final = (
@@ -33,7 +33,7 @@ _ORDER: Final = (
 _CANCEL: Final = "%"  # the part of an event that calls its transaction off: its id and this; no XML id has it
 
 
-class ThrowSpec(WorkSpec):
+class ThrowEvent(WorkNode):
     """An intermediate throw event of a signal or an escalation, or of several events."""
 
     def __init__(self, scope_spec: ScopeSpec, element: Element, name: str | None = None) -> None:
@@ -44,17 +44,17 @@ class ThrowSpec(WorkSpec):
         self.at_first = [one for one in events if _order(one) < borderline]
         self.at_last = [one for one in events if _order(one) > borderline]
         cancels = any(one.kind is EventKind.CANCEL for one in events)
-        self.cancel = CancelSpec(scope_spec, element, f"{element.id}{_CANCEL}") if cancels else None
+        self.cancel = CancelEvent(scope_spec, element, f"{element.id}{_CANCEL}") if cancels else None
 
     @override
-    def _run_hook(self, my_task: Token) -> bool | None:
+    def execute(self, token: Token) -> bool:
         if self.undoing is not None:
-            self.throw(my_task, self.at_first)
-            if not my_task.alive or self.undoing.begin(my_task):
-                return None
-        return self.end(my_task)
+            self.throw(token, self.at_first)
+            if not token.alive or self.undoing.begin(token):
+                return False
+        return self.end(token)
 
-    def end(self, token: Token) -> bool | None:
+    def end(self, token: Token) -> bool:
         """Throw the rest; tells whether the token goes on, as the work of an element does."""
         self.throw(token, self.at_last)
         return True
@@ -62,7 +62,7 @@ class ThrowSpec(WorkSpec):
     def compensated(self, driver: Token) -> None:
         """Go on when all is undone."""
         if self.end(driver) and driver.alive:
-            driver.workflow.top_workflow.finish(driver)
+            driver.workflow.top_workflow.complete(driver)
 
     def throw(self, token: Token, definitions: Iterable[EventDefinition]) -> None:
         """Throw events, what ends the scope last; what an earlier one has called off is not thrown."""
@@ -72,14 +72,14 @@ class ThrowSpec(WorkSpec):
                 self._throw(token, definition)
 
     def _throw(self, token: Token, definition: EventDefinition) -> None:
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         element_id = self.element.id
         handed: dict[str, Any] = copied(dict(token.scope.values)) if token.own_scope else {}
         if definition.kind is EventKind.MESSAGE:
             publish(token, definition.message)
             return
         if definition.kind is EventKind.TERMINATE:
-            terminate(token.workflow)
+            end_scope(token.workflow)
             return
         if self.cancel is not None and definition.kind is EventKind.CANCEL:
             self.cancel.call_off(token.workflow)
@@ -96,12 +96,12 @@ class ThrowSpec(WorkSpec):
             end_with_error(instance, token, code, handed)
 
 
-class ThrowingEndSpec(ThrowSpec):
+class ThrowingEndEvent(ThrowEvent):
     """An end event that throws: its token has ended before anybody catches, so that none is called off by its own."""
 
     @override
     def foretell(self, token: Token) -> None:
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         for definition in self.at_last:
             if definition.kind is EventKind.TERMINATE:
                 instance.endings.expect(token, token.workflow.host)
@@ -111,41 +111,14 @@ class ThrowingEndSpec(ThrowSpec):
                 foretell_end(instance, token, definition)
 
     @override
-    def end(self, token: Token) -> bool | None:
-        instance: InstanceWorkflow = token.workflow.top_workflow
+    def end(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
         workflow = token.workflow
         instance.emit(ElementLeft(self.element.id, token.id))
         instance.remove(token)
         self.throw(token, self.at_last)
         instance.end_if_empty(workflow)
-        return None
-
-
-class TerminateSpec(WorkSpec):
-    """A terminate end event: its scope ends with all that is in it."""
-
-    @override
-    def foretell(self, token: Token) -> None:
-        token.workflow.top_workflow.endings.expect(token, token.workflow.host)
-
-    @override
-    def _run_hook(self, my_task: Token) -> bool | None:
-        instance: InstanceWorkflow = my_task.workflow.top_workflow
-        workflow = my_task.workflow
-        instance.emit(ElementLeft(self.element.id, my_task.id))
-        instance.remove(my_task)
-        terminate(workflow)
-        return None
-
-
-def terminate(workflow: Any) -> None:
-    """End a scope with all that is in it."""
-    instance: InstanceWorkflow = workflow.top_workflow
-    instance.cancel_scope(workflow)
-    if workflow.host is None:
-        instance.end(EndKind.TERMINATED)
-    else:
-        instance.finish(workflow.host)
+        return False
 
 
 def _order(definition: EventDefinition) -> int:

@@ -2,54 +2,51 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element
-from engine.spiff.specs import ScopeSpec
+from engine.spiff.instance import Instance
+from engine.spiff.spiffworkflow import ScopeSpec, Token
 from engine.spiff.steps import CloseReason
-from engine.spiff.sub_processes import SubProcessSpec
-from engine.spiff.tokens import Token
+from engine.spiff.sub_processes import SubProcess
 from engine.spiff.undoing import interrupt, is_opened_again
-from engine.spiff.waiting import ListeningSpec
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.waiting import ListeningNode
 
 
-class EventSubProcessSpec(SubProcessSpec):
+class EventSubProcess(SubProcess):
     """An event sub-process that runs: one token for each time that its start event has happened."""
 
     interrupting = True
     handles_events = True
 
     @override
-    def _run_hook(self, my_task: Token) -> bool | None:
-        results, my_task.results = my_task.results, None
-        super()._run_hook(my_task)
-        inside = my_task.workflow.top_workflow.get_subprocess(my_task)
+    def execute(self, token: Token) -> bool:
+        results, token.results = token.results, None
+        super().execute(token)
+        inside = token.workflow.top_workflow.get_subprocess(token)
         inside.root_tokens()[0].results = results  # the start event hands them on
-        return None
+        return False
 
 
-class ScopeListenerSpec(ListeningSpec):
+class ScopeListener(ListeningNode):
     """The start event of an event sub-process, seen from the scope around: it waits while the scope is open."""
 
     beside_scope = True
 
-    def __init__(self, scope_spec: ScopeSpec, start: Element, handler: EventSubProcessSpec) -> None:
+    def __init__(self, scope_spec: ScopeSpec, start: Element, handler: EventSubProcess) -> None:
         super().__init__(scope_spec, start)
         self.handler = handler
         handler.interrupting = start.interrupting
 
     @override
-    def _update_hook(self, my_task: Token) -> bool:
+    def arrive(self, token: Token) -> bool:
         return True
 
     @override
-    def _on_ready(self, my_task: Token) -> None:
-        self.open(my_task, my_task.scope, my_task.id)
+    def start(self, token: Token) -> None:
+        self.open(token, token.scope, token.id)
 
     def begin_listening(self, workflow: Any) -> None:
         """Wait for the event in a scope that is open already."""
@@ -59,7 +56,7 @@ class ScopeListenerSpec(ListeningSpec):
     @override
     def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
         """Start the handler; an interrupting one takes the place of all that is in the scope."""
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         if not self.element.interrupting:
             self.stay(token, cause, token.id)
         elif cause is not None:
@@ -68,7 +65,7 @@ class ScopeListenerSpec(ListeningSpec):
 
     def catch(self, workflow: Any, results: dict[str, Any]) -> None:
         """Start the handler in a scope."""
-        instance: InstanceWorkflow = workflow.top_workflow
+        instance: Instance = workflow.top_workflow
         if self.element.interrupting:
             interrupt(workflow)
             if workflow.host is not None and not workflow.host.task_spec.ends_when_empty:
@@ -81,17 +78,17 @@ class ScopeListenerSpec(ListeningSpec):
 def is_interrupted(workflow: Any) -> bool:
     """Tell whether an interrupting handler has taken a scope over: no other handler begins there any more."""
     return any(
-        isinstance(token.task_spec, EventSubProcessSpec) and token.task_spec.interrupting
+        isinstance(token.task_spec, EventSubProcess) and token.task_spec.interrupting
         for token in workflow.root_tokens()
     )
 
 
-def handlers_of(workflow: Any, running: Token) -> list[ScopeListenerSpec]:
+def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
     """Return the event sub-processes of a scope that may catch what comes out of one of its tokens: not themselves.
 
     None begins when only others are left in the scope (13.5.4).
     """
-    found: list[ScopeListenerSpec] = workflow.spec.handlers
+    found: list[ScopeListener] = workflow.spec.handlers
     if not found or is_opened_again(workflow.host) or is_interrupted(workflow):
         return []
     if workflow.host is not None and workflow.host.task_spec.holds_choice:

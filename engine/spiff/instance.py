@@ -1,4 +1,4 @@
-"""The running instance: SpiffWorkflow's workflow classes, the tokens in them, and what moves next."""
+"""The state of a process instance in memory, and what elements do with it; `scheduler` decides what moves next."""
 
 from __future__ import annotations
 
@@ -7,17 +7,21 @@ from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from typing import Any
 
-from SpiffWorkflow.bpmn.workflow import BpmnWorkflow
+from typing_extensions import override
 
-from engine.spiff.codec import load_body
-from engine.spiff.conditions import look, look_again
 from engine.spiff.endings import Endings
-from engine.spiff.joins import next_join, refuse_dead_joins
 from engine.spiff.model import ProcessModel
 from engine.spiff.parts import Parts
 from engine.spiff.process_variables import ProcessVariables
 from engine.spiff.scopes import Scope
-from engine.spiff.specs import Flow, NodeSpec
+from engine.spiff.spiffworkflow import (
+    DONE,
+    Flow,
+    FlowNode,
+    InstanceTree,
+    Token,
+    order_of,
+)
 from engine.spiff.steps import (
     CloseReason,
     Effect,
@@ -33,15 +37,13 @@ from engine.spiff.steps import (
     WaitClosed,
     WaitOpened,
 )
-from engine.spiff.tokens import DONE, DUE, ON_ITS_WAY, Token, order_of
-from engine.spiff.workflows import ScopeTokens, ScopeWorkflow
 
 
-class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
+class Instance(InstanceTree):
     """A process instance: tokens, what moves next, and what happened."""
 
     def __init__(self, model: ProcessModel, context: StepContext, parts: Parts) -> None:
-        super().__init__(model.root, model.scopes, script_engine=model, deserializing=True)
+        super().__init__(model.root, model.scopes)
         self.model = model
         self.context = context
         self.parts = parts
@@ -53,10 +55,10 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
         self.work: deque[Token] = deque()
         self.effects: list[Effect] = []
         self.error: str | None = None  # code of an error that nobody caught
-        self.endings = Endings(self)
         self.ended = False
         self.unfinished = False  # the budget was used up before all came to rest
         self.parked: dict[str, None] = {}  # tokens, by id, that go on only when what stops them is repaired
+        self.endings = Endings(self.moving, self.parked)
         self.avoid: frozenset[str] = frozenset()  # those that this step parks when it comes to them
         self.changed: set[str] = set()  # variables that conditional events have still to look at
         self.to_look = False  # whether any has to look
@@ -94,7 +96,7 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
 
     # -- tokens ---------------------------------------------------------------------------------------------------
 
-    def new_token(self, spec: NodeSpec, workflow: Any, parent: Token | None = None) -> Token:
+    def new_token(self, spec: FlowNode, workflow: Any, parent: Token | None = None) -> Token:
         """Make a token in a scope; without a parent it stands in the scope itself."""
         part = workflow.part if parent is None else parent.part
         number = self.counters[part] = self.counters[part] + 1
@@ -107,6 +109,7 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
         self.index[token.id] = token
         return token
 
+    @override
     def forget(self, token: Token) -> None:
         """Note that the library has removed a token."""
         token.alive = False
@@ -129,7 +132,7 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
 
     def load_body(self, wrapper: Token, index: int) -> None:
         """Load a body of a parallel multi-instance from its part, or its output when it is finished."""
-        load_body(self, wrapper, index)
+        raise NotImplementedError
 
     def lift(self, token: Token) -> None:
         """Move a token out from below another one into its scope."""
@@ -138,11 +141,7 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
         token.parent = root
         root.children = [*root.children, token]
 
-    def remove(self, token: Token) -> None:
-        """Take a token out, with the listeners beside it."""
-        token.workflow._remove_task(token.id)  # noqa: SLF001 - the library's own way to drop a branch
-
-    def finish(self, token: Token, results: dict[str, Any] | None = None) -> None:
+    def complete(self, token: Token, results: dict[str, Any] | None = None) -> None:
         """Note that a token's work is over: its wait and its listeners close now, it leaves when it is its turn.
 
         What it brought goes to its scopes at once, so that it can be seen and mended if the token cannot leave.
@@ -208,21 +207,22 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
     def close_scope(self, workflow: Any) -> None:
         """Finish a scope; its listeners go with it."""
         self._stop_listening(workflow)
-        if workflow.host is None:
+        host: Token | None = workflow.host
+        if host is None:
             self.end(EndKind.ERROR if self.error is not None else EndKind.COMPLETED, self.error)
-        elif self.subprocesses.get(workflow.host.id) is workflow:
-            self.finish(workflow.host)
+        elif self.subprocesses.get(host.id) is workflow:
+            self.complete(host)
 
     def _stop_listening(self, workflow: Any) -> None:
         for listener in [token for token in workflow.root_tokens() if token.task_spec.beside_scope]:
-            self.cancel(listener)
+            self.terminate(listener)
 
     def end(self, kind: EndKind, code: str | None = None, message: str = "", handed: Variables | None = None) -> None:
         """Note that the instance is over; of an error that leaves it, what the error says and hands over."""
         self.ended = True
         self.emit(InstanceEnded(kind, self.data.everything(), code, message, handed or {}))
 
-    def cancel(self, token: Token) -> None:
+    def terminate(self, token: Token) -> None:
         """Remove a token with all that is inside and beside it, loaded or not."""
         for one in reversed(self.subtree(token)):
             self.close_wait(one, CloseReason.CANCELLED)
@@ -237,11 +237,11 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
                 self.forget(one)
         self.remove(token)
 
-    def cancel_scope(self, workflow: Any, besides: Token | None = None) -> None:
+    def terminate_scope(self, workflow: Any, besides: Token | None = None) -> None:
         """Remove all tokens of a scope, but one if that is named."""
         for token in workflow.root_tokens():
             if token is not besides:
-                self.cancel(token)
+                self.terminate(token)
         workflow.joining.clear()
 
     def subtree(self, token: Token) -> list[Token]:
@@ -267,20 +267,14 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
 
     # -- scopes ---------------------------------------------------------------------------------------------------
 
-    def create_subprocess(self, my_task: Token, spec_name: str) -> ScopeWorkflow:
-        """Open the inside of a sub-process."""
-        inside = ScopeWorkflow(self.subprocess_specs[spec_name], my_task, self)
-        self.subprocesses[my_task.id] = inside
-        return inside
-
-    def begin(self, workflow: Any, specs: Iterator[NodeSpec] | list[NodeSpec]) -> list[Token]:
+    def begin(self, workflow: Any, specs: Iterator[FlowNode] | list[FlowNode]) -> list[Token]:
         """Set out tokens where a scope begins, and behind them the listeners of its event sub-processes."""
         tokens = self.set_out(workflow, specs)
         if tokens:
             self.listen(workflow)
         return tokens
 
-    def set_out(self, workflow: Any, specs: Iterator[NodeSpec] | list[NodeSpec]) -> list[Token]:
+    def set_out(self, workflow: Any, specs: Iterator[FlowNode] | list[FlowNode]) -> list[Token]:
         """Make tokens that arrive at elements next."""
         tokens = [self.new_token(spec, workflow) for spec in specs]
         self.moving.extend(tokens)
@@ -294,101 +288,8 @@ class InstanceWorkflow(ScopeTokens, BpmnWorkflow):
         """Return all loaded scopes, the process first."""
         return [self, *self.subprocesses.values()]
 
-    def _task_removed_notify(self, task: Token) -> None:
-        self.forget(task)
-
-    # -- moving ---------------------------------------------------------------------------------------------------
-
-    def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
-        """Move tokens until none can move; False when the budget of elements is used up before.
-
-        Tokens are delivered first, then one element works: a throw never comes before its catch listens. With a budget
-        of nothing nothing moves, so that an act can be kept whose consequences fail. Tokens to avoid are parked.
-
-        Raises:
-            StepFailed: An element cannot go on.
-        """
-        left, self.unfinished, self.avoid = budget, False, avoid
-        while not self.ended:
-            if self.to_look and left > 0:
-                look(self)
-                continue
-            queue = self._alive(self.moving) or self._alive(self.work)
-            if queue is None and self.endings.release():
-                continue
-            join = next_join(self.workflows()) if queue is None else None
-            if queue is None and join is None and not self.to_look:
-                for workflow in self.workflows():
-                    refuse_dead_joins(workflow)
-                return True
-            if left <= 0:
-                self.unfinished = True
-                return False
-            if queue is not None:
-                left -= self._move(queue, left)
-            elif join is not None:
-                left -= self._go_on(*join)
-        return True
-
-    def take_up(self, token_id: str) -> None:
-        """Let a parked token try again."""
-        if token_id not in self.parked:
-            return
-        del self.parked[token_id]
-        token = self.find(token_id)
-        if token is not None and token.state in (ON_ITS_WAY, DONE):
-            self.moving.append(token)
-        elif token is not None and token.state == DUE:
-            self.work.append(token)
-        elif token is not None and token.wait is not None:
-            look_again(self, token)
-
     def park(self, token: Token) -> bool:
         """Park a token that this step avoids; False when it may go on."""
         if token.id in self.avoid:
             self.parked[token.id] = None
         return token.id in self.parked
-
-    def _move(self, queue: deque[Token], left: int) -> int:
-        """Do what is next; return how many elements it entered."""
-        token = queue[0]
-        if self.park(token):
-            queue.popleft()
-            self.endings.release()
-            return 0
-        try:
-            if token.state == DUE and token.many is not None:
-                token.task_spec.spawn(token, left)
-                return 0
-            queue.popleft()
-            if token.state == ON_ITS_WAY:
-                if self.endings.holds(token):
-                    return 0
-                token.arrive()
-                return 1
-            if token.state == DONE:
-                token.leave()
-            else:
-                token.run()
-                self.endings.release()
-        except StepFailed as failure:
-            failure.blame(token.id)
-            raise
-        return 0
-
-    def _go_on(self, join: Any, workflow: Any) -> int:
-        """Let an inclusive join go on; the oldest token at it stands for all of them."""
-        token = join.first(workflow)
-        if self.park(token):
-            return 0
-        try:
-            join.go_on(workflow)
-        except StepFailed as failure:
-            failure.blame(token.id)
-            raise
-        return 1
-
-    def _alive(self, queue: deque[Token]) -> deque[Token] | None:
-        while queue and not queue[0].alive:
-            queue.popleft()
-        return queue or None

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from engine.spiff.multi_instance import MultiInstanceSpec
-from engine.spiff.tokens import Token
+from engine.spiff.multi_instance import MultiInstanceActivity
+from engine.spiff.spiffworkflow import Token
 
 _CALLED_BY: Final = ("name", "title", "unit")
 _LONGEST: Final = 200
@@ -25,7 +25,7 @@ def items_of(token: Token) -> tuple[str, ...]:
 
 def _called(body: Token, wrapper: Token) -> str:
     spec = wrapper.task_spec
-    named = spec.settings.input_element if isinstance(spec, MultiInstanceSpec) else None
+    named = spec.settings.input_element if isinstance(spec, MultiInstanceActivity) else None
     item: Any = body.scope.get(named) if named is not None else None
     if isinstance(item, Mapping):
         item = next((item[key] for key in _CALLED_BY if isinstance(item.get(key), str) and item[key]), None)

@@ -5,13 +5,12 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Any
 
-from engine.spiff.gateways import JoinSpec
-from engine.spiff.specs import NodeSpec
+from engine.spiff.gateways import Join
+from engine.spiff.spiffworkflow import AT_A_JOIN, FlowNode, Token, order_of
 from engine.spiff.steps import StepFailed
-from engine.spiff.tokens import AT_A_JOIN, Token, order_of
 
 
-def ready_join(workflow: Any) -> JoinSpec | None:
+def ready_join(workflow: Any) -> Join | None:
     """Return the join of a scope that goes on next, when nothing else in the instance can move.
 
     Joins that only wait for each other are a ring; the first in the diagram goes on.
@@ -33,7 +32,7 @@ def ready_join(workflow: Any) -> JoinSpec | None:
     return next((spec for spec in waiting if spec not in stuck), None)
 
 
-def next_join(workflows: Iterable[Any]) -> tuple[JoinSpec, Any] | None:
+def next_join(workflows: Iterable[Any]) -> tuple[Join, Any] | None:
     """Return the join that goes on next, with its scope; outer scopes come first."""
     for workflow in sorted((workflow for workflow in workflows if workflow.joining), key=_age_of_host):
         spec = ready_join(workflow)
@@ -71,7 +70,7 @@ def refuse_dead_joins(workflow: Any) -> None:
         )
 
 
-def _blockers(join: JoinSpec, workflow: Any, tokens: list[Token]) -> list[Token]:
+def _blockers(join: Join, workflow: Any, tokens: list[Token]) -> list[Token]:
     """Return the tokens that can still reach a flow without a token, and none that has one, not through the join.
 
     What a boundary event may send out is waited for; that it could come where a token stands already excuses nobody.
@@ -90,9 +89,9 @@ def _blockers(join: JoinSpec, workflow: Any, tokens: list[Token]) -> list[Token]
     return found
 
 
-def _held_from_outside(blockers: dict[JoinSpec, list[Token]], parked: Mapping[str, None]) -> set[JoinSpec]:
+def _held_from_outside(blockers: dict[Join, list[Token]], parked: Mapping[str, None]) -> set[Join]:
     """Return the joins that wait, through whatever other joins, for a token that can move by itself or by repair."""
-    held: set[JoinSpec] = set()
+    held: set[Join] = set()
     grows = True
     while grows:
         grows = False
@@ -104,7 +103,7 @@ def _held_from_outside(blockers: dict[JoinSpec, list[Token]], parked: Mapping[st
     return held
 
 
-def reaching(join: JoinSpec, flow: str, *, by_events: bool) -> frozenset[NodeSpec]:
+def reaching(join: Join, flow: str, *, by_events: bool) -> frozenset[FlowNode]:
     """Return the nodes from which a path leads over `flow` into the join without passing it; found once.
 
     It may go from an activity on to its boundary events, or by flows alone.
@@ -113,7 +112,7 @@ def reaching(join: JoinSpec, flow: str, *, by_events: bool) -> frozenset[NodeSpe
     if known is not None:
         return known
     sources = join.scope_spec.sources
-    found: set[NodeSpec] = set()
+    found: set[FlowNode] = set()
     to_see = [sources[flow]]
     while to_see:
         node = to_see.pop()
@@ -130,5 +129,5 @@ def reaching(join: JoinSpec, flow: str, *, by_events: bool) -> frozenset[NodeSpe
     return nodes
 
 
-def _place(spec: NodeSpec) -> int:
+def _place(spec: FlowNode) -> int:
     return spec.place

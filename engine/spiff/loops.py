@@ -2,28 +2,26 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element, StandardLoop
 from engine.spiff.expressions import condition
-from engine.spiff.repeating import Many, RepeatedSpec
+from engine.spiff.instance import Instance
+from engine.spiff.repeating import RepeatedActivity
 from engine.spiff.scopes import Scope
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import DUE, LIVE, Many, ScopeSpec, Token
 from engine.spiff.steps import ElementLeft
-from engine.spiff.tokens import DUE, LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 _COUNTER = "loopCounter"  # as the standard names it; 1 in the first run, 0 where the condition is tested before it
 
 
-class LoopSpec(RepeatedSpec):
+class LoopActivity(RepeatedActivity):
     """The whole of an activity with a loop marker; its runs follow one another."""
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: NodeSpec, settings: StandardLoop) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node, settings: StandardLoop) -> None:
         super().__init__(scope_spec, element, inner)
         self.settings = settings
 
@@ -41,7 +39,7 @@ class LoopSpec(RepeatedSpec):
     @override
     def spawn(self, token: Token, limit: int) -> None:
         """Begin the next run; the first one only when its condition holds, where that is tested before."""
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         many = token.many
         assert many is not None
         begins = many.spawned > 0 or not self.settings.test_before or self._holds(token, _counting(token, 0))
@@ -50,12 +48,12 @@ class LoopSpec(RepeatedSpec):
         if begins:
             self.make_body(token, {_COUNTER: many.spawned + 1})
         else:
-            instance.finish(token)
+            instance.complete(token)
 
     @override
     def body_done(self, body: Token) -> None:
         """Ask whether it runs again: what the run has made of the variables is seen, its own ones too."""
-        instance: InstanceWorkflow = body.workflow.top_workflow
+        instance: Instance = body.workflow.top_workflow
         wrapper = body.wrapper
         assert wrapper is not None
         assert wrapper.many is not None
@@ -68,7 +66,7 @@ class LoopSpec(RepeatedSpec):
             wrapper.mark(DUE)
             instance.work.append(wrapper)
         else:
-            instance.finish(wrapper)
+            instance.complete(wrapper)
 
     def _holds(self, token: Token, scope: Scope) -> bool:
         test = self.settings.condition

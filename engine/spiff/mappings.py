@@ -3,20 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.spiff.expressions import evaluate, names_in
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import Scope
+from engine.spiff.spiffworkflow import Token
 from engine.spiff.steps import StepFailed, Variables
-from engine.spiff.tokens import Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 _FAILED = "mapping_error"
 
 
-def apply_inputs(instance: InstanceWorkflow, token: Token) -> None:
+def apply_inputs(instance: Instance, token: Token) -> None:
     """Evaluate the inputs in order, each into the element's own scope; a later one sees an earlier one."""
     element = token.task_spec.element
     scope = own_scope(token)
@@ -26,7 +24,7 @@ def apply_inputs(instance: InstanceWorkflow, token: Token) -> None:
         instance.note_variable(scope, name)
 
 
-def correct_inputs(instance: InstanceWorkflow, token: Token, where: Scope, names: Collection[str]) -> None:
+def correct_inputs(instance: Instance, token: Token, where: Scope, names: Collection[str]) -> None:
     """Evaluate those inputs again that read a variable which was corrected in a scope; the others stay as they are.
 
     What was corrected in the element's own scope stands above its input.
@@ -51,7 +49,7 @@ def _first_of(path: str) -> str:
     return path.partition(".")[0].strip()
 
 
-def apply_results(instance: InstanceWorkflow, token: Token) -> None:
+def apply_results(instance: Instance, token: Token) -> None:
     """Hand on what the element's work brought: by its output mappings alone, else every name to where it lives.
 
     Where an element brings all, its outputs come on top.
@@ -71,7 +69,7 @@ def apply_results(instance: InstanceWorkflow, token: Token) -> None:
     token.results = None
 
 
-def _keep(instance: InstanceWorkflow, token: Token) -> None:
+def _keep(instance: Instance, token: Token) -> None:
     """Keep what the first message of a run says of it."""
     element = token.task_spec.element
     seen = Scope(token.id, element.id, dict(token.results or {}), token.scope)
@@ -82,9 +80,7 @@ def _keep(instance: InstanceWorkflow, token: Token) -> None:
                 write(instance, instance.scope, {mapping.target: value})
 
 
-def write(
-    instance: InstanceWorkflow, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()
-) -> None:
+def write(instance: Instance, scope: Scope, values: Mapping[str, Any], *, within: frozenset[str] = frozenset()) -> None:
     """Give variables values, each where its name is, else in the outermost scope."""
     for name, value in values.items():
         holder = scope.holder(name, within=within)
@@ -108,7 +104,12 @@ def own_scope(token: Token) -> Scope:
     return token.scope
 
 
-def _apply_outputs(instance: InstanceWorkflow, token: Token, results: Mapping[str, Any]) -> Collection[str]:
+def local_variables(token: Token) -> Variables:
+    """Return the variables of the element's own scope."""
+    return dict(token.scope.values) if token.own_scope else {}
+
+
+def _apply_outputs(instance: Instance, token: Token, results: Mapping[str, Any]) -> Collection[str]:
     """Evaluate the output mappings; returns the names that they have written."""
     element = token.task_spec.element
     inner = Scope(token.id, element.id, dict(results), token.scope)

@@ -11,11 +11,11 @@ from dataclasses import dataclass, field
 
 from engine.migration import Obstacle, TimeChoice
 from engine.spiff.codec import load_head, write_parts
-from engine.spiff.instance import InstanceWorkflow
 from engine.spiff.parts import Parts
-from engine.spiff.process import SpiffProcess
+from engine.spiff.process import LoadedProcess
 from engine.spiff.reseating import Reseating
 from engine.spiff.route import Route
+from engine.spiff.scheduler import RunningInstance
 from engine.spiff.settling import Kept, Settling
 from engine.spiff.steps import Effect, ProcessState, StateChange, StepContext, Wait
 
@@ -29,7 +29,7 @@ class Migrated:
     obstacles: Sequence[Obstacle]
     steps: tuple[tuple[str, str], ...] = ()  # where the run stands, and where it will
     passed_over: tuple[str, ...] = ()
-    process: SpiffProcess | None = None  # in its new version
+    process: LoadedProcess | None = None  # in its new version
     effects: Sequence[Effect] = ()  # waits that end and begin, variables that get a first value
     change: StateChange | None = None
     kept: Sequence[Kept] = ()
@@ -41,19 +41,19 @@ class Migrated:
 def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated:
     """Take a run from its stored state to another version; the parts of all its tokens are read for it."""
     parts = Parts(state)
-    old = InstanceWorkflow(route.source, context, parts)
+    old = RunningInstance(route.source, context, parts)
     load_head(old)
     seats = Reseating(old, route)
     if not seats.look():
         return Migrated(seats.obstacles, tuple(seats.steps))
     seats.move()
     write_parts(old)
-    new = InstanceWorkflow(route.target, context, parts)
+    new = RunningInstance(route.target, context, parts)
     load_head(new)
     settled = Settling(new, route, seats.before)
     if not settled.settle():
         return Migrated(settled.obstacles, tuple(seats.steps))
-    process = SpiffProcess(new)
+    process = LoadedProcess(new)
     effects = [*old.effects, *process.drain()]
     return Migrated(
         (),

@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from engine.bpmn.model import Process
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.spiffworkflow import FlowNode, ScopeSpec
 
 
 @dataclass(frozen=True, slots=True)
@@ -16,6 +16,6 @@ class ProcessModel:
     process: Process
     root: ScopeSpec
     scopes: Mapping[str, ScopeSpec]
-    specs: Mapping[str, NodeSpec]  # of all flow nodes by id
+    specs: Mapping[str, FlowNode]  # of all flow nodes by id
     has_ad_hoc: bool = False
     watched: frozenset[str] = frozenset()  # variables that conditions of events read

@@ -8,7 +8,7 @@ chunks.
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from typing_extensions import override
 
@@ -16,20 +16,18 @@ from engine.bpmn.model import Element, Expression, MultiInstance
 from engine.feel import compile_expression
 from engine.spiff.behavior import events_due, throw_behavior
 from engine.spiff.expressions import FAILED, condition, evaluate, null_because, whole_number
+from engine.spiff.instance import Instance
 from engine.spiff.mappings import named, write
-from engine.spiff.repeating import Many, RepeatedSpec
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.repeating import RepeatedActivity
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import DONE, DUE, ITEMS_IN_A_PART, LIVE, Many, ScopeSpec, Token
 from engine.spiff.steps import ElementLeft, StepFailed
-from engine.spiff.tokens import DONE, DUE, ITEMS_IN_A_PART, LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 
 class Counters(Mapping[str, Any]):
     """What the bodies and the completion condition can read of the whole: counters, and outputs so far by name."""
 
-    def __init__(self, wrapper: Token, spec: MultiInstanceSpec) -> None:
+    def __init__(self, wrapper: Token, spec: MultiInstanceActivity) -> None:
         self._wrapper = wrapper
         self._spec = spec
 
@@ -71,12 +69,12 @@ _NAMES: Final = (
 )
 
 
-class MultiInstanceSpec(RepeatedSpec):
+class MultiInstanceActivity(RepeatedActivity):
     """The whole of a multi-instance activity."""
 
     collects = True
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: NodeSpec, settings: MultiInstance) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node, settings: MultiInstance) -> None:
         super().__init__(scope_spec, element, inner)
         self.settings = settings
         self.sequential = settings.sequential
@@ -106,7 +104,7 @@ class MultiInstanceSpec(RepeatedSpec):
     @override
     def spawn(self, token: Token, limit: int) -> None:
         """Make bodies: all of a parallel run before anything else works, within the budget; one of a sequential run."""
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         many = token.many
         assert many is not None
         until = many.total if not self.sequential else min(many.total, many.done + 1)
@@ -120,12 +118,12 @@ class MultiInstanceSpec(RepeatedSpec):
         instance.work.popleft()
         token.mark(LIVE)
         if many.total == 0:
-            instance.finish(token)
+            instance.complete(token)
 
     @override
     def body_done(self, body: Token) -> None:
         """Keep a body's output; go on to the next one, or end when it was the last or the condition holds."""
-        instance: InstanceWorkflow = body.workflow.top_workflow
+        instance: Instance = body.workflow.top_workflow
         wrapper, many = body.wrapper, body.wrapper and body.wrapper.many
         assert wrapper is not None
         assert many is not None
@@ -153,20 +151,20 @@ class MultiInstanceSpec(RepeatedSpec):
             instance.work.append(wrapper)
 
     @override
-    def _on_complete_hook(self, my_task: Token) -> None:
-        instance: InstanceWorkflow = my_task.workflow.top_workflow
+    def leave(self, token: Token) -> None:
+        instance: Instance = token.workflow.top_workflow
         name = self.settings.output_collection
         if name is not None:
-            outer = my_task.workflow.scope
-            write(instance, outer, named(my_task, name, self.gather(my_task)), within=body_scopes(my_task))
-        super()._on_complete_hook(my_task)
+            outer = token.workflow.scope
+            write(instance, outer, named(token, name, self.gather(token)), within=body_scopes(token))
+        super().leave(token)
 
     # -- bodies and their parts ---------------------------------------------------------------------------------------
 
     @override
     def load_bodies(self, wrapper: Token) -> list[Token]:
         """Return the bodies that are live, in order; parts are loaded for it."""
-        instance: InstanceWorkflow = wrapper.workflow.top_workflow
+        instance: Instance = wrapper.workflow.top_workflow
         many = wrapper.many
         assert many is not None
         if self.sequential or wrapper.state == DONE:
@@ -180,7 +178,7 @@ class MultiInstanceSpec(RepeatedSpec):
 
     def gather(self, wrapper: Token) -> list[Any]:
         """Return the outputs in the items' order; null where there is none yet."""
-        instance: InstanceWorkflow = wrapper.workflow.top_workflow
+        instance: Instance = wrapper.workflow.top_workflow
         many = wrapper.many
         assert many is not None
         if self.settings.output_element is not None and len(many.outputs) < many.done:
@@ -206,7 +204,7 @@ class MultiInstanceSpec(RepeatedSpec):
             wrapper.workflow.top_workflow.parts.remove(f"{wrapper.id}.i{chunk}", stored=True)
         many.chunks = 0
 
-    def _new_body(self, instance: InstanceWorkflow, wrapper: Token, many: Many) -> None:
+    def _new_body(self, instance: Instance, wrapper: Token, many: Many) -> None:
         index = many.spawned
         values: dict[str, Any] = {"loopCounter": index + 1}
         if self.settings.input_element is not None and self.settings.input_collection is not None:
@@ -215,7 +213,7 @@ class MultiInstanceSpec(RepeatedSpec):
             values[self._local_output] = None
         self.make_body(wrapper, values)
 
-    def _item(self, instance: InstanceWorkflow, wrapper: Token, many: Many, index: int) -> Any:
+    def _item(self, instance: Instance, wrapper: Token, many: Many, index: int) -> Any:
         if many.items is not None:
             return many.items[index]
         chunk, place = divmod(index, ITEMS_IN_A_PART)
@@ -266,7 +264,7 @@ def body_scopes(token: Token) -> frozenset[str]:
     found = []
     host = token.workflow.host
     while host is not None:
-        if host.wrapper is not None and isinstance(host.wrapper.task_spec, MultiInstanceSpec):
+        if host.wrapper is not None and isinstance(host.wrapper.task_spec, MultiInstanceActivity):
             found.append(host.id)
         host = host.workflow.host
     return frozenset(found)

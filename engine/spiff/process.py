@@ -6,19 +6,20 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, ClassVar, Self
 
 from engine.errors import InvalidVariables, StateConflict
-from engine.spiff.ad_hoc import AdHocSpec
+from engine.spiff.ad_hoc import AdHocSubProcess
 from engine.spiff.beginning import begin
 from engine.spiff.build import NotExecutable, build
 from engine.spiff.codec import load_head, write_parts
 from engine.spiff.expressions import whole_number
-from engine.spiff.instance import InstanceWorkflow
 from engine.spiff.items import items_of
-from engine.spiff.listeners import BoundarySpec
+from engine.spiff.listeners import BoundaryEvent
 from engine.spiff.mappings import correct_inputs, write
 from engine.spiff.model import ProcessModel
 from engine.spiff.parts import Parts
+from engine.spiff.scheduler import RunningInstance
 from engine.spiff.scopes import Scope, copied
-from engine.spiff.specs import WorkSpec
+from engine.spiff.specs import WorkNode
+from engine.spiff.spiffworkflow import AT_A_JOIN, DUE, Token
 from engine.spiff.steps import (
     CloseReason,
     Effect,
@@ -30,22 +31,21 @@ from engine.spiff.steps import (
     WaitKind,
 )
 from engine.spiff.throwing import escalate, hear, throw_error
-from engine.spiff.tokens import AT_A_JOIN, DUE, Token
-from engine.spiff.waiting import ListeningSpec, PartSpec
+from engine.spiff.waiting import EventPart, ListeningNode
 
-__all__ = ["NotExecutable", "ProcessModel", "SpiffProcess", "build"]
+__all__ = ["LoadedProcess", "NotExecutable", "ProcessModel", "build"]
 
 
-class SpiffProcess:
+class LoadedProcess:
     """A process instance in memory, for one step.
 
     `start`, `complete`, `fire` and their like only note what happened: the wait is closed, results are kept. `run` does
     the rest, so that what happened can be saved by itself even when the rest fails.
     """
 
-    runs_as: ClassVar[type[InstanceWorkflow]] = InstanceWorkflow
+    runs_as: ClassVar[type[RunningInstance]] = RunningInstance
 
-    def __init__(self, instance: InstanceWorkflow) -> None:
+    def __init__(self, instance: RunningInstance) -> None:
         self._instance = instance
         self._parked = tuple(instance.parked)
         self.had_one_token = len(instance.index) == 1
@@ -59,13 +59,13 @@ class SpiffProcess:
         context: StepContext,
         *,
         start_element_id: str | None = None,
-    ) -> SpiffProcess:
+    ) -> LoadedProcess:
         """Begin an instance at its plain start events, or at the given element whose event has come.
 
         Raises:
             StepFailed: There is no such place to start.
         """
-        instance = InstanceWorkflow(model, context, Parts())
+        instance = RunningInstance(model, context, Parts())
         begin(instance, variables, start_element_id)
         return cls(instance)
 
@@ -85,7 +85,7 @@ class SpiffProcess:
             StateConflict: Nothing waits under this id.
         """
         token = self._waiting(wait_id, part)
-        self._instance.finish(token, copied(dict(variables or {})))
+        self._instance.complete(token, copied(dict(variables or {})))
 
     def fire(self, wait_id: str, part: str, variables: Mapping[str, Any] | None = None, key: str = "") -> None:
         """Note that a timer is due, or that a message or signal has come; the first message of a run tells its key.
@@ -97,7 +97,7 @@ class SpiffProcess:
         if key and token.wait is WaitKind.MESSAGE and token.name is not None:
             self._instance.take_up(token.id)  # what the message says mends a key that could not be read
             write(self._instance, self._instance.scope, {token.name: key})
-        token.task_spec.fired(token, copied(dict(variables or {})))
+        token.task_spec.triggered(token, copied(dict(variables or {})))
 
     def signal(self, waits: Iterable[tuple[str, str]], variables: Mapping[str, Any] | None = None) -> None:
         """Note that a signal has come to waits, by id and part; those that it ended itself are passed over."""
@@ -143,7 +143,7 @@ class SpiffProcess:
 
     def cancel(self) -> None:
         """Remove everything: all waits close."""
-        self._instance.cancel_scope(self._instance)
+        self._instance.terminate_scope(self._instance)
         self._instance.ended = True
 
     def set_variables(self, scope: str, variables: Mapping[str, Any]) -> None:
@@ -300,7 +300,7 @@ class SpiffProcess:
             return copied(self._instance.scope.everything())
         token = self._waiting(wait_id, part)
         spec = token.task_spec
-        scope = spec.scope_for(token) if isinstance(spec, ListeningSpec) else token.scope
+        scope = spec.scope_for(token) if isinstance(spec, ListeningNode) else token.scope
         return copied(scope.everything())
 
     def handed_at(self, wait_id: str) -> Variables | None:
@@ -319,7 +319,7 @@ class SpiffProcess:
             if not token.task_spec.holds_choice:
                 found.append((token.id, token.task_spec.element.id, _kind(token)))
             below = reversed(self._instance.below(token))
-            to_see.extend(child for child in below if not isinstance(child.task_spec, (BoundarySpec, PartSpec)))
+            to_see.extend(child for child in below if not isinstance(child.task_spec, (BoundaryEvent, EventPart)))
         return found
 
     def items_of(self, token_id: str) -> tuple[str, ...]:
@@ -338,7 +338,7 @@ class SpiffProcess:
         if not any(one.inputs for one in instance.model.process.elements.values()):
             return []
         every = (token for root in instance.root_tokens() for token in instance.subtree(root))
-        mapped = (token for token in every if isinstance(token.task_spec, WorkSpec) and token.task_spec.element.inputs)
+        mapped = (token for token in every if isinstance(token.task_spec, WorkNode) and token.task_spec.element.inputs)
         return [token for token in mapped if token.own_scope and (token.state == DUE or token.wait is WaitKind.JOB)]
 
     def _ad_hoc(self) -> list[Any]:
@@ -346,7 +346,7 @@ class SpiffProcess:
             return []
         self.tokens()  # loads all
         inside = self._instance.workflows()[1:]
-        found = [one for one in inside if isinstance(one.host.task_spec, AdHocSpec)]
+        found = [one for one in inside if isinstance(one.host.task_spec, AdHocSubProcess)]
         return sorted(found, key=lambda one: self._instance.age(one.host))
 
     def _find(self, wait_id: str) -> Token | None:
@@ -366,6 +366,6 @@ def _kind(token: Token) -> str:
     if token.wait is not None:
         return WaitKind(token.wait).value
     for part in token.children:
-        if isinstance(part.task_spec, PartSpec) and part.wait is not None:
+        if isinstance(part.task_spec, EventPart) and part.wait is not None:
             return WaitKind(part.wait).value
     return "join" if token.state == AT_A_JOIN else "other"

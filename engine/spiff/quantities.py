@@ -4,31 +4,31 @@ from __future__ import annotations
 
 from typing_extensions import override
 
-from engine.spiff.gateways import JoinSpec
-from engine.spiff.specs import NodeSpec
-from engine.spiff.tokens import Token
+from engine.spiff.gateways import Join
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import Token
 
 _DOOR = ">"  # what stands in front of an activity is named by its id and this; no XML id has it
 
 
-class QuantitySpec(JoinSpec):
+class StartQuantity(Join):
     """Stands in front of an activity; tokens wait here whichever flow they came on."""
 
-    def __init__(self, behind: NodeSpec) -> None:
+    def __init__(self, behind: Node) -> None:
         super().__init__(behind.scope_spec, behind.element, f"{behind.element.id}{_DOOR}")
         self.behind = behind
 
     @override
-    def _update_hook(self, my_task: Token) -> bool:
-        super()._update_hook(my_task)
-        workflow = my_task.workflow
+    def arrive(self, token: Token) -> bool:
+        super().arrive(token)
+        workflow = token.workflow
         instance = workflow.top_workflow
         lines = workflow.joining[self]
-        waiting = sorted((token for line in lines.values() for token in line), key=instance.age)
+        waiting = sorted((one for line in lines.values() for one in line), key=instance.age)
         if len(waiting) < self.element.start_quantity:
             return False
-        for token in waiting:
-            instance.remove(token)
+        for one in waiting:
+            instance.remove(one)
         del workflow.joining[self]
         instance.set_out(workflow, [self.behind])
         return False

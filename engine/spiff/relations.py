@@ -8,9 +8,9 @@ from typing import Final
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.spiff.expressions import names_in
-from engine.spiff.listeners import BoundarySpec
-from engine.spiff.repeating import RepeatedSpec
-from engine.spiff.specs import Flow, NodeSpec, ScopeSpec
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.repeating import RepeatedActivity
+from engine.spiff.spiffworkflow import Flow, FlowNode, ScopeSpec
 
 _HEARD: Final = frozenset(
     {
@@ -22,7 +22,7 @@ _HEARD: Final = frozenset(
 )
 
 
-def relate_links(process: Process, specs: Mapping[str, NodeSpec]) -> None:
+def relate_links(process: Process, specs: Mapping[str, FlowNode]) -> None:
     """Let each link throw event jump to its catch event."""
     for throw, catch in link_targets(process).items():
         specs[throw].flows = (Flow("", specs[catch], None, is_default=False),)
@@ -30,7 +30,7 @@ def relate_links(process: Process, specs: Mapping[str, NodeSpec]) -> None:
         specs[catch].linked_from.append(specs[throw])
 
 
-def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Mapping[str, NodeSpec]) -> None:
+def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Mapping[str, FlowNode]) -> None:
     """Tell activities what undoes them, and sub-processes that there is something inside that can be undone."""
     undone: list[str] = []
     for host, event in _boundaries(process):
@@ -40,7 +40,7 @@ def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Map
             undone.append(event.scope)
         elif event.event_kind is EventKind.CANCEL:
             boundary = specs[event.id]
-            specs[host].cancelled_by = boundary if isinstance(boundary, BoundarySpec) else None
+            specs[host].cancelled_by = boundary if isinstance(boundary, BoundaryEvent) else None
     for scope_id in (scope_id for scope_id, scope in scopes.items() if scope.compensation is not None):
         undone.append(scope_id)
         for spec in _with_inner(specs[scope_id]):
@@ -56,7 +56,7 @@ def relate_undoing(process: Process, scopes: Mapping[str, ScopeSpec], specs: Map
         undone.append(specs[scope_id].element.scope)
 
 
-def relate_events(process: Process, specs: Mapping[str, NodeSpec]) -> None:
+def relate_events(process: Process, specs: Mapping[str, FlowNode]) -> None:
     """Tell every multi-instance which signals and variables something in its bodies waits for: they are loaded then."""
     for element in process.elements.values():
         if element.kind not in _HEARD:
@@ -66,7 +66,7 @@ def relate_events(process: Process, specs: Mapping[str, NodeSpec]) -> None:
         around = process.elements.get(element.scope) if signals or names else None
         while around is not None:
             spec = specs[around.id]
-            if isinstance(spec, RepeatedSpec):
+            if isinstance(spec, RepeatedActivity):
                 spec.hears_signals |= signals
                 spec.heard_names |= names
             around = process.elements.get(around.scope)
@@ -85,5 +85,5 @@ def _boundaries(process: Process) -> Iterator[tuple[str, Element]]:
             yield element.attached_to, element
 
 
-def _with_inner(spec: NodeSpec) -> tuple[NodeSpec, ...]:
+def _with_inner(spec: FlowNode) -> tuple[FlowNode, ...]:
     return (spec,) if spec.inner is None else (spec, spec.inner)

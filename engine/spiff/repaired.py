@@ -14,10 +14,10 @@ from typing_extensions import override
 
 from engine.migration import Obstacle, ObstacleCode, TimeChoice
 from engine.spiff.as_of import as_of
-from engine.spiff.instance import InstanceWorkflow
-from engine.spiff.listeners import BoundarySpec
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.scheduler import RunningInstance
+from engine.spiff.spiffworkflow import Token
 from engine.spiff.steps import Resumed, StepFailed, Wait, WaitKind
-from engine.spiff.tokens import Token
 
 
 class Refused(Exception):
@@ -51,7 +51,7 @@ class Times:
     choices: Mapping[str, TimeChoice] = field(default_factory=dict)
 
 
-class RepairedInstance(InstanceWorkflow):
+class RepairedInstance(RunningInstance):
     """A process instance in the step that repairs it."""
 
     def __init__(self, *arguments: Any) -> None:
@@ -148,7 +148,7 @@ class RepairedInstance(InstanceWorkflow):
 
     def _open_timer(self, wait: Wait, token: Token, earlier: Earlier, *, keeps: bool) -> None:
         spec = token.task_spec
-        is_beside = spec.beside_scope or isinstance(spec, BoundarySpec)
+        is_beside = spec.beside_scope or isinstance(spec, BoundaryEvent)
         if earlier.has_fired and (is_beside or token.cycle is not None):
             if token.cycle is not None or spec.element.interrupting:
                 self.obstacles.append(Obstacle(ObstacleCode.HAS_FIRED, earlier.decided_at or wait.element_id))

@@ -14,27 +14,27 @@ from engine.bpmn.standing import Standing, TooManyWays
 from engine.errors import StateConflict
 from engine.migration import Obstacle, ObstacleCode
 from engine.repair import RepairAct, RepairStep
-from engine.spiff.ad_hoc import AdHocSpec
-from engine.spiff.complex_gateways import ComplexJoinSpec
-from engine.spiff.instance import InstanceWorkflow
-from engine.spiff.listeners import BoundarySpec, EventGatewaySpec
-from engine.spiff.process import SpiffProcess
+from engine.spiff.ad_hoc import AdHocSubProcess
+from engine.spiff.complex_gateways import ComplexJoin
+from engine.spiff.event_gateway import EventGateway
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.process import LoadedProcess
 from engine.spiff.repaired import Earlier, Refused, RepairedInstance, Times
-from engine.spiff.repeating import RepeatedSpec
+from engine.spiff.repeating import RepeatedActivity
+from engine.spiff.scheduler import RunningInstance
 from engine.spiff.scopes import copied
-from engine.spiff.specs import NodeSpec
+from engine.spiff.spiffworkflow import AT_A_JOIN, DONE, ON_ITS_WAY, FlowNode, Token
 from engine.spiff.steps import CloseReason
-from engine.spiff.sub_processes import SubProcessSpec
-from engine.spiff.tokens import AT_A_JOIN, DONE, ON_ITS_WAY, Token
-from engine.spiff.waiting import ListeningSpec, PartSpec
+from engine.spiff.sub_processes import SubProcess
+from engine.spiff.waiting import EventPart, ListeningNode
 
 __all__ = ["Earlier", "Refused", "RepairedProcess", "Times"]
 
 
-class RepairedProcess(SpiffProcess):
+class RepairedProcess(LoadedProcess):
     """A process instance in the step that repairs it."""
 
-    runs_as: ClassVar[type[InstanceWorkflow]] = RepairedInstance
+    runs_as: ClassVar[type[RunningInstance]] = RepairedInstance
 
     @property
     def instance(self) -> RepairedInstance:
@@ -113,8 +113,8 @@ class _Repairing:
     def _skip(self, token: Token, step: RepairStep) -> None:
         instance, spec, results = self._instance, token.task_spec, copied(dict(step.variables))
         inside = instance.subprocesses.get(token.id)
-        has_begun = token.state != ON_ITS_WAY or not isinstance(spec, RepeatedSpec)
-        if token.state in (AT_A_JOIN, DONE) or isinstance(spec, EventGatewaySpec) or not has_begun:
+        has_begun = token.state != ON_ITS_WAY or not isinstance(spec, RepeatedActivity)
+        if token.state in (AT_A_JOIN, DONE) or isinstance(spec, EventGateway) or not has_begun:
             raise _refused(ObstacleCode.CANNOT_SKIP, spec.element.id)
         self._refuse_transaction(token)
         self._take_out(token)
@@ -122,13 +122,13 @@ class _Repairing:
             spec.end_early(token)
             return
         if inside is not None:
-            instance.cancel_scope(inside)
+            instance.terminate_scope(inside)
         instance.close_wait(token, CloseReason.CANCELLED)
-        if isinstance(spec, ListeningSpec):
+        if isinstance(spec, ListeningNode):
             instance.close_listeners(token)
             spec.happened(token, None, results)
         else:
-            instance.finish(token, results)
+            instance.complete(token, results)
 
     # -- tokens end, and perhaps another begins -----------------------------------------------------------------------
 
@@ -163,23 +163,23 @@ class _Repairing:
             raise _refused(ObstacleCode.IN_A_RACE if token.wrapper is None else ObstacleCode.IN_A_BODY, spec.element.id)
         if spec.handles_events:
             raise _refused(ObstacleCode.EVENT_HANDLER, spec.element.id)
-        if isinstance(spec, ComplexJoinSpec):
+        if isinstance(spec, ComplexJoin):
             raise _refused(ObstacleCode.COMPLEX_GATEWAY, spec.element.id)
         self._refuse_transaction(token)
         waits = [one.wait_id for one in self._instance.subtree(token) if one.wait is not None]
         self._instance.withdrawn.update(waits)
         if token.state == AT_A_JOIN:
             spec.leave_line(token)
-        self._instance.cancel(token)
+        self._instance.terminate(token)
         return waits
 
-    def _way(self, workflow: Any, element_id: str) -> list[NodeSpec]:
+    def _way(self, workflow: Any, element_id: str) -> list[FlowNode]:
         """Return how one comes from a scope to an element in it: sub-processes, each around the next, then that."""
         specs = self._instance.model.specs
         spec = specs.get(element_id)
         if spec is None:
             raise _refused(ObstacleCode.UNKNOWN_ELEMENT, element_id)
-        closed = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundarySpec)
+        closed = spec.handles_events or spec.element.for_compensation or isinstance(spec, BoundaryEvent)
         if closed or spec.joins or spec.door is not None:
             raise _refused(ObstacleCode.NOT_A_PLACE, element_id)
         way = [spec]
@@ -188,10 +188,10 @@ class _Repairing:
             if around is None:
                 raise _refused(ObstacleCode.OTHER_SCOPE, element_id)
             found = {
-                ObstacleCode.IN_A_BODY: isinstance(around, RepeatedSpec),
+                ObstacleCode.IN_A_BODY: isinstance(around, RepeatedActivity),
                 ObstacleCode.TRANSACTION: around.element.kind is ElementKind.TRANSACTION,
                 ObstacleCode.EVENT_HANDLER: around.handles_events,
-                ObstacleCode.NOT_A_PLACE: isinstance(around, AdHocSpec) or around.door is not None,
+                ObstacleCode.NOT_A_PLACE: isinstance(around, AdHocSubProcess) or around.door is not None,
             }
             for code, is_so in found.items():
                 if is_so:
@@ -199,13 +199,13 @@ class _Repairing:
             way.insert(0, around)
         return way
 
-    def _begin(self, workflow: Any, way: Sequence[NodeSpec]) -> None:
+    def _begin(self, workflow: Any, way: Sequence[FlowNode]) -> None:
         """Let a token arrive; the sub-processes around it are opened for that, and nothing else in them begins."""
         self._instance.begins_anew = True
         self._touched[id(workflow)] = workflow
         *around, target = way
         for spec in around:
-            assert isinstance(spec, SubProcessSpec)
+            assert isinstance(spec, SubProcess)
             host = self._instance.new_token(spec, workflow)
             spec.enter(host)
             workflow = spec.open(host)
@@ -219,7 +219,7 @@ class _Repairing:
         """Return a token with which something may be done."""
         token = self._instance.find(token_id)
         spec: Any = None if token is None else token.task_spec
-        if token is None or spec.beside_scope or spec.holds_choice or isinstance(spec, (BoundarySpec, PartSpec)):
+        if token is None or spec.beside_scope or spec.holds_choice or isinstance(spec, (BoundaryEvent, EventPart)):
             raise _refused(ObstacleCode.MOVED_ON)
         one: Token | None = token
         while one is not None:

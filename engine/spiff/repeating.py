@@ -2,42 +2,26 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import Scope
-from engine.spiff.specs import NodeSpec, ScopeSpec, WorkSpec
-from engine.spiff.tokens import Token
+from engine.spiff.specs import Node, WorkNode
+from engine.spiff.spiffworkflow import Many, ScopeSpec, Token
 from engine.spiff.undoing import handler_done, note_repeated
 
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
-
-@dataclass(slots=True)
-class Many:
-    """How far the whole is."""
-
-    total: int
-    spawned: int = 0
-    done: int = 0
-    chunks: int = 0  # parts in the store that hold items
-    kept: int = 0  # bodies whose parts may stand in the store
-    items: list[Any] | None = None  # all of them, in the step that read the collection
-    outputs: dict[int, Any] = field(default_factory=dict)  # of bodies that this step has finished or loaded
-
-
-class RepeatedSpec(WorkSpec):
+class RepeatedActivity(WorkNode):
     """The whole; `inner` is the activity that each body runs. Boundary events stand beside the whole."""
 
     sequential = True  # one body at a time
     keeps_finished = False  # whether a finished body leaves a part behind
     collects = False  # whether the whole reads what a body has brought, whatever its mappings hand on
 
-    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: NodeSpec) -> None:
+    def __init__(self, scope_spec: ScopeSpec, element: Element, inner: Node) -> None:
         super().__init__(scope_spec, element)
         self.inner = inner
         self.hears_signals = False
@@ -64,15 +48,15 @@ class RepeatedSpec(WorkSpec):
         """Nothing: the mappings are those of each body."""
 
     @override
-    def _on_complete_hook(self, my_task: Token) -> None:
-        self.drop_parts(my_task)
-        my_task.many = None
-        my_task.scope = my_task.workflow.scope
-        if my_task.driver is not None:
-            handler_done(my_task)
+    def leave(self, token: Token) -> None:
+        self.drop_parts(token)
+        token.many = None
+        token.scope = token.workflow.scope
+        if token.driver is not None:
+            handler_done(token)
             return
-        note_repeated(my_task)
-        self.depart(my_task)
+        note_repeated(token)
+        self.take_flows(token)
 
     def scope_of(self, token: Token) -> Scope:
         """Return the scope around the bodies."""
@@ -99,19 +83,19 @@ class RepeatedSpec(WorkSpec):
 
     def end_early(self, wrapper: Token) -> None:
         """End the whole with the bodies that still run."""
-        instance: InstanceWorkflow = wrapper.workflow.top_workflow
+        instance: Instance = wrapper.workflow.top_workflow
         for running in self.load_bodies(wrapper):
-            instance.cancel(running)
+            instance.terminate(running)
         if wrapper in instance.work:
             instance.work.remove(wrapper)
-        instance.finish(wrapper)
+        instance.complete(wrapper)
 
     def drop_parts(self, wrapper: Token) -> None:
         """Forget the parts of a repetition that is over."""
 
     def make_body(self, wrapper: Token, values: dict[str, Any]) -> None:
         """Set out the next body, in a scope of its own with these values."""
-        instance: InstanceWorkflow = wrapper.workflow.top_workflow
+        instance: Instance = wrapper.workflow.top_workflow
         many = wrapper.many
         assert many is not None
         name = self.part_of(wrapper, many.spawned)

@@ -15,19 +15,19 @@ from engine.bpmn.standing import Spot, Standing, TooManyWays, same_shape
 from engine.bpmn.vocabulary import ACTIVITIES
 from engine.migration import Obstacle, ObstacleCode, TimeChoice
 from engine.spiff.as_of import as_of
-from engine.spiff.compensation import DriverSpec
-from engine.spiff.complex_gateways import ComplexJoinSpec
-from engine.spiff.event_sub_processes import ScopeListenerSpec
-from engine.spiff.gateways import JoinSpec
-from engine.spiff.instance import InstanceWorkflow
+from engine.spiff.compensation import CompensationDriver
+from engine.spiff.complex_gateways import ComplexJoin
+from engine.spiff.event_gateway import EventGateway
+from engine.spiff.event_sub_processes import ScopeListener
+from engine.spiff.gateways import Join
+from engine.spiff.instance import Instance
 from engine.spiff.joins import reaching
-from engine.spiff.listeners import BoundarySpec, EventGatewaySpec
-from engine.spiff.quantities import QuantitySpec
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.quantities import StartQuantity
 from engine.spiff.records import activities_in, renamed
 from engine.spiff.route import Route
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, FlowNode, ScopeSpec, Token
 from engine.spiff.steps import StepFailed, Wait, WaitKind
-from engine.spiff.tokens import AT_A_JOIN, ON_ITS_WAY, Token
 
 _MOST_NEW: Final = 50  # steps that are looked at to tell which of them a run has passed over
 
@@ -35,15 +35,15 @@ _MOST_NEW: Final = 50  # steps that are looked at to tell which of them a run ha
 class Reseating:
     """One pass over all tokens of a run: where each of them goes."""
 
-    def __init__(self, instance: InstanceWorkflow, route: Route) -> None:
+    def __init__(self, instance: Instance, route: Route) -> None:
         self.obstacles: list[Obstacle] = []
         self.passed_over: list[str] = []
         self.steps: dict[tuple[str, str], None] = {}  # where the run stands, and where it will
-        self.before: dict[str, NodeSpec] = {}  # by token
+        self.before: dict[str, FlowNode] = {}  # by token
         self.counted: dict[str, Wait] = {}  # tasks, by wait, as the old version counts their due dates from their start
         self._instance = instance
         self._route = route
-        self._specs: dict[str, NodeSpec] = {}  # by token: where it goes
+        self._specs: dict[str, FlowNode] = {}  # by token: where it goes
         self._flows: dict[str, str] = {}  # by token at a join: the flow on which it would have come
         self._gone: list[Token] = []  # what waits for events that the new version does not have there
 
@@ -66,7 +66,7 @@ class Reseating:
         instance = self._instance
         for token in self._gone:
             if token.alive:
-                instance.cancel(token)
+                instance.terminate(token)
         for workflow in instance.workflows():
             workflow.records.rename(self._route.places)
         for token_id, spec in self._specs.items():
@@ -85,13 +85,13 @@ class Reseating:
             return  # it goes with what it is inside of, or beside
         place = self._route.places.get(element.id)
         there = None if place is None else scope.task_specs.get(place + spec.name[len(element.id) :])
-        fits = isinstance(there, NodeSpec) and type(there) is type(spec)
+        fits = isinstance(there, FlowNode) and type(there) is type(spec)
         if self._is_beside(token) and not (fits and self._is_still_beside(token, there)):
             if token.id in self._instance.parked:
                 self._refuse(ObstacleCode.NOT_AT_REST, element.id)
             self._gone.append(token)
             return
-        if place is None or not isinstance(there, NodeSpec) or not fits:
+        if place is None or not isinstance(there, FlowNode) or not fits:
             self._refuse(ObstacleCode.NO_PLACE if place is None else ObstacleCode.KIND_CHANGED, element.id, place or "")
             return
         self._specs[token.id], self.before[token.id] = there, spec
@@ -108,9 +108,11 @@ class Reseating:
         lost = [one for one in token.queued or () if one not in self._route.places]
         is_open = token.id in self._instance.subprocesses
         found = {
-            ObstacleCode.UNDOING: token.driver is not None or token.pending is not None or isinstance(spec, DriverSpec),
-            ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoinSpec),
-            ObstacleCode.JOIN_CHANGED: isinstance(spec, QuantitySpec) and was.start_quantity != now.start_quantity,
+            ObstacleCode.UNDOING: token.driver is not None
+            or token.pending is not None
+            or isinstance(spec, CompensationDriver),
+            ObstacleCode.COMPLEX_GATEWAY: isinstance(spec, ComplexJoin),
+            ObstacleCode.JOIN_CHANGED: isinstance(spec, StartQuantity) and was.start_quantity != now.start_quantity,
             ObstacleCode.NOT_AT_REST: token.state == ON_ITS_WAY and token.flow is not None,
             ObstacleCode.INPUTS_CHANGED: token.entered and was.inputs != now.inputs,
             ObstacleCode.ITEMS_CHANGED: _repeated(was, token) != _repeated(now, token),
@@ -134,13 +136,13 @@ class Reseating:
 
     def _is_still_beside(self, token: Token, there: Any) -> bool:
         spec, whole = token.task_spec, _whole(token)
-        if isinstance(spec, ScopeListenerSpec):
+        if isinstance(spec, ScopeListener):
             return bool(there.handler.element.id == self._route.places.get(spec.handler.element.id))
         if whole is None:
             return True
-        if isinstance(spec, BoundarySpec):
+        if isinstance(spec, BoundaryEvent):
             return there.host is self._specs[whole.id]
-        if isinstance(whole.task_spec, EventGatewaySpec):
+        if isinstance(whole.task_spec, EventGateway):
             return any(flow.target is there for flow in self._specs[whole.id].flows)
         return True  # one of several events, which goes with the others
 
@@ -155,22 +157,22 @@ class Reseating:
 
     def _label(self) -> None:
         """Find for tokens at joins, and in races, the flows on which they would have come in the new version."""
-        taken: dict[tuple[int, NodeSpec, str], str] = {}
+        taken: dict[tuple[int, FlowNode, str], str] = {}
         for token_id, there in self._specs.items():
             token = self._instance.index[token_id]
             whole = _whole(token)
-            if whole is not None and isinstance(whole.task_spec, EventGatewaySpec):
+            if whole is not None and isinstance(whole.task_spec, EventGateway):
                 self._flows[token_id] = next(f.id for f in self._specs[whole.id].flows if f.target is there)
-            elif token.state == AT_A_JOIN and token.flow is not None and isinstance(there, JoinSpec):
+            elif token.state == AT_A_JOIN and token.flow is not None and isinstance(there, Join):
                 flow = self._way(token.flow, there)
-                if isinstance(there, QuantitySpec):
+                if isinstance(there, StartQuantity):
                     flow = flow or token.flow  # all count there, whichever way they came
                 elif flow is None or taken.setdefault((id(token.workflow), there, flow), token.flow) != token.flow:
                     self._refuse(ObstacleCode.JOIN_CHANGED, token.task_spec.element.id, there.element.id)
                     return
                 self._flows[token_id] = flow
 
-    def _way(self, flow: str, join: JoinSpec) -> str | None:
+    def _way(self, flow: str, join: Join) -> str | None:
         """Return the one flow into a join on which whoever came on an old flow comes now; None when it is not clear."""
         old, new = self._route.source.process, self._route.target.process
         source = old.flows[flow].source
@@ -185,10 +187,10 @@ class Reseating:
         ]
         return found[0] if len(found) == 1 else None
 
-    def _nearest(self, element_id: str) -> set[NodeSpec]:
+    def _nearest(self, element_id: str) -> set[FlowNode]:
         """Return where the steps are now that come before an old one, or that one itself: the last that are left."""
         process, specs = self._route.source.process, self._route.target.specs
-        found: set[NodeSpec] = set()
+        found: set[FlowNode] = set()
         seen: set[str] = set()
         to_see = [element_id]
         while to_see:
@@ -252,7 +254,7 @@ class Reseating:
         for name in sorted(recorded - self._route.places.keys()):
             self._refuse(ObstacleCode.UNDO_CHANGED, name)
 
-    def _undone(self, spec: NodeSpec) -> tuple[object, ...]:
+    def _undone(self, spec: FlowNode) -> tuple[object, ...]:
         by = spec.undone_by
         return spec.undoable, spec.opens_again, by and self._route.places.get(by.element.id, "?")
 
@@ -263,10 +265,10 @@ class Reseating:
 def _whole(token: Token) -> Token | None:
     """Return the token that another one is beside or a part of."""
     above = token.parent
-    return above if isinstance(above, Token) and isinstance(above.task_spec, NodeSpec) else None
+    return above if isinstance(above, Token) and isinstance(above.task_spec, FlowNode) else None
 
 
-def _undone_in(spec: NodeSpec) -> tuple[object, ...]:
+def _undone_in(spec: FlowNode) -> tuple[object, ...]:
     return spec.undoable, spec.opens_again, spec.undone_by and spec.undone_by.element.id
 
 

@@ -2,19 +2,14 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from engine.bpmn.model import ElementKind, Expression
 from engine.spiff.expressions import condition
+from engine.spiff.instance import Instance
+from engine.spiff.spiffworkflow import Flow, Token
 from engine.spiff.steps import StepFailed
-from engine.spiff.tokens import Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
-    from engine.spiff.specs import Flow
 
 
-def flows_out(instance: InstanceWorkflow, token: Token) -> tuple[Flow, ...]:
+def flows_out(instance: Instance, token: Token) -> tuple[Flow, ...]:
     """Return the flows to take: all that have no condition and all whose condition holds, else the default flow.
 
     An exclusive gateway takes the first of them in the diagram's order, a parallel one asks no conditions.
@@ -44,7 +39,7 @@ def flows_out(instance: InstanceWorkflow, token: Token) -> tuple[Flow, ...]:
     return tuple(taken)
 
 
-def flows_that_hold(instance: InstanceWorkflow, token: Token) -> tuple[Flow, ...]:
+def flows_that_hold(instance: Instance, token: Token) -> tuple[Flow, ...]:
     """Return the flows whose condition holds, else the default flow; there may be none.
 
     Raises:
@@ -55,5 +50,5 @@ def flows_that_hold(instance: InstanceWorkflow, token: Token) -> tuple[Flow, ...
     return tuple(taken or [flow for flow in flows if flow.is_default])
 
 
-def _holds(expression: Expression, instance: InstanceWorkflow, token: Token) -> bool:
+def _holds(expression: Expression, instance: Instance, token: Token) -> bool:
     return condition(expression, token.scope, instance.context, token.task_spec.element.id)

@@ -18,14 +18,13 @@ from engine.bpmn.model import Element, EventDefinition, TimerKind, UserTaskSetti
 from engine.migration import Obstacle, ObstacleCode, TimeChoice
 from engine.spiff.as_of import as_of
 from engine.spiff.beginning import first_values, give
+from engine.spiff.event_gateway import EventGateway
 from engine.spiff.event_sub_processes import is_interrupted
-from engine.spiff.instance import InstanceWorkflow
-from engine.spiff.listeners import EventGatewaySpec
+from engine.spiff.instance import Instance
 from engine.spiff.route import Route
-from engine.spiff.specs import NodeSpec
+from engine.spiff.spiffworkflow import DONE, LIVE, FlowNode, Token
 from engine.spiff.steps import CloseReason, StepFailed, Wait, WaitKind, WaitOpened
-from engine.spiff.sub_processes import SubProcessSpec
-from engine.spiff.tokens import DONE, LIVE, Token
+from engine.spiff.sub_processes import SubProcess
 
 _NO_SETTINGS: Final = UserTaskSettings()
 
@@ -46,7 +45,7 @@ class Kept:
 class Settling:
     """One pass over the run as one of the new version."""
 
-    def __init__(self, instance: InstanceWorkflow, route: Route, before: Mapping[str, NodeSpec]) -> None:
+    def __init__(self, instance: Instance, route: Route, before: Mapping[str, FlowNode]) -> None:
         self.obstacles: list[Obstacle] = []
         self.kept: list[Kept] = []
         self.begun: dict[str, tuple[TimeChoice, dt.datetime]] = {}  # new timers by wait: from when they are counted
@@ -62,7 +61,7 @@ class Settling:
             give(instance, first_values(instance, instance.data))
         for token in tokens:
             with self._noting(token.task_spec.element.id):
-                if token.id in instance.subprocesses and isinstance(token.task_spec, SubProcessSpec):
+                if token.id in instance.subprocesses and isinstance(token.task_spec, SubProcess):
                     token.task_spec.make_scope(token)
                 if token.wait is not None:
                     self._go_on_waiting(token, self._before[token.id])
@@ -147,7 +146,7 @@ class Settling:
     def _open_beside(self, token: Token) -> None:
         """Wait for events at a step, or in a race, that only the new version has."""
         spec, there = token.task_spec, {child.task_spec for child in token.children}
-        if isinstance(spec, EventGatewaySpec) and token.state == LIVE:
+        if isinstance(spec, EventGateway) and token.state == LIVE:
             for flow in (flow for flow in spec.flows if flow.target not in there):
                 self._open(flow.target.element, token, partial(spec.let_race, token, flow))
         if not token.entered or token.state == DONE:

@@ -2,30 +2,25 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
-
 from typing_extensions import override
 
 from engine.spiff.expressions import evaluate
+from engine.spiff.instance import Instance
 from engine.spiff.mappings import own_scope
-from engine.spiff.specs import WorkSpec
-from engine.spiff.tokens import LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
-    from engine.spiff.workflows import ScopeWorkflow
+from engine.spiff.specs import WorkNode
+from engine.spiff.spiffworkflow import LIVE, ScopeWorkflow, Token
 
 
-class SubProcessSpec(WorkSpec):
+class SubProcess(WorkNode):
     """An embedded sub-process: a scope of its own in the same instance."""
 
     @override
-    def _run_hook(self, my_task: Token) -> bool | None:
-        instance: InstanceWorkflow = my_task.workflow.top_workflow
-        inside = self.open(my_task)
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        inside = self.open(token)
         if not instance.begin(inside, [*inside.spec.starts, *inside.spec.begins]):
             instance.end_if_empty(inside)
-        return None
+        return False
 
     def open(self, token: Token) -> ScopeWorkflow:
         """Open the inside for tokens."""
@@ -38,7 +33,7 @@ class SubProcessSpec(WorkSpec):
         """Give the sub-process a scope of its own, with those of its data objects that are not there yet."""
         if not token.own_scope:
             own_scope(token)
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         for name, first in self.element.data_objects.items():
             if name not in token.scope.values:
                 value = None if first is None else evaluate(first, token.scope, instance.context, self.element.id)
@@ -46,4 +41,4 @@ class SubProcessSpec(WorkSpec):
 
     def compensated(self, opened: Token) -> None:
         """Close a sub-process that was opened again to undo what is inside."""
-        opened.workflow.top_workflow.finish(opened)
+        opened.workflow.top_workflow.complete(opened)

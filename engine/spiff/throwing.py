@@ -4,12 +4,16 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import Any, TypeVar
 
 from engine.bpmn.model import EventDefinition, EventKind, Message
-from engine.spiff.event_sub_processes import handlers_of
+from engine.spiff.event_sub_processes import ScopeListener, handlers_of
 from engine.spiff.expressions import FAILED, evaluate, null_because, required_text, text
+from engine.spiff.instance import Instance
+from engine.spiff.listeners import BoundaryEvent
+from engine.spiff.repeating import RepeatedActivity
 from engine.spiff.scopes import Scope, copied
+from engine.spiff.spiffworkflow import Token
 from engine.spiff.steps import (
     EndKind,
     ErrorUncaught,
@@ -20,17 +24,10 @@ from engine.spiff.steps import (
     Variables,
     WaitKind,
 )
-from engine.spiff.tokens import Token
 from engine.spiff.undoing import is_opened_again
-from engine.spiff.waiting import ListeningSpec, PartSpec
+from engine.spiff.waiting import EventPart, ListeningNode
 
-if TYPE_CHECKING:
-    from engine.spiff.event_sub_processes import ScopeListenerSpec
-    from engine.spiff.instance import InstanceWorkflow
-    from engine.spiff.listeners import BoundarySpec
-    from engine.spiff.repeating import RepeatedSpec
-
-_Catching = TypeVar("_Catching", bound=ListeningSpec)
+_Catching = TypeVar("_Catching", bound=ListeningNode)
 
 UNHANDLED = "unhandled_error"
 
@@ -50,9 +47,7 @@ class Thrown:
         return {**self.variables, **{name: value for name, value in told.items() if name is not None}}
 
 
-def throw_error(
-    instance: InstanceWorkflow, token: Token, code: str, message: str, variables: Variables | None = None
-) -> None:
+def throw_error(instance: Instance, token: Token, code: str, message: str, variables: Variables | None = None) -> None:
     """Take a business error from work to the nearest boundary event with its code, outwards.
 
     Raises:
@@ -71,7 +66,7 @@ def throw_error(
     )
 
 
-def end_with_error(instance: InstanceWorkflow, token: Token, code: str, variables: Variables) -> None:
+def end_with_error(instance: Instance, token: Token, code: str, variables: Variables) -> None:
     """Take the error of an end event outwards; uncaught, it ends the instance for its caller, else only its token."""
     thrown = Thrown(EventKind.ERROR, code, variables)
     if _catch(instance, token, thrown):
@@ -83,14 +78,14 @@ def end_with_error(instance: InstanceWorkflow, token: Token, code: str, variable
     instance.error = code
 
 
-def escalate(instance: InstanceWorkflow, token: Token, code: str, variables: Variables) -> None:
+def escalate(instance: Instance, token: Token, code: str, variables: Variables) -> None:
     """Take an escalation outwards; uncaught, it is told to the caller and the thrower goes on."""
     if not _catch(instance, token, Thrown(EventKind.ESCALATION, code, variables)):
         outputs = instance.data.everything() if instance.context.called else {}
         instance.emit(EscalationUncaught(token.task_spec.element.id, code, variables, outputs))
 
 
-def foretell_end(instance: InstanceWorkflow, event: Token, definition: EventDefinition) -> None:
+def foretell_end(instance: Instance, event: Token, definition: EventDefinition) -> None:
     """Say which scope an error or escalation is going to end, as far as its code tells."""
     code = definition.code
     if code is None or code.is_feel:
@@ -105,14 +100,14 @@ def foretell_end(instance: InstanceWorkflow, event: Token, definition: EventDefi
         instance.endings.expect(event, place if isinstance(place, Token) else place.host)
 
 
-def broadcast(instance: InstanceWorkflow, element_id: str, name: str, variables: Variables) -> None:
+def broadcast(instance: Instance, element_id: str, name: str, variables: Variables) -> None:
     """Take a signal to every listener of this instance, the oldest first, and out to all others."""
     instance.emit(SignalThrown(element_id, name, variables))
     load_hearing_bodies(instance, lambda spec: spec.hears_signals)
     hear(instance, [t for t in instance.index.values() if t.wait is WaitKind.SIGNAL and t.name == name], variables)
 
 
-def hear(instance: InstanceWorkflow, listeners: list[Token], variables: Mapping[str, Any]) -> None:
+def hear(instance: Instance, listeners: list[Token], variables: Mapping[str, Any]) -> None:
     """Let listeners hear a signal, the oldest first, each unless an earlier one has ended it.
 
     Listeners of scopes come before boundary events: where an interrupting event sub-process takes the signal, the
@@ -125,21 +120,21 @@ def hear(instance: InstanceWorkflow, listeners: list[Token], variables: Mapping[
             continue
         spec = listener.task_spec
         if spec.element.interrupting:
-            whole: Any = listener.parent if isinstance(spec, PartSpec) else listener
+            whole: Any = listener.parent if isinstance(spec, EventPart) else listener
             host = whole.workflow.host if spec.beside_scope else whole.parent
             host_id = "" if host is None else (getattr(host, "wrapper", None) or host).id
             if spec.beside_scope:
                 taken.add(host_id)
             elif whole.task_spec.host is not None and host_id in taken:
                 continue
-        spec.fired(listener, copied(dict(variables)))
+        spec.triggered(listener, copied(dict(variables)))
 
 
 def _staying_first(listeners: list[Token]) -> list[Token]:
     """Let those that stand at one activity or scope hear before the one that ends it, so that each hears."""
     beside: dict[str, list[int]] = {}
     for place, listener in enumerate(listeners):
-        whole = listener.parent if isinstance(listener.task_spec, PartSpec) else listener
+        whole = listener.parent if isinstance(listener.task_spec, EventPart) else listener
         if whole.task_spec.beside_scope:
             beside.setdefault(f"scope {whole.workflow.host.id if whole.workflow.host else ''}", []).append(place)
         elif whole.task_spec.host is not None:
@@ -158,7 +153,7 @@ def publish(token: Token, message: Message | None) -> None:
     Raises:
         StepFailed: There is no message, or its name or key cannot be worked out.
     """
-    instance: InstanceWorkflow = token.workflow.top_workflow
+    instance: Instance = token.workflow.top_workflow
     element_id, scope, context = token.task_spec.element.id, token.scope, instance.context
     if message is None:
         raise StepFailed(element_id, FAILED, "Expected a message to send, but there is none.")
@@ -172,7 +167,7 @@ def publish(token: Token, message: Message | None) -> None:
     instance.emit(MessageThrown(element_id, name, key or "", handed))
 
 
-def load_hearing_bodies(instance: InstanceWorkflow, hears: Callable[[RepeatedSpec], bool]) -> None:
+def load_hearing_bodies(instance: Instance, hears: Callable[[RepeatedActivity], bool]) -> None:
     """Load the bodies of those multi-instances in which something may wait for what comes."""
     seen: set[str] = set()
     while True:
@@ -185,7 +180,7 @@ def load_hearing_bodies(instance: InstanceWorkflow, hears: Callable[[RepeatedSpe
                 wrapper.task_spec.load_bodies(wrapper)
 
 
-def _catch(instance: InstanceWorkflow, thrower: Token, thrown: Thrown) -> bool:
+def _catch(instance: Instance, thrower: Token, thrown: Thrown) -> bool:
     """Walk outwards from the thrower: on each level its boundary events, then the event sub-processes beside it.
 
     Of each kind one with the code comes before one for all.
@@ -199,8 +194,8 @@ def _catch(instance: InstanceWorkflow, thrower: Token, thrown: Thrown) -> bool:
 
 
 def _find_catching(
-    instance: InstanceWorkflow, thrower: Token, thrown: Thrown
-) -> tuple[BoundarySpec | ScopeListenerSpec, EventDefinition, Any] | None:
+    instance: Instance, thrower: Token, thrown: Thrown
+) -> tuple[BoundaryEvent | ScopeListener, EventDefinition, Any] | None:
     """Return what catches, by which definition, and where: at a token, or in a scope."""
     token: Token | None = thrower
     while token is not None:
@@ -216,7 +211,7 @@ def _find_catching(
 
 
 def _best(
-    instance: InstanceWorkflow, catching: Iterable[_Catching], scope: Scope, thrown: Thrown
+    instance: Instance, catching: Iterable[_Catching], scope: Scope, thrown: Thrown
 ) -> tuple[_Catching, EventDefinition] | None:
     catch_all = None
     for spec in catching:
@@ -230,6 +225,6 @@ def _best(
     return catch_all
 
 
-def _leave_instance(instance: InstanceWorkflow, error: Thrown) -> None:
-    instance.cancel_scope(instance)
+def _leave_instance(instance: Instance, error: Thrown) -> None:
+    instance.terminate_scope(instance)
     instance.end(EndKind.ERROR, error.code, error.message, error.variables)

@@ -8,16 +8,13 @@ again) holds the records still to be undone and starts the next handler when the
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from engine.bpmn.vocabulary import CONTAINERS
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import Scope, copied
+from engine.spiff.spiffworkflow import LIVE, FlowNode, Token
 from engine.spiff.steps import ElementLeft
-from engine.spiff.tokens import LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
-    from engine.spiff.specs import NodeSpec
 
 
 def note_completed(token: Token) -> None:
@@ -77,7 +74,7 @@ def call_off(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
 
     What is called off is not undone itself, but the parts of it that were completed are (13.5.5).
     """
-    instance: InstanceWorkflow = workflow.top_workflow
+    instance: Instance = workflow.top_workflow
     running = [token for token in workflow.root_tokens() if token is not besides]
     for driver in (one for token in running for one in instance.subtree(token) if one.pending):
         for host_id, record in driver.pending or ():
@@ -85,11 +82,11 @@ def call_off(workflow: Any, besides: Token | None = None) -> list[list[Any]]:
             scope.records.add([record])
     host = workflow.host
     found = [["" if host is None else host.id, part] for token in running for part in _parts_done(instance, token)]
-    instance.cancel_scope(workflow, besides)
+    instance.terminate_scope(workflow, besides)
     return found
 
 
-def _parts_done(instance: InstanceWorkflow, token: Token) -> list[list[Any]]:
+def _parts_done(instance: Instance, token: Token) -> list[list[Any]]:
     """Return the records of what was completed inside of something that still runs."""
     if token.many is not None:
         bodies = token.task_spec.load_bodies(token)
@@ -107,7 +104,7 @@ def interrupt(workflow: Any) -> None:
     transaction = transaction_of(workflow)
     whole = transaction and (transaction.wrapper or transaction)
     if whole is None or whole.task_spec.cancelled_by is None:
-        workflow.top_workflow.cancel_scope(workflow)
+        workflow.top_workflow.terminate_scope(workflow)
     else:
         workflow.records.add([record for _, record in call_off(workflow)])
 
@@ -120,7 +117,7 @@ def transaction_of(workflow: Any) -> Token | None:
     return host
 
 
-def compensate(instance: InstanceWorkflow, driver: Token, records: list[list[Any]]) -> None:
+def compensate(instance: Instance, driver: Token, records: list[list[Any]]) -> None:
     """Undo what was recorded, one after another, the last first."""
     driver.mark(LIVE)
     driver.pending = records
@@ -134,7 +131,7 @@ def is_opened_again(token: Token | None) -> bool:
 
 def handler_done(token: Token) -> None:
     """Take a handler, or a sub-process that was opened again, out; its driver goes on."""
-    instance: InstanceWorkflow = token.workflow.top_workflow
+    instance: Instance = token.workflow.top_workflow
     instance.close_listeners(token)
     if token.entered:
         instance.emit(ElementLeft(token.task_spec.element.id, token.id))
@@ -142,7 +139,7 @@ def handler_done(token: Token) -> None:
     drive_on(instance, token)
 
 
-def drive_on(instance: InstanceWorkflow, gone: Token) -> None:
+def drive_on(instance: Instance, gone: Token) -> None:
     """Let the driver of a handler that is gone go on; a handler whose driver is gone, too, was the last."""
     driver = instance.find(gone.driver or "")
     if driver is not None:
@@ -151,7 +148,7 @@ def drive_on(instance: InstanceWorkflow, gone: Token) -> None:
         instance.end_if_empty(gone.workflow)
 
 
-def _go_on(instance: InstanceWorkflow, driver: Token) -> None:
+def _go_on(instance: Instance, driver: Token) -> None:
     if not driver.pending:
         driver.pending = None
         driver.task_spec.compensated(driver)
@@ -171,10 +168,10 @@ def _go_on(instance: InstanceWorkflow, driver: Token) -> None:
 
 
 def _open_again(
-    instance: InstanceWorkflow,
+    instance: Instance,
     driver: Token,
     workflow: Any,
-    record: tuple[NodeSpec, dict[str, Any], list[Any]],
+    record: tuple[FlowNode, dict[str, Any], list[Any]],
     *,
     in_parts: bool,
 ) -> None:

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from typing_extensions import override
 
 from engine.bpmn.model import Element, ElementKind, EventDefinition, EventKind, TimerKind
 from engine.spiff.expressions import evaluate, names_in, null_because, required_text
 from engine.spiff.expressions import text as evaluated_text
+from engine.spiff.instance import Instance
 from engine.spiff.scopes import Scope
-from engine.spiff.specs import NodeSpec, ScopeSpec
+from engine.spiff.specs import Node
+from engine.spiff.spiffworkflow import LIVE, ScopeSpec, Token
 from engine.spiff.steps import (
     CloseReason,
     StepFailed,
@@ -18,10 +20,6 @@ from engine.spiff.steps import (
     WaitKind,
 )
 from engine.spiff.timers import Cycle, UnreadableTimer, resolve
-from engine.spiff.tokens import LIVE, Token
-
-if TYPE_CHECKING:
-    from engine.spiff.instance import InstanceWorkflow
 
 # Looked up when they are thrown; nothing waits for them.
 THROWN = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE, EventKind.CANCEL})
@@ -30,7 +28,7 @@ THROWN = frozenset({EventKind.ERROR, EventKind.ESCALATION, EventKind.COMPENSATE,
 _PART = "?"  # one of several events is named by its element's id, this and its number; no XML id has it
 
 
-class ListeningSpec(NodeSpec):
+class ListeningNode(Node):
     """A flow node that waits for an event; where it has several, each part of it waits for one of them."""
 
     def __init__(
@@ -47,7 +45,7 @@ class ListeningSpec(NodeSpec):
         self.definition = self.definitions[0]
         self.names = names_in(self.definition.condition)
         several = self.definitions if len(self.definitions) > 1 else ()
-        self.parts = tuple(PartSpec(self, number, one) for number, one in enumerate(several) if one.kind not in THROWN)
+        self.parts = tuple(EventPart(self, number, one) for number, one in enumerate(several) if one.kind not in THROWN)
 
     @property
     def listens(self) -> bool:
@@ -59,12 +57,12 @@ class ListeningSpec(NodeSpec):
         raise NotImplementedError
 
     @override
-    def fired(self, token: Token, results: dict[str, Any]) -> None:
+    def triggered(self, token: Token, results: dict[str, Any]) -> None:
         self.happened(token, None if self.parts else token, results)
 
     def stay(self, token: Token, cause: Token | None, group: str) -> None:
         """Go on waiting after the event has happened, as far as it can happen again."""
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         if cause is None and self.element.parallel_multiple and self.parts:
             timers = (definition.timer for definition in self.definitions)
             if all(timer is None or timer.kind is TimerKind.CYCLE for timer in timers):
@@ -88,7 +86,7 @@ class ListeningSpec(NodeSpec):
             scope: Where the expressions of the event are evaluated.
             group: Id of the token whose element the wait belongs to.
         """
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         kind = self.definition.kind
         token.mark(LIVE)
         for part in self.parts:
@@ -121,7 +119,7 @@ class ListeningSpec(NodeSpec):
         self._open_cycle(token.workflow.top_workflow, token, following, group)
         return True
 
-    def _open_timer(self, instance: InstanceWorkflow, token: Token, scope: Scope, group: str) -> None:
+    def _open_timer(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
         timer, context = self.definition.timer, instance.context
         assert timer is not None
         value = evaluate(timer.value, scope, context, self.element.id)
@@ -136,14 +134,14 @@ class ListeningSpec(NodeSpec):
         else:
             instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=0), token)
 
-    def _open_cycle(self, instance: InstanceWorkflow, token: Token, cycle: Cycle, group: str) -> None:
+    def _open_cycle(self, instance: Instance, token: Token, cycle: Cycle, group: str) -> None:
         try:
             due = cycle.due(instance.context.zone)
         except (OverflowError, ValueError) as error:
             raise StepFailed(self.element.id, "timer_error", str(error)) from error
         instance.open_wait(self._wait(token, WaitKind.TIMER, group, due_at=due, repeat=cycle.left), token)
 
-    def _open_message(self, instance: InstanceWorkflow, token: Token, scope: Scope, group: str) -> None:
+    def _open_message(self, instance: Instance, token: Token, scope: Scope, group: str) -> None:
         message, context, element = self.definition.message, instance.context, self.element.id
         if message is None:
             raise StepFailed(element, "expression_error", "Expected a message to wait for, but there is none.")
@@ -164,7 +162,7 @@ class ListeningSpec(NodeSpec):
 
     def learn_key(self, token: Token) -> None:
         """Wait for the messages of one key alone, now that the run knows it."""
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         instance.close_wait(token, CloseReason.CANCELLED)
         token.firing += 1
         self._open_message(instance, token, self.scope_for(token), token.id)
@@ -181,10 +179,10 @@ class ListeningSpec(NodeSpec):
         )
 
 
-class PartSpec(ListeningSpec):
+class EventPart(ListeningNode):
     """One of the several events that an element waits for."""
 
-    def __init__(self, owner: ListeningSpec, number: int, definition: EventDefinition) -> None:
+    def __init__(self, owner: ListeningNode, number: int, definition: EventDefinition) -> None:
         super().__init__(owner.scope_spec, owner.element, f"{owner.element.id}{_PART}{number}", definition)
         self.owner = owner
         self.beside_scope = owner.beside_scope
@@ -195,14 +193,14 @@ class PartSpec(ListeningSpec):
         return self.owner.scope_for(token.parent)
 
     @override
-    def fired(self, token: Token, results: dict[str, Any]) -> None:
+    def triggered(self, token: Token, results: dict[str, Any]) -> None:
         """Tell the element, at once or when the last of its events has come."""
         whole = token.parent
         assert isinstance(whole, Token)
         if not self.element.parallel_multiple:
             self.owner.happened(whole, token, results)
             return
-        instance: InstanceWorkflow = token.workflow.top_workflow
+        instance: Instance = token.workflow.top_workflow
         instance.close_wait(token, CloseReason.COMPLETED)
         instance.remove(token)
         results = {**(whole.results or {}), **results}

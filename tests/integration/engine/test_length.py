@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 
 from engine.bpmn.reader import read
-from engine.spiff.process import SpiffProcess, build
+from engine.spiff.process import LoadedProcess, build
 from engine.spiff.steps import InstanceEnded, ProcessState, StepContext
 from tests.support.bpmn import Builder, process
 from tests.support.driver import Driver
@@ -18,7 +18,7 @@ def test_ten_thousand_turns_of_a_loop_marker_are_several_transactions_with_a_sta
     builder = process("p").start().script("s", "= n + 1", "n", loop=f"= n < {TURNS}").end()
     model = build(read(builder.xml(), "p").processes[0])
     context = StepContext(NOW, lambda _: False, lambda *_: None)
-    running = SpiffProcess.start(model, {"n": 0}, context)
+    running = LoadedProcess.start(model, {"n": 0}, context)
     parts: dict[str, bytes] = {}
     sizes, ended = [], None
     while ended is None:
@@ -29,7 +29,7 @@ def test_ten_thousand_turns_of_a_loop_marker_are_several_transactions_with_a_sta
             parts.pop(name, None)
         parts.update(change.written)
         sizes.append(sum(map(len, parts.values())))
-        running = SpiffProcess.load(model, ProcessState(dict(parts)), context)
+        running = LoadedProcess.load(model, ProcessState(dict(parts)), context)
 
     assert ended.variables == {"n": TURNS}
     assert len(sizes) > TURNS // 1_000

@@ -14,7 +14,7 @@ from zoneinfo import ZoneInfo
 import pytest
 
 from engine.bpmn.reader import read
-from engine.spiff.process import ProcessModel, SpiffProcess, build
+from engine.spiff.process import LoadedProcess, ProcessModel, build
 from engine.spiff.steps import (
     ElementEntered,
     ElementLeft,
@@ -42,15 +42,15 @@ class _Way:
         self.stores = stores
         self.budget = budget
         self.parts: dict[str, bytes] = {}
-        self.process: SpiffProcess | None = None
+        self.process: LoadedProcess | None = None
         self.loaded: list[str] = []
         self.written: list[str] = []
 
-    def begin(self, make: Callable[[], SpiffProcess]) -> list[Any]:
+    def begin(self, make: Callable[[], LoadedProcess]) -> list[Any]:
         self.process = make()
         return self._go(lambda: None)
 
-    def act(self, driver: Driver, part: str, act: Callable[[SpiffProcess], Any]) -> list:
+    def act(self, driver: Driver, part: str, act: Callable[[LoadedProcess], Any]) -> list:
         load = driver._load
         if self.stores:
             self.loaded = []
@@ -60,13 +60,13 @@ class _Way:
         act(self.process)
         return self._go(lambda: load(self._state("")))
 
-    def look(self, load: Callable[[ProcessState], SpiffProcess]) -> SpiffProcess:
+    def look(self, load: Callable[[ProcessState], LoadedProcess]) -> LoadedProcess:
         if self.stores:
             return load(self._state(""))
         assert self.process is not None
         return self.process
 
-    def _go(self, load: Callable[[], SpiffProcess | None]) -> list[Any]:
+    def _go(self, load: Callable[[], LoadedProcess | None]) -> list[Any]:
         effects = []
         while True:
             assert self.process is not None
@@ -79,10 +79,10 @@ class _Way:
                 reloaded = load() or self._reload()
                 self.process = reloaded
 
-    def _reload(self) -> SpiffProcess:
+    def _reload(self) -> LoadedProcess:
         assert self.process is not None
         instance = self.process._instance
-        return SpiffProcess.load(instance.model, self._state(""), instance.context)
+        return LoadedProcess.load(instance.model, self._state(""), instance.context)
 
     def _save(self) -> None:
         assert self.process is not None
@@ -133,7 +133,7 @@ class Driver:
             self._note(
                 [
                     way.begin(
-                        lambda: SpiffProcess.start(
+                        lambda: LoadedProcess.start(
                             self.model, dict(variables or {}), self.context, start_element_id=start_element_id
                         )
                     )
@@ -233,7 +233,7 @@ class Driver:
     def tokens(self) -> list[tuple[str, str, str]]:
         return self.look(lambda process: process.tokens())
 
-    def look(self, read: Callable[[SpiffProcess], Any]) -> Any:
+    def look(self, read: Callable[[LoadedProcess], Any]) -> Any:
         found = [read(way.look(self._load)) for way in self.ways]
         assert found[1:] == found[:-1]
         return found[0]
@@ -248,10 +248,10 @@ class Driver:
 
     # -- inside -------------------------------------------------------------------------------------------------------
 
-    def _load(self, state: ProcessState) -> SpiffProcess:
-        return SpiffProcess.load(self.model, state, self.context)
+    def _load(self, state: ProcessState) -> LoadedProcess:
+        return LoadedProcess.load(self.model, state, self.context)
 
-    def _act(self, part: str, act: Callable[[SpiffProcess], Any]) -> Driver:
+    def _act(self, part: str, act: Callable[[LoadedProcess], Any]) -> Driver:
         outcomes: list[Any] = []
         failures: list[StepFailed] = []
         for way in self.ways:

@@ -8,8 +8,8 @@ from typing import Any
 from unittest.mock import patch
 
 from engine.bpmn.reader import read
-from engine.spiff.activities import ScriptSpec
-from engine.spiff.process import SpiffProcess, build
+from engine.spiff.process import LoadedProcess, build
+from engine.spiff.script_task import ScriptTask
 from engine.spiff.steps import (
     ElementEntered,
     InstanceEnded,
@@ -25,7 +25,7 @@ from tests.unit.spiff.drawing import Drawing
 from tests.unit.spiff.driver import NOW, ZONE
 from tests.unit.spiff.reference import Wait
 
-_WORK = ScriptSpec._run_hook
+_WORK = ScriptTask.execute
 
 
 class Patient:
@@ -41,14 +41,14 @@ class Patient:
         self.variables = variables
         self.ended = False
         self.parked: tuple[str, ...] = ()
-        self._step(lambda: SpiffProcess.start(self.model, variables, self._context, start_element_id=begins))
+        self._step(lambda: LoadedProcess.start(self.model, variables, self._context, start_element_id=begins))
 
     def act(self, wait: Wait, submitted: dict[str, Any]) -> None:
         found = [one for one in self.open.values() if one.element_id == wait.element]
         paths = [(one.kind, self._path(one)) for one in found]
         this = found[paths.index((wait.kind, wait.path if self.names.get(wait.element) else ()))]
 
-        def act() -> SpiffProcess:
+        def act() -> LoadedProcess:
             process = self._load()
             does = process.complete if this.kind == "user_task" else process.fire
             does(this.id, this.part, submitted)
@@ -59,7 +59,7 @@ class Patient:
     def begin(self, one: Choosing, chosen: list[str]) -> None:
         """Begin what somebody has chosen in an ad-hoc sub-process."""
 
-        def act() -> SpiffProcess:
+        def act() -> LoadedProcess:
             process = self._load()
             names = self.names[one.block.id]
             found = [token for token, element, _ in process.choices() if element == one.block.id]
@@ -74,7 +74,7 @@ class Patient:
         """Mend everything; what was parked goes on."""
         self.broken = frozenset()
 
-        def take_up() -> SpiffProcess:
+        def take_up() -> LoadedProcess:
             process = self._load()
             process.take_up()
             return process
@@ -86,21 +86,21 @@ class Patient:
     def _context(self) -> StepContext:
         return StepContext(NOW, lambda _type: False, lambda *_: None, zone=ZONE)
 
-    def _load(self) -> SpiffProcess:
-        return SpiffProcess.load(self.model, ProcessState({"": self.parts[""]}, self.parts.__getitem__), self._context)
+    def _load(self) -> LoadedProcess:
+        return LoadedProcess.load(self.model, ProcessState({"": self.parts[""]}, self.parts.__getitem__), self._context)
 
     def _path(self, wait: StepWait) -> tuple[int, ...]:
         names = self.names.get(wait.element_id, ())
         seen = self._load().variables(wait.id, wait.part) if names else {}
         return tuple(seen[name] for name in names)
 
-    def _step(self, make: Callable[[], SpiffProcess]) -> None:
+    def _step(self, make: Callable[[], LoadedProcess]) -> None:
         avoid: set[str] = set()
         finished = False
         while not finished:
             process = make()
             try:
-                with patch.object(ScriptSpec, "_run_hook", self._work):
+                with patch.object(ScriptTask, "execute", self._work):
                     finished = process.run(1_000_000, frozenset(avoid))
             except StepFailed as failure:
                 if failure.token is None or failure.token in avoid:
@@ -110,12 +110,12 @@ class Patient:
         self.parked = process.parked
         self._note(process)
 
-    def _work(self, token: Any) -> bool | None:
+    def _work(self, token: Any) -> bool:
         if token.task_spec.element.id in self.broken:
             raise StepFailed(token.task_spec.element.id, "handler_error", "printer on fire")
         return _WORK(token.task_spec, token)
 
-    def _note(self, process: SpiffProcess) -> None:
+    def _note(self, process: LoadedProcess) -> None:
         for effect in process.drain():
             if isinstance(effect, ElementEntered):
                 self.visited[effect.element_id] += 1

@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from engine.bpmn.model import ElementKind
 from engine.spiff.migration import Migrated
-from engine.spiff.process import ProcessModel, SpiffProcess
+from engine.spiff.process import LoadedProcess, ProcessModel
 from engine.spiff.steps import (
     Effect,
     ElementEntered,
@@ -42,7 +42,7 @@ class Run:
         self.open: dict[str, Wait] = {}
         self.entered: list[str] = []
         self.ended = False
-        self._go(SpiffProcess.start(model, dict(variables), CONTEXT, start_element_id=begins))
+        self._go(LoadedProcess.start(model, dict(variables), CONTEXT, start_element_id=begins))
 
     @property
     def state(self) -> ProcessState:
@@ -54,15 +54,15 @@ class Run:
 
     @property
     def choices(self) -> list[tuple[str, str, tuple[str, ...]]]:
-        found = SpiffProcess.load(self.model, self.state, CONTEXT).choices()
+        found = LoadedProcess.load(self.model, self.state, CONTEXT).choices()
         return [choice for choice in found if choice[2]]
 
     def happen(self, wait_id: str, values: Mapping[str, Any]) -> None:
         wait = self.open[wait_id]
-        act = SpiffProcess.complete if wait.kind is WaitKind.USER_TASK else SpiffProcess.fire
+        act = LoadedProcess.complete if wait.kind is WaitKind.USER_TASK else LoadedProcess.fire
         self.do(lambda process: act(process, wait.id, wait.part, values))
 
-    def do(self, act: Callable[[Any], None], kind: type[SpiffProcess] = SpiffProcess) -> None:
+    def do(self, act: Callable[[Any], None], kind: type[LoadedProcess] = LoadedProcess) -> None:
         process = kind.load(self.model, self.state, CONTEXT)
         act(process)
         self._go(process)
@@ -87,7 +87,7 @@ class Run:
                 self.do(lambda process, token=token, options=options: process.activate(token, options[:1]))
         raise AssertionError(f"no end: {list(self.open.values())}")
 
-    def _go(self, process: SpiffProcess) -> None:
+    def _go(self, process: LoadedProcess) -> None:
         assert process.run(100_000)
         self._note(process.drain())
         if not self.ended:

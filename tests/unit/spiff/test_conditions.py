@@ -142,9 +142,9 @@ def test_a_condition_that_feeds_itself_is_an_endless_loop_within_its_budget() ->
 
 
 def _start(run: Driver, variables: dict[str, int]):
-    from engine.spiff.process import SpiffProcess
+    from engine.spiff.process import LoadedProcess
 
-    return SpiffProcess.start(run.model, variables, run.context)
+    return LoadedProcess.start(run.model, variables, run.context)
 
 
 def test_a_condition_that_fails_is_told_at_its_event() -> None:

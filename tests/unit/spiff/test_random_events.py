@@ -14,7 +14,8 @@ from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
 from engine.ports import BpmnError
-from engine.spiff.process import SpiffProcess
+from engine.spiff.process import LoadedProcess
+from engine.spiff.spiffworkflow import AT_A_JOIN, LIVE
 from engine.spiff.steps import (
     ElementEntered,
     ElementLeft,
@@ -27,7 +28,6 @@ from engine.spiff.steps import (
     WaitKind,
     WaitOpened,
 )
-from engine.spiff.tokens import AT_A_JOIN, LIVE
 from tests.unit.spiff.driver import Driver
 from tests.unit.spiff.random_events import CODES, EventModel
 
@@ -248,7 +248,7 @@ class Story:
         return (*self.run.left, *self.run.cancelled).count(element)
 
 
-def _sound(process: SpiffProcess, run: Driver) -> None:
+def _sound(process: LoadedProcess, run: Driver) -> None:
     process.tokens()  # loads every body
     instance = process._instance
     tokens = instance.index

@@ -14,13 +14,13 @@ from unittest.mock import patch
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.spiff.gateways import InclusiveJoinSpec
+from engine.spiff.inclusive_gateway import InclusiveJoin
+from engine.spiff.spiffworkflow import AT_A_JOIN
 from engine.spiff.steps import StepFailed
-from engine.spiff.tokens import AT_A_JOIN
 from tests.support.bpmn import Builder, process
 from tests.unit.spiff.driver import Driver
 
-_GO_ON = InclusiveJoinSpec.go_on
+_GO_ON = InclusiveJoin.go_on
 
 
 class Graph:
@@ -96,7 +96,7 @@ def _standing(instance: Any) -> tuple[dict[str, set[str]], list[tuple[str, bool]
     joins = {
         spec.element.id: {sources[flow].element.id for flow in lines}
         for spec, lines in instance.joining.items()
-        if isinstance(spec, InclusiveJoinSpec)
+        if isinstance(spec, InclusiveJoin)
     }
     tokens = [(token.task_spec.element.id, token.state == AT_A_JOIN) for token in instance.root_tokens()]
     return joins, tokens
@@ -112,7 +112,7 @@ def test_an_inclusive_join_goes_on_when_the_standard_says_so(random: Random, siz
     graph = Graph(random, size)
     note(f"{graph.kinds} {graph.flows}")
 
-    def go_on(spec: InclusiveJoinSpec, workflow: Any) -> None:
+    def go_on(spec: InclusiveJoin, workflow: Any) -> None:
         joins, tokens = _standing(workflow)
         free = [join for join, filled in joins.items() if not _blocking(graph, join, filled, tokens)]
         if free:
@@ -122,7 +122,7 @@ def test_an_inclusive_join_goes_on_when_the_standard_says_so(random: Random, siz
             assert all(waits for node, waits in tokens if node in blocking)
         _GO_ON(spec, workflow)
 
-    with patch.object(InclusiveJoinSpec, "go_on", go_on):
+    with patch.object(InclusiveJoin, "go_on", go_on):
         try:
             run = Driver(graph.builder, graph.choices(random))
             for _ in range(12):

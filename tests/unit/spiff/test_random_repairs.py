@@ -9,7 +9,7 @@ from hypothesis import strategies as st
 
 from engine.bpmn.reader import read
 from engine.repair import RepairAct, RepairStep
-from engine.spiff.process import SpiffProcess, build
+from engine.spiff.process import LoadedProcess, build
 from engine.spiff.repairing import Refused, RepairedProcess, Times
 from engine.spiff.steps import StepFailed
 from tests.unit.spiff.drawing import draw
@@ -42,14 +42,14 @@ def test_after_an_accepted_repair_a_run_comes_to_its_end(random: Random, size: i
         event(f"{step.act}: done")
         note(f"{step}")
         if not run.ended:
-            stored = SpiffProcess.load(run.model, run.state, CONTEXT)
+            stored = LoadedProcess.load(run.model, run.state, CONTEXT)
             stored.tokens()  # loads every part
             assert stored.change().written == {}, "what is loaded is what was stored"
     run.finish(random, model.closing())
 
 
 def _some_step(random: Random, run: Run) -> RepairStep:
-    tokens = [token for token, _element, _kind in SpiffProcess.load(run.model, run.state, CONTEXT).tokens()]
+    tokens = [token for token, _element, _kind in LoadedProcess.load(run.model, run.state, CONTEXT).tokens()]
     some = tuple(random.sample(tokens, random.randint(1, min(3, len(tokens)))))
     act = random.choice([RepairAct.MOVE, RepairAct.REPEAT, RepairAct.SKIP, RepairAct.DROP])
     return RepairStep(act, some, random.choice([*run.entered, *run.model.process.elements]))
