@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from typing import TYPE_CHECKING, Final
 
+from engine.interpreter.intervals import read_moment
+from engine.interpreter.timers import Duration, duration
 from engine.ports import Variables
-from engine.spiff.intervals import read_moment
-from engine.spiff.timers import Duration, duration
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session

@@ -15,7 +15,7 @@ from engine.execution.incidents import resolve_settled
 from engine.execution.jobs import close_jobs, insert_immediate
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
-from engine.spiff.steps import CloseReason, WaitClosed, WaitKind
+from engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
 from engine.states import InstanceState, JobKind, JobState, TaskState
 from engine.store import InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 from engine.store.job import OPEN as OPEN_JOB

@@ -10,9 +10,9 @@ from sqlalchemy import select
 from engine.bpmn.model import Element, EventKind
 from engine.execution.lent import lent_functions
 from engine.execution.transaction import Transaction
-from engine.spiff.expressions import evaluate
-from engine.spiff.scopes import Scope
-from engine.spiff.steps import StepContext
+from engine.interpreter.contract import StepContext
+from engine.interpreter.expressions import evaluate
+from engine.interpreter.scopes import Scope
 from engine.store import SubscriptionRow
 
 _S: Final = SubscriptionRow.__table__.c

@@ -14,7 +14,7 @@ from engine.execution.decision_rows import TooManyRows, in_rows
 from engine.execution.lent import lent_functions
 from engine.execution.transaction import Transaction
 from engine.feel import FeelError, as_json
-from engine.spiff.steps import DecisionCall, StepFailed
+from engine.interpreter.contract import DecisionCall, StepFailed
 from engine.store import BundleFileRow, DecisionRow
 
 _D: Final = DecisionRow.__table__.c

@@ -7,8 +7,8 @@ from collections.abc import Mapping
 
 from engine.execution.calendar import IsoCalendar
 from engine.execution.transaction import Transaction
+from engine.interpreter.contract import StepFailed, Wait
 from engine.ports import SpelledDueDates
-from engine.spiff.steps import StepFailed, Wait
 
 DueMoments = tuple[dt.datetime | None, dt.datetime | None]
 

@@ -15,9 +15,9 @@ from engine.execution.opening import DEFAULT_PRIORITY, stands_for_due
 from engine.execution.rows import Columns, write_names
 from engine.execution.stepper import context_of, load_state, note_loads
 from engine.execution.transaction import Transaction
+from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
+from engine.interpreter.migration import Kept, Migrated, Route, migrate
 from engine.migration import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
-from engine.spiff.migration import Kept, Migrated, Route, migrate
-from engine.spiff.steps import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.states import JobKind, TaskState
 from engine.store.task import NEVER
 from engine.words import own_words

@@ -14,8 +14,8 @@ from sqlalchemy.exc import DBAPIError
 from engine import codec
 from engine.errors import InvalidVariables
 from engine.execution.transaction import Transaction
+from engine.interpreter.contract import StepFailed, Variables
 from engine.ports import BpmnError, HandlerContext
-from engine.spiff.steps import StepFailed, Variables
 from engine.store.refusals import what_is_missing
 
 log = logging.getLogger(__name__)

@@ -26,8 +26,8 @@ from engine.execution.rows import read_names
 from engine.execution.run import Run
 from engine.execution.stepper import save_state
 from engine.execution.sync import Sync
+from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.migration import MigrationPlan
-from engine.spiff.steps import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.states import InstanceState, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 

@@ -16,7 +16,7 @@ from engine.bpmn.reader import Limits, read
 from engine.errors import ProcessNotFound
 from engine.execution.decision_cache import DecisionCache
 from engine.execution.rows import AnyRow
-from engine.spiff.process import ProcessModel, build
+from engine.interpreter.process import ProcessModel, build
 from engine.store import BundleFileRow, DefinitionRow, ResourceRow
 from engine.views import ProcessDefinition
 

@@ -16,7 +16,7 @@ from engine.execution.rows import write_names
 from engine.execution.run import Run
 from engine.execution.task_ids import insert_tasks
 from engine.execution.transaction import Transaction
-from engine.spiff.steps import Wait, WaitKind
+from engine.interpreter.contract import Wait, WaitKind
 from engine.states import JobKind, TaskState
 from engine.words import own_words
 

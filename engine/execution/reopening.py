@@ -28,8 +28,8 @@ from engine.execution.rows import Columns
 from engine.execution.run import Run, lock_run
 from engine.execution.stepper import save_state
 from engine.execution.transaction import Transaction
+from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
 from engine.ports import SYSTEM, HandlerContext
-from engine.spiff.steps import CloseReason, StateChange, WaitClosed, WaitKind
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import HistoryRow, InstanceRow, JobRow, StatePartRow, TaskRow
 

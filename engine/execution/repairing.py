@@ -18,10 +18,10 @@ from engine.execution.opening import stands_for_due
 from engine.execution.rows import Columns, task_view
 from engine.execution.run import Run
 from engine.execution.stepper import LoadedProcess, StepFailed
+from engine.interpreter.contract import WaitKind
+from engine.interpreter.repairing import Earlier, Refused, RepairedProcess, Times
 from engine.migration import Obstacle, ObstacleCode, TimeMove
 from engine.repair import RepairPlan, RepairStep, RepairVerdict, Waiting
-from engine.spiff.repairing import Earlier, Refused, RepairedProcess, Times
-from engine.spiff.steps import WaitKind
 from engine.states import InstanceState, JobKind, TaskState
 from engine.store import HistoryRow, TaskRow
 from engine.views import Token

@@ -16,8 +16,8 @@ from engine.execution.lent import lent_functions
 from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
 from engine.feel import FeelError, compile_expression
-from engine.spiff.steps import StepFailed
-from engine.spiff.timers import Cycle, UnreadableTimer, resolve
+from engine.interpreter.contract import StepFailed
+from engine.interpreter.timers import Cycle, UnreadableTimer, resolve
 from engine.states import JobKind, JobState
 from engine.store import DefinitionRow, JobRow, SubscriptionRow
 from engine.store.job import OPEN

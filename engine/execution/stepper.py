@@ -23,8 +23,8 @@ from engine.execution.lent import lent_functions
 from engine.execution.run import Run
 from engine.execution.sync import Sync
 from engine.execution.transaction import Transaction
-from engine.spiff.process import LoadedProcess
-from engine.spiff.steps import ProcessState, StateChange, StepContext, StepFailed
+from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
+from engine.interpreter.process import LoadedProcess
 from engine.store import InstanceRow, StatePartRow, TaskRow
 from engine.store.prepared import Prepared
 from engine.store.task import OPEN as OPEN_TASK

@@ -17,24 +17,24 @@ from engine.execution.jobs import insert_immediate
 from engine.execution.opening import correlation_pair, open_waits
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
-from engine.spiff import steps
+from engine.interpreter import contract
 from engine.states import InstanceState, JobKind
 
 VisibleVariables = Callable[[str, str], Mapping[str, object]]
-_PATH: Final = frozenset({steps.ElementEntered, steps.ElementLeft, steps.FlowTaken, steps.VariableChanged})
+_PATH: Final = frozenset({contract.ElementEntered, contract.ElementLeft, contract.FlowTaken, contract.VariableChanged})
 
 
 class Sync:
     """One step's effects; `prepare` may still refuse, `write` then writes them all."""
 
-    def __init__(self, tx: Transaction, run: Run, effects: Sequence[steps.Effect]) -> None:
+    def __init__(self, tx: Transaction, run: Run, effects: Sequence[contract.Effect]) -> None:
         self._tx = tx
         self._run = run
         self._effects = effects
         self._acts = [effect for effect in effects if type(effect) not in _PATH]  # few, where a path may be long
-        self._opened: dict[str, steps.Wait] = {}
-        self._closed: dict[str, steps.WaitClosed] = {}
-        self._ended: steps.InstanceEnded | None = None
+        self._opened: dict[str, contract.Wait] = {}
+        self._closed: dict[str, contract.WaitClosed] = {}
+        self._ended: contract.InstanceEnded | None = None
         self._due: dict[str, tuple[dt.datetime | None, dt.datetime | None]] = {}
 
     def prepare(self, visible: VisibleVariables) -> None:
@@ -44,15 +44,15 @@ class Sync:
             StepFailed: A due date cannot be understood.
         """
         for effect in self._acts:
-            if isinstance(effect, steps.WaitOpened):
+            if isinstance(effect, contract.WaitOpened):
                 self._opened[effect.wait.id] = effect.wait
-            elif isinstance(effect, steps.WaitClosed):
+            elif isinstance(effect, contract.WaitClosed):
                 if self._opened.pop(effect.wait_id, None) is None:
                     self._closed[effect.wait_id] = effect
-            elif isinstance(effect, steps.InstanceEnded):
+            elif isinstance(effect, contract.InstanceEnded):
                 self._ended = effect
         for wait in list(self._opened.values()):
-            if wait.kind is not steps.WaitKind.USER_TASK:
+            if wait.kind is not contract.WaitKind.USER_TASK:
                 continue
             if wait.resumed is not None and wait.resumed.moments is not None:
                 self._run.handed_on.add(wait.resumed.task)
@@ -76,7 +76,7 @@ class Sync:
             was_all: Whether the run had nothing but the one token that was acted on.
         """
         tx, run = self._tx, self._run
-        thrown = [effect for effect in self._acts if isinstance(effect, steps.MessageThrown)]
+        thrown = [effect for effect in self._acts if isinstance(effect, contract.MessageThrown)]
         pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
         pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
         if pairs:
@@ -97,18 +97,18 @@ class Sync:
         changed: list[list[object]] = []
         flows: list[str] = []
         for effect in self._effects:
-            if isinstance(effect, steps.ElementEntered):
+            if isinstance(effect, contract.ElementEntered):
                 run.record_entry(effect.element_id, flows)
                 flows = []
                 if tells:
                     facts = run_facts(self._tx, run)
                     self._tx.emit(events.ElementEntered(**facts, element_id=effect.element_id))
-            elif isinstance(effect, steps.FlowTaken):
+            elif isinstance(effect, contract.FlowTaken):
                 flows.append(effect.flow_id)
-            elif isinstance(effect, steps.VariableChanged):
+            elif isinstance(effect, contract.VariableChanged):
                 if effect.name not in submitted or submitted[effect.name] != effect.value:
                     changed.append([effect.scope_element_id, effect.name, effect.value])
-            elif isinstance(effect, steps.ElementLeft):
+            elif isinstance(effect, contract.ElementLeft):
                 if effect.cancelled:
                     run.record("element_cancelled", effect.element_id)
             else:
@@ -116,31 +116,31 @@ class Sync:
         if changed:
             run.record("variables_changed", None, {"changes": changed})
 
-    def _record_rare(self, effect: steps.Effect) -> None:
+    def _record_rare(self, effect: contract.Effect) -> None:
         run = self._run
-        if isinstance(effect, steps.MessageThrown):
+        if isinstance(effect, contract.MessageThrown):
             run.record("message_thrown", effect.element_id, {"name": effect.name, "key": effect.correlation_key})
-        elif isinstance(effect, steps.SignalThrown):
+        elif isinstance(effect, contract.SignalThrown):
             run.record("signal_thrown", effect.element_id, {"name": effect.name})
-        elif isinstance(effect, steps.DecisionMade):
+        elif isinstance(effect, contract.DecisionMade):
             run.record("decision_made", effect.element_id, effect.details)
-        elif isinstance(effect, steps.ErrorUncaught):
+        elif isinstance(effect, contract.ErrorUncaught):
             run.record("error_uncaught", effect.element_id, {"code": effect.code, "message": effect.message})
-        elif isinstance(effect, steps.EscalationUncaught):
+        elif isinstance(effect, contract.EscalationUncaught):
             run.record("escalation_uncaught", effect.element_id, {"code": effect.code})
 
-    def _throw(self, thrown: Sequence[steps.MessageThrown]) -> None:
+    def _throw(self, thrown: Sequence[contract.MessageThrown]) -> None:
         for message in thrown:
             correlation.publish(
                 self._tx, message.name, message.correlation_key, message.variables, time_to_live=message.time_to_live
             )
         for effect in self._acts:
-            if isinstance(effect, steps.SignalThrown):
+            if isinstance(effect, contract.SignalThrown):
                 correlation.broadcast(self._tx, effect.name, effect.variables, besides=self._run.id)
-            elif isinstance(effect, steps.ErrorUncaught):
+            elif isinstance(effect, contract.ErrorUncaught):
                 self._mark(effect)
 
-    def _mark(self, error: steps.ErrorUncaught) -> None:
+    def _mark(self, error: contract.ErrorUncaught) -> None:
         """The run goes on, or ends, without this token; administrators must know."""
         self._run.end_reason = f"error:{error.code}"
         message = f"Expected an event that catches the error {error.code!r}, but there is none. {error.message}"
@@ -157,11 +157,11 @@ class Sync:
         """Tell the caller of escalations and of the end, all at once: in any other order one would be lost."""
         run, told = self._run, list[dict[str, object]]()
         for effect in self._acts:
-            if isinstance(effect, steps.EscalationUncaught):
+            if isinstance(effect, contract.EscalationUncaught):
                 told.append({"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables})
         if (ended := self._ended) is not None:
             told.append({"variables": ended.variables})
-            if ended.kind is steps.EndKind.ERROR:
+            if ended.kind is contract.EndKind.ERROR:
                 told[-1] |= {"error": ended.error_code, "message": ended.error_message, "handed": ended.error_variables}
         if not told:
             return
@@ -175,11 +175,11 @@ class Sync:
             payload={"child": run.id, "told": told},
         )
 
-    def _end(self, ended: steps.InstanceEnded, *, waits_for_nothing: bool) -> None:
+    def _end(self, ended: contract.InstanceEnded, *, waits_for_nothing: bool) -> None:
         run = self._run
-        failed = ended.kind is steps.EndKind.ERROR
+        failed = ended.kind is contract.EndKind.ERROR
         reason = f"error:{ended.error_code}" if failed else run.end_reason
-        if reason is None and ended.kind is steps.EndKind.TERMINATED:
+        if reason is None and ended.kind is contract.EndKind.TERMINATED:
             reason = "terminated"
         run.variables = codec.dumps(ended.variables).decode()
         close_run(self._tx, run, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)

@@ -17,7 +17,7 @@ from engine.states import InstanceState
 from engine.views import AdHocChoice, Instance
 
 if TYPE_CHECKING:
-    from engine.spiff.process import LoadedProcess
+    from engine.interpreter.process import LoadedProcess
 
 
 class OptionalWork:

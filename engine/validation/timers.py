@@ -8,8 +8,8 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from engine.bpmn.model import Element, EventKind, Expression, TimerKind
-from engine.spiff.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.spiff.intervals import has_zone, parts_of, read_moment
+from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
+from engine.interpreter.intervals import has_zone, parts_of, read_moment
 from engine.validation.catalogue import settings as c
 from engine.validation.report import Report
 from engine.validation.whitelist import Position

@@ -1,6 +1,6 @@
 """R9, R11, R12, R13 and R14 in short: damaged uploads, a large inbox, versions, a backup under load, tampered history.
 
-R10 in short are the random models of tests/unit/spiff.
+R10 in short are the random models of tests/unit/interpreter.
 """
 
 from __future__ import annotations

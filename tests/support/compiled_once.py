@@ -15,7 +15,7 @@ from werkzeug.routing import Rule
 
 from engine.bpmn.model import Process
 from engine.execution import models
-from engine.spiff.process import ProcessModel
+from engine.interpreter.process import ProcessModel
 from engine.validation import gate
 
 _builders: dict[tuple[object, ...], Callable[..., tuple[str, str]]] = {}

@@ -12,7 +12,7 @@ from engine.validation.support import DATA
 from tests.support.bpmn import process
 from tests.support.correlated import ANSWERING, ASKING, correlated
 from tests.support.foreign_files import chain
-from tests.unit.spiff.test_data import OBJECTS, SPECIFICATION, moves
+from tests.unit.interpreter.test_data import OBJECTS, SPECIFICATION, moves
 
 STORE: Final = '<bpmn:dataStoreReference id="STORE" name="archive"/>'
 LOOP: Final = (

@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime as dt
 
 from engine.bpmn.reader import read
-from engine.spiff.process import LoadedProcess, build
-from engine.spiff.steps import InstanceEnded, ProcessState, StepContext
+from engine.interpreter.contract import InstanceEnded, ProcessState, StepContext
+from engine.interpreter.process import LoadedProcess, build
 from tests.support.bpmn import Builder, process
 from tests.support.driver import Driver
 

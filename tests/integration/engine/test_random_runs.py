@@ -17,10 +17,10 @@ from hypothesis import strategies as st
 
 from engine import Instance
 from tests.support.driver import Driver
-from tests.unit.spiff.choosing import Choosing
-from tests.unit.spiff.drawing import RUN, draw
-from tests.unit.spiff.random_blocks import Model
-from tests.unit.spiff.reference import Reference, Wait
+from tests.unit.interpreter.choosing import Choosing
+from tests.unit.interpreter.drawing import RUN, draw
+from tests.unit.interpreter.random_blocks import Model
+from tests.unit.interpreter.reference import Reference, Wait
 
 
 @dataclass

@@ -9,7 +9,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-import engine.spiff.feel_values  # noqa: F401 - teaches the codec
+import engine.interpreter.feel_codec  # noqa: F401 - teaches the codec
 from engine import codec
 from engine.feel import as_json
 from engine.feel.far import day_at, day_of

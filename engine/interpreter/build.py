@@ -1,0 +1,189 @@
+"""A process of the diagram → `ProcessModel`: one pass over the nodes, one over the flows."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from engine.bpmn.model import Element, ElementKind, EventKind, Process
+from engine.bpmn.starts import begins_alone
+from engine.interpreter.elements.ad_hoc_sub_process import AdHocSubProcess
+from engine.interpreter.elements.boundary_event import BoundaryEvent
+from engine.interpreter.elements.business_rule_task import BusinessRuleTask
+from engine.interpreter.elements.call_activity import CallActivity
+from engine.interpreter.elements.cancel_event import CancelEvent
+from engine.interpreter.elements.catch_event import CatchEvent
+from engine.interpreter.elements.compensation_event import CompensationEvent
+from engine.interpreter.elements.complex_gateway import ComplexJoin
+from engine.interpreter.elements.event_gateway import EventGateway
+from engine.interpreter.elements.event_sub_process import EventSubProcess, ScopeListener
+from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
+from engine.interpreter.elements.loop import LoopActivity
+from engine.interpreter.elements.multi_instance import MultiInstanceActivity
+from engine.interpreter.elements.node import Node
+from engine.interpreter.elements.parallel_gateway import ParallelJoin
+from engine.interpreter.elements.script_task import ScriptTask
+from engine.interpreter.elements.send_task import SendTask
+from engine.interpreter.elements.service_task import ServiceTask
+from engine.interpreter.elements.start_quantity import StartQuantity
+from engine.interpreter.elements.sub_process import SubProcess
+from engine.interpreter.elements.terminate_event import TerminateEvent
+from engine.interpreter.elements.throw_event import ThrowEvent, ThrowingEndEvent
+from engine.interpreter.elements.user_task import UserTask
+from engine.interpreter.model import ProcessModel
+from engine.interpreter.relations import relate_events, relate_links, relate_undoing, watched_by
+from engine.interpreter.spiffworkflow import Flow, ScopeSpec, quiet
+
+quiet()
+
+_KINDS: Final[Mapping[ElementKind, type[Node]]] = {
+    ElementKind.TASK: Node,
+    ElementKind.MANUAL_TASK: Node,
+    ElementKind.USER_TASK: UserTask,
+    ElementKind.SERVICE_TASK: ServiceTask,
+    ElementKind.SCRIPT_TASK: ScriptTask,
+    ElementKind.SEND_TASK: SendTask,
+    ElementKind.RECEIVE_TASK: CatchEvent,
+    ElementKind.BUSINESS_RULE_TASK: BusinessRuleTask,
+    ElementKind.CALL_ACTIVITY: CallActivity,
+    ElementKind.SUB_PROCESS: SubProcess,
+    ElementKind.TRANSACTION: SubProcess,
+    ElementKind.AD_HOC_SUB_PROCESS: AdHocSubProcess,
+    ElementKind.EXCLUSIVE_GATEWAY: Node,
+    ElementKind.EVENT_BASED_GATEWAY: EventGateway,
+    ElementKind.START_EVENT: Node,
+    ElementKind.INTERMEDIATE_CATCH_EVENT: CatchEvent,
+    ElementKind.BOUNDARY_EVENT: BoundaryEvent,
+}
+_ENDS: Final[Mapping[EventKind, type[Node]]] = {
+    EventKind.NONE: Node,
+    EventKind.MESSAGE: SendTask,
+    EventKind.SIGNAL: ThrowingEndEvent,
+    EventKind.ERROR: ThrowingEndEvent,
+    EventKind.ESCALATION: ThrowingEndEvent,
+    EventKind.COMPENSATE: CompensationEvent,
+    EventKind.CANCEL: CancelEvent,
+    EventKind.TERMINATE: TerminateEvent,
+}
+_THROWS: Final[Mapping[EventKind, type[Node]]] = {
+    EventKind.NONE: Node,
+    EventKind.MESSAGE: SendTask,
+    EventKind.SIGNAL: ThrowEvent,
+    EventKind.ESCALATION: ThrowEvent,
+    EventKind.COMPENSATE: CompensationEvent,
+    EventKind.LINK: Node,
+}
+_JOINS: Final[Mapping[ElementKind, type[Node]]] = {
+    ElementKind.PARALLEL_GATEWAY: ParallelJoin,
+    ElementKind.INCLUSIVE_GATEWAY: InclusiveJoin,
+}
+_INNER: Final = "#"  # an activity that runs several times is named by its id and this; no XML id has it
+
+
+class NotExecutable(ValueError):
+    """Expected elements that the deploy gate lets through, but one is not executed."""
+
+
+def build(process: Process) -> ProcessModel:
+    """Make a process ready to run.
+
+    Raises:
+        NotExecutable: An element is of a kind that is not executed.
+    """
+    scopes = {scope_id: ScopeSpec(scope_id) for scope_id in process.children}
+    specs: dict[str, Node] = {}
+    for element in process.elements.values():
+        specs[element.id] = _spec(scopes[element.scope], element)
+    for spec in specs.values():
+        if spec.element.start_quantity > 1:
+            spec.door = StartQuantity(spec)
+    for spec in specs.values():
+        _connect(spec, specs, process)
+    for scope_id, scope in scopes.items():
+        around, nodes = process.elements.get(scope_id), [specs[element_id] for element_id in process.children[scope_id]]
+        _find_starts(scope, nodes, triggered_by_event=around is not None and around.triggered_by_event)
+        _find_handlers(scope, nodes, process)
+        for found in (spec.inner or spec for spec in nodes):
+            if isinstance(found, AdHocSubProcess):
+                found.collect(scopes[found.element.id])
+    relate_links(process, specs)
+    relate_undoing(process, scopes, specs)
+    relate_events(process, specs)
+    watched = frozenset(name for element in process.elements.values() for name in watched_by(element))
+    has_ad_hoc = any(element.ad_hoc for element in process.elements.values())
+    return ProcessModel(process, scopes[process.id], scopes, specs, has_ad_hoc, watched)
+
+
+def _spec(scope: ScopeSpec, element: Element) -> Node:
+    if element.activation is not None and element.incoming:
+        return ComplexJoin(scope, element, element.activation)
+    many, loop = element.multi_instance, element.standard_loop
+    if (many is None and loop is None) or element.triggered_by_event:
+        return _class_of(element)(scope, element)
+    inner = _class_of(element)(scope, element, f"{element.id}{_INNER}")
+    if many is not None:
+        return MultiInstanceActivity(scope, element, inner, many)
+    assert loop is not None
+    return LoopActivity(scope, element, inner, loop)
+
+
+def _class_of(element: Element) -> type[Node]:
+    found = _KINDS.get(element.kind)
+    if element.kind in _JOINS:
+        found = _JOINS[element.kind] if len(element.incoming) > 1 else Node
+    elif element.kind is ElementKind.COMPLEX_GATEWAY and len(element.incoming) < 2:  # noqa: PLR2004 - it only splits
+        found = Node
+    elif element.kind is ElementKind.END_EVENT:
+        found = ThrowingEndEvent if len(element.events) > 1 else _ENDS.get(element.event_kind)
+    elif element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and element.event_kind is EventKind.LINK:
+        found = Node
+    elif element.kind is ElementKind.INTERMEDIATE_THROW_EVENT:
+        found = ThrowEvent if len(element.events) > 1 else _THROWS.get(element.event_kind)
+    if found in (SendTask, BusinessRuleTask) and element.work is not None:
+        found = ServiceTask
+    if element.triggered_by_event:
+        found = EventSubProcess
+    if found is None:
+        raise NotExecutable(
+            f"Expected elements that the deploy gate lets through, but {element.id!r} is a {element.kind} "
+            f"({element.event_kind}) that is not executed."
+        )
+    return found
+
+
+def _connect(spec: Node, specs: Mapping[str, Node], process: Process) -> None:
+    element = spec.element
+    flows = []
+    for flow_id in element.outgoing:
+        flow = process.flows[flow_id]
+        target = specs[flow.target].door or specs[flow.target]
+        spec.connect(target)
+        spec.scope_spec.sources[flow_id] = spec
+        flows.append(Flow(flow_id, target, flow.condition, flow_id == element.default_flow))
+    spec.flows = tuple(flows)
+    found = [specs[boundary_id] for boundary_id in element.boundary]
+    for boundary in found:
+        boundary.host = spec
+    spec.boundary = tuple(boundary for boundary in found if isinstance(boundary, BoundaryEvent))
+
+
+def _find_starts(scope: ScopeSpec, nodes: list[Node], *, triggered_by_event: bool) -> None:
+    for spec in nodes:
+        element = spec.element
+        if element.kind is ElementKind.START_EVENT:
+            if element.event_kind is EventKind.NONE or triggered_by_event:
+                scope.starts.append(spec)
+        elif begins_alone(element):
+            scope.begins.append(spec.door or spec)
+
+
+def _find_handlers(scope: ScopeSpec, nodes: list[Node], process: Process) -> None:
+    """Put the start event of each event sub-process beside the scope around it."""
+    for spec in nodes:
+        if isinstance(spec, EventSubProcess):
+            inside = [process.elements[element_id] for element_id in process.children[spec.element.id]]
+            start = next(element for element in inside if element.kind is ElementKind.START_EVENT)
+            if start.event_kind is EventKind.COMPENSATE:
+                scope.compensation = spec
+            else:
+                scope.handlers.append(ScopeListener(scope, start, spec))

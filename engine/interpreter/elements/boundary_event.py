@@ -1,0 +1,56 @@
+"""Boundary events: they listen beside an activity, and interrupt it or go on beside it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from typing_extensions import override
+
+from engine.interpreter.compensation import drive_on, keep_place
+from engine.interpreter.contract import CloseReason
+from engine.interpreter.elements.listening import ListeningNode
+from engine.interpreter.instance import Instance
+from engine.interpreter.scopes import Scope
+from engine.interpreter.spiffworkflow import Token
+
+
+class BoundaryEvent(ListeningNode):
+    """A boundary event: a listener beside its host, and the place where a token starts when it fires."""
+
+    @override
+    def scope_for(self, token: Token) -> Scope:
+        host = token.parent
+        assert isinstance(host, Token)
+        return host.scope
+
+    @override
+    def listen(self, host: Token) -> None:
+        """Wait beside the host."""
+        if self.listens:
+            listener = host.workflow.top_workflow.new_token(self, host.workflow, parent=host)
+            self.open(listener, host.scope, host.id)
+
+    @override
+    def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
+        """Leave the host by this event, or beside it."""
+        instance: Instance = token.workflow.top_workflow
+        host = token.parent
+        assert isinstance(host, Token)
+        if not self.element.interrupting:
+            self.stay(token, cause, host.id)
+        elif cause is not None:
+            instance.close_wait(cause, CloseReason.COMPLETED)
+        self.catch(host, results)
+
+    def catch(self, host: Token, results: dict[str, Any]) -> None:
+        """Start a token here; an interrupting event removes the host with all that is in it."""
+        instance: Instance = host.workflow.top_workflow
+        if self.element.interrupting:
+            instance.terminate(host)
+        else:
+            keep_place(host)
+        token = instance.new_token(self, host.workflow)
+        self.announce(token)
+        instance.complete(token, results)
+        if self.element.interrupting and host.driver is not None:
+            drive_on(instance, host)

@@ -1,0 +1,36 @@
+"""Business rule tasks: a decision is made, and its result kept."""
+
+from __future__ import annotations
+
+from typing_extensions import override
+
+from engine.interpreter.contract import DecisionCall, DecisionMade, StepFailed
+from engine.interpreter.elements.node import WorkNode
+from engine.interpreter.expressions import required_text
+from engine.interpreter.instance import Instance
+from engine.interpreter.mappings import named
+from engine.interpreter.scopes import copied
+from engine.interpreter.spiffworkflow import Token
+
+
+class BusinessRuleTask(WorkNode):
+    """A business rule task: a decision over everything in scope, into a variable."""
+
+    @override
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        settings, scope, context, element_id = self.element.decision, token.scope, instance.context, self.element.id
+        if settings is None or context.call_decision is None:
+            raise StepFailed(element_id, "decision_not_found", "Expected a decision to make, but there is none.")
+        decision_id = required_text(settings.decision_id, scope, context, element_id, what="the id of a decision")
+        visible = copied(scope.everything())
+        call = DecisionCall(
+            element_id, decision_id, settings.binding, settings.version_tag, visible, settings.result_as
+        )
+        value, details = context.call_decision(call)
+        instance.emit(DecisionMade(element_id, details))
+        if settings.result_variable:
+            token.results = named(token, settings.result_variable, copied(value))
+        else:  # what the outputs of the decision are called
+            token.results = copied(value) if isinstance(value, dict) else {}
+        return True

@@ -1,0 +1,57 @@
+"""Call activities: another process runs as a child instance."""
+
+from __future__ import annotations
+
+from typing_extensions import override
+
+from engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
+from engine.interpreter.elements.node import WorkNode
+from engine.interpreter.expressions import required_text
+from engine.interpreter.instance import Instance
+from engine.interpreter.mappings import apply_results, local_variables
+from engine.interpreter.scopes import copied
+from engine.interpreter.spiffworkflow import Token
+
+
+class CallActivity(WorkNode):
+    """A call activity: a child instance runs, and hands back its variables."""
+
+    @override
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        call, scope, element_id = self.element.call, token.scope, self.element.id
+        if call is None:
+            raise StepFailed(element_id, "expression_error", "Expected a process to call, but there is none.")
+        process_id = required_text(call.process_id, scope, instance.context, element_id, what="the id of a process")
+        handed = scope.everything() if call.propagate_all_parent_variables else local_variables(token)
+        wait = Wait(
+            id=token.wait_id,
+            token=token.id,
+            part=token.part,
+            kind=WaitKind.CHILD,
+            element_id=element_id,
+            name=self.element.name,
+            variables=copied(handed),
+            process_id=process_id,
+            binding=call.binding,
+            version_tag=call.version_tag,
+            version=call.version,
+        )
+        instance.open_wait(wait, token)
+        return False
+
+    @override
+    def triggered(self, token: Token, results: Variables) -> None:
+        """Take what the child hands back: through the outputs, or all of it where the diagram says so."""
+        token.workflow.top_workflow.complete(token, results if self._takes else None)
+
+    def told(self, token: Token, results: Variables) -> None:
+        """Take what the child has when an error or escalation leaves it, before anybody catches that."""
+        if self._takes:
+            token.results = results
+            apply_results(token.workflow.top_workflow, token)
+
+    @property
+    def _takes(self) -> bool:
+        call = self.element.call
+        return bool(self.element.outputs) or (call is not None and call.propagate_all_child_variables)

@@ -1,0 +1,30 @@
+"""Intermediate catch events and receive tasks."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from typing_extensions import override
+
+from engine.interpreter.elements.event_gateway import EventGateway
+from engine.interpreter.elements.listening import ListeningNode
+from engine.interpreter.instance import Instance
+from engine.interpreter.spiffworkflow import Token
+
+
+class CatchEvent(ListeningNode):
+    """An intermediate catch event or a receive task."""
+
+    @override
+    def start(self, token: Token) -> None:
+        self.open(token, token.scope, token.id)
+
+    @override
+    def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
+        """Go on; one of a race lets its gateway leave first and calls off the others."""
+        instance: Instance = token.workflow.top_workflow
+        race = token.parent
+        if isinstance(race, Token) and isinstance(race.task_spec, EventGateway):
+            race.task_spec.decide(race, token)
+            self.announce(token)
+        instance.complete(token, results)

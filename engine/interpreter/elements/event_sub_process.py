@@ -1,0 +1,98 @@
+"""Event sub-processes: listeners of a scope, and the handlers that they start inside it."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from typing_extensions import override
+
+from engine.bpmn.model import Element
+from engine.interpreter.compensation import interrupt, is_opened_again
+from engine.interpreter.contract import CloseReason
+from engine.interpreter.elements.listening import ListeningNode
+from engine.interpreter.elements.sub_process import SubProcess
+from engine.interpreter.instance import Instance
+from engine.interpreter.spiffworkflow import ScopeSpec, Token
+
+
+class EventSubProcess(SubProcess):
+    """An event sub-process that runs: one token for each time that its start event has happened."""
+
+    interrupting = True
+    handles_events = True
+
+    @override
+    def execute(self, token: Token) -> bool:
+        results, token.results = token.results, None
+        super().execute(token)
+        inside = token.workflow.top_workflow.get_subprocess(token)
+        inside.root_tokens()[0].results = results  # the start event hands them on
+        return False
+
+
+class ScopeListener(ListeningNode):
+    """The start event of an event sub-process, seen from the scope around: it waits while the scope is open."""
+
+    beside_scope = True
+
+    def __init__(self, scope_spec: ScopeSpec, start: Element, handler: EventSubProcess) -> None:
+        super().__init__(scope_spec, start)
+        self.handler = handler
+        handler.interrupting = start.interrupting
+
+    @override
+    def arrive(self, token: Token) -> bool:
+        return True
+
+    @override
+    def start(self, token: Token) -> None:
+        self.open(token, token.scope, token.id)
+
+    def begin_listening(self, workflow: Any) -> None:
+        """Wait for the event in a scope that is open already."""
+        token = workflow.top_workflow.new_token(self, workflow)
+        self.open(token, token.scope, token.id)
+
+    @override
+    def happened(self, token: Token, cause: Token | None, results: dict[str, Any]) -> None:
+        """Start the handler; an interrupting one takes the place of all that is in the scope."""
+        instance: Instance = token.workflow.top_workflow
+        if not self.element.interrupting:
+            self.stay(token, cause, token.id)
+        elif cause is not None:
+            instance.close_wait(cause, CloseReason.COMPLETED)
+        self.catch(token.workflow, results)
+
+    def catch(self, workflow: Any, results: dict[str, Any]) -> None:
+        """Start the handler in a scope."""
+        instance: Instance = workflow.top_workflow
+        if self.element.interrupting:
+            interrupt(workflow)
+            if workflow.host is not None and not workflow.host.task_spec.ends_when_empty:
+                workflow.host.closing = True  # the handler is the last that runs in it
+        token = instance.new_token(self.handler, workflow)
+        token.results = results
+        instance.moving.append(token)
+
+
+def is_interrupted(workflow: Any) -> bool:
+    """Tell whether an interrupting handler has taken a scope over: no other handler begins there any more."""
+    return any(
+        isinstance(token.task_spec, EventSubProcess) and token.task_spec.interrupting
+        for token in workflow.root_tokens()
+    )
+
+
+def handlers_of(workflow: Any, running: Token) -> list[ScopeListener]:
+    """Return the event sub-processes of a scope that may catch what comes out of one of its tokens: not themselves.
+
+    None begins when only others are left in the scope (13.5.4).
+    """
+    found: list[ScopeListener] = workflow.spec.handlers
+    if not found or is_opened_again(workflow.host) or is_interrupted(workflow):
+        return []
+    if workflow.host is not None and workflow.host.task_spec.holds_choice:
+        return []  # they stand beside it
+    if running.task_spec.handles_events and workflow.top_workflow.only_handlers_left(workflow):
+        return []
+    return [listener for listener in found if listener.handler is not running.task_spec]

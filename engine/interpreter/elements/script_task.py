@@ -1,0 +1,35 @@
+"""Script tasks: FEEL, and no other language."""
+
+from __future__ import annotations
+
+from typing_extensions import override
+
+from engine.interpreter.contract import StepFailed
+from engine.interpreter.elements.node import WorkNode
+from engine.interpreter.expressions import evaluate
+from engine.interpreter.instance import Instance
+from engine.interpreter.mappings import named
+from engine.interpreter.scopes import copied
+from engine.interpreter.spiffworkflow import Token
+
+
+class ScriptTask(WorkNode):
+    """A script task: a FEEL expression into a variable, or a context whose entries are variables."""
+
+    @override
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        script = self.element.script
+        if script is None:
+            raise StepFailed(self.element.id, "expression_error", "Expected a script, but there is none.")
+        value = evaluate(script.expression, token.scope, instance.context, self.element.id)
+        if script.result_variable:
+            token.results = named(token, script.result_variable, value)
+        elif isinstance(value, dict):
+            token.results = copied(value)
+        else:
+            expected = (
+                "Expected a script that makes a context, whose entries are variables, but it makes something else."
+            )
+            raise StepFailed(self.element.id, "expression_error", expected)
+        return True

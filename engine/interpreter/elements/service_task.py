@@ -1,0 +1,56 @@
+"""Service tasks, and all else that names a type of work: done by a handler of the host, or by a worker outside."""
+
+from __future__ import annotations
+
+from typing_extensions import override
+
+from engine.interpreter.contract import StepFailed, Variables, Wait, WaitKind
+from engine.interpreter.elements.node import WorkNode
+from engine.interpreter.elements.throwing import throw_error
+from engine.interpreter.expressions import required_text, whole_number
+from engine.interpreter.instance import Instance
+from engine.interpreter.mappings import local_variables
+from engine.interpreter.scopes import copied
+from engine.interpreter.spiffworkflow import Token
+from engine.ports import BpmnError
+
+
+class ServiceTask(WorkNode):
+    """Work of a type: done at once by a handler in the process, else left to a worker. Also throws with such work."""
+
+    def handed(self, token: Token) -> Variables:
+        """Return what who does the work is given: what the inputs have made, without inputs all that is in scope."""
+        found: Variables = copied(local_variables(token) if self.element.inputs else token.scope.everything())
+        return found
+
+    @override
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        work, scope, context, element_id = self.element.work, token.scope, instance.context, self.element.id
+        if work is None:
+            raise StepFailed(element_id, "expression_error", "Expected a type of work, but there is none.")
+        work_type = required_text(work.type, scope, context, element_id, what="a type of work")
+        handed = self.handed(token)
+        if context.has_handler(work_type):
+            try:
+                results = context.call_handler(element_id, work_type, work.headers, handed)
+            except BpmnError as error:
+                throw_error(instance, token, error.code, error.message, error.variables)
+                return False
+            if results is not None:
+                token.results = copied(dict(results))
+                return True
+        wait = Wait(
+            id=token.wait_id,
+            token=token.id,
+            part=token.part,
+            kind=WaitKind.JOB,
+            element_id=element_id,
+            name=self.element.name,
+            type=work_type,
+            retries=whole_number(work.retries, scope, context, element_id),
+            headers=work.headers,
+            variables=handed,
+        )
+        instance.open_wait(wait, token)
+        return False

@@ -1,0 +1,39 @@
+"""Terminate end events."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from typing_extensions import override
+
+from engine.interpreter.contract import ElementLeft, EndKind
+from engine.interpreter.elements.node import WorkNode
+from engine.interpreter.instance import Instance
+from engine.interpreter.spiffworkflow import Token
+
+
+class TerminateEvent(WorkNode):
+    """A terminate end event: its scope ends with all that is in it."""
+
+    @override
+    def foretell(self, token: Token) -> None:
+        token.workflow.top_workflow.endings.expect(token, token.workflow.host)
+
+    @override
+    def execute(self, token: Token) -> bool:
+        instance: Instance = token.workflow.top_workflow
+        workflow = token.workflow
+        instance.emit(ElementLeft(self.element.id, token.id))
+        instance.remove(token)
+        end_scope(workflow)
+        return False
+
+
+def end_scope(workflow: Any) -> None:
+    """End a scope with all that is in it."""
+    instance: Instance = workflow.top_workflow
+    instance.terminate_scope(workflow)
+    if workflow.host is None:
+        instance.end(EndKind.TERMINATED)
+    else:
+        instance.complete(workflow.host)

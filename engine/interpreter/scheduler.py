@@ -1,0 +1,116 @@
+"""What moves next in an instance: conditions, then tokens on their way, then work, then joins."""
+
+from __future__ import annotations
+
+from collections import deque
+from typing import Any
+
+from typing_extensions import override
+
+from engine.interpreter.conditional_events import look, look_again
+from engine.interpreter.contract import StepFailed
+from engine.interpreter.elements.join import Join
+from engine.interpreter.elements.node import Node
+from engine.interpreter.instance import Instance
+from engine.interpreter.joins import next_join, refuse_dead_joins
+from engine.interpreter.spiffworkflow import DONE, DUE, ON_ITS_WAY, Token
+from engine.interpreter.state_codec import load_body
+
+
+class RunningInstance(Instance):
+    """A process instance whose tokens move."""
+
+    @override
+    def load_body(self, wrapper: Token, index: int) -> None:
+        load_body(self, wrapper, index)
+
+    def run(self, budget: int, avoid: frozenset[str] = frozenset()) -> bool:
+        """Move tokens until none can move; False when the budget of elements is used up before.
+
+        Tokens are delivered first, then one element works: a throw never comes before its catch listens. With a budget
+        of nothing nothing moves, so that an act can be kept whose consequences fail. Tokens to avoid are parked.
+
+        Raises:
+            StepFailed: An element cannot go on.
+        """
+        left, self.unfinished, self.avoid = budget, False, avoid
+        while not self.ended:
+            if self.to_look and left > 0:
+                look(self)
+                continue
+            queue = self._alive(self.moving) or self._alive(self.work)
+            if queue is None and self.endings.release():
+                continue
+            join = next_join(self.workflows()) if queue is None else None
+            if queue is None and join is None and not self.to_look:
+                for workflow in self.workflows():
+                    refuse_dead_joins(workflow)
+                return True
+            if left <= 0:
+                self.unfinished = True
+                return False
+            if queue is not None:
+                left -= self._move(queue, left)
+            elif join is not None:
+                left -= self._go_on(*join)
+        return True
+
+    def take_up(self, token_id: str) -> None:
+        """Let a parked token try again."""
+        if token_id not in self.parked:
+            return
+        del self.parked[token_id]
+        token = self.find(token_id)
+        if token is not None and token.state in (ON_ITS_WAY, DONE):
+            self.moving.append(token)
+        elif token is not None and token.state == DUE:
+            self.work.append(token)
+        elif token is not None and token.wait is not None:
+            look_again(self, token)
+
+    def _move(self, queue: deque[Token], left: int) -> int:
+        """Do what is next; return how many elements it entered."""
+        token = queue[0]
+        node: Node = token.task_spec
+        if self.park(token):
+            queue.popleft()
+            self.endings.release()
+            return 0
+        try:
+            if token.state == DUE and token.many is not None:
+                token.task_spec.spawn(token, left)
+                return 0
+            queue.popleft()
+            if token.state == ON_ITS_WAY:
+                if self.endings.holds(token):
+                    return 0
+                if node.arrive(token):
+                    token.mark(DUE)
+                    node.start(token)
+                return 1
+            if token.state == DONE:
+                node.leave(token)
+            else:
+                node.run(token)
+                self.endings.release()
+        except StepFailed as failure:
+            failure.blame(token.id)
+            raise
+        return 0
+
+    def _go_on(self, join: Join, workflow: Any) -> int:
+        """Let an inclusive join go on; the oldest token at it stands for all of them."""
+        token = join.first(workflow)
+        if self.park(token):
+            return 0
+        try:
+            join.go_on(workflow)
+        except StepFailed as failure:
+            failure.blame(token.id)
+            raise
+        return 1
+
+    def _alive(self, queue: deque[Token]) -> deque[Token] | None:
+        while queue and not queue[0].alive:
+            queue.popleft()
+        return queue or None

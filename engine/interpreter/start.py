@@ -1,0 +1,85 @@
+"""Where an instance begins: at its plain start events, or where the event has come that begins it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from engine.bpmn.model import ElementKind
+from engine.bpmn.starts import entries
+from engine.interpreter.contract import StepFailed, VariableChanged
+from engine.interpreter.elements.event_gateway import EventGateway
+from engine.interpreter.elements.node import Node
+from engine.interpreter.expressions import evaluate
+from engine.interpreter.instance import Instance
+from engine.interpreter.scopes import copied
+
+
+def begin(instance: Instance, variables: Mapping[str, Any], element_id: str | None) -> None:
+    """Set out the first tokens.
+
+    Args:
+        instance: The instance, still empty.
+        variables: What it begins with, or what the event has brought.
+        element_id: The start event, or other element, whose event has come; none: all plain start events.
+
+    Raises:
+        StepFailed: There is no such place to begin.
+    """
+    root = instance.model.root
+    give(instance, first_values(instance, variables))
+    if element_id is None:
+        give(instance, variables)
+        if not instance.begin(instance, [*root.starts, *root.begins]):
+            if next(root.nodes(), None) is not None:
+                raise StepFailed(root.name, "no_start", "Expected a place to start without an event.")
+            instance.end_if_empty(instance)
+        return
+    spec = root.task_specs.get(element_id)
+    if isinstance(spec, Node) and spec.element.kind is ElementKind.START_EVENT:
+        _begin_at_start(instance, spec, variables)
+    elif isinstance(spec, Node) and spec.element in entries(instance.model.process):
+        _begin_at_event(instance, spec, variables)
+    else:
+        raise StepFailed(element_id, "no_start", "Expected a start event with this id, but there is none.")
+    instance.set_out(instance, root.begins)
+    instance.listen(instance)
+
+
+def _begin_at_start(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
+    if not spec.element.outputs:
+        give(instance, variables)
+    (token,) = instance.set_out(instance, [spec])
+    if spec.element.outputs:
+        token.results = copied(dict(variables))
+
+
+def _begin_at_event(instance: Instance, spec: Node, variables: Mapping[str, Any]) -> None:
+    """Begin where a message has come to a receive task or behind an event-based gateway."""
+    results = copied(dict(variables))
+    sources = [instance.model.root.sources[flow] for flow in spec.incoming]
+    gateway = next((source for source in sources if isinstance(source, EventGateway)), None)
+    if gateway is not None:
+        gateway.begin_with(instance, spec, results)
+        return
+    token = instance.new_token(spec, instance)
+    spec.announce(token)
+    instance.complete(token, results)
+
+
+def first_values(instance: Instance, variables: Mapping[str, Any]) -> dict[str, Any]:
+    """Return what data objects of the process hold from the beginning, unless they are given another value."""
+    process = instance.model.process
+    return {
+        name: evaluate(first, instance.scope, instance.context, process.id)
+        for name, first in process.data_objects.items()
+        if first is not None and name not in variables
+    }
+
+
+def give(instance: Instance, variables: Mapping[str, Any]) -> None:
+    """Give variables of the process their first values."""
+    scope = instance.scope
+    for name, value in variables.items():
+        scope.values[name] = copied(value)
+        instance.emit(VariableChanged(scope.id, scope.element_id, name, scope.values[name]))
