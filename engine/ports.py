@@ -92,6 +92,17 @@ class StartPolicy(Protocol):
         ...
 
 
+@runtime_checkable
+class ChoicePolicy(Protocol):
+    """A policy that decides on `activate` by the ad-hoc sub-process; it is asked this way instead."""
+
+    def check_choice(
+        self, session: Session, process: Process, instance: Instance, actor: Actor, at: dt.datetime, *, element_id: str
+    ) -> None:
+        """Check that an actor may begin work in an ad-hoc sub-process of a run, or say that it is done."""
+        ...
+
+
 class DueDateCalendar(Protocol):
     """Turns the due-date text of a user task into a moment (the host may know working days)."""
 

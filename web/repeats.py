@@ -6,7 +6,7 @@ import hashlib
 
 from flask_login import current_user
 
-from web.composition import reading
+from web.composition import Reading, reading
 
 
 def key_of(*facts: object) -> str:
@@ -25,3 +25,9 @@ def was_done(instance_id: str, kind: str, **details: object) -> bool:
     if not latest or latest[0].actor != current_user.person_id:
         return False
     return all(latest[0].details.get(name, "") == value for name, value in details.items())
+
+
+def latest_line(read: Reading, instance_id: str) -> str:
+    """Return the number of the latest line of history: a form that is sent again still names it."""
+    latest = read.history.latest(instance_id, limit=1)
+    return str(latest[0].seq) if latest else ""

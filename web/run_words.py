@@ -8,10 +8,12 @@ from dataclasses import replace
 from typing import Final
 
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Incident, Process
+from engine import Incident, Instance, Process
 from web import labels
+from web.composition import Reading
 from web.step_places import Placed, placed_names
 
 KINDS: Final[dict[str, LazyString]] = {
@@ -144,3 +146,10 @@ def trouble_of(incident: Incident) -> str:
 def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
     """Return the elements at which a run is stuck."""
     return frozenset(incident.element_id for incident in incidents if incident.element_id)
+
+
+def run_title(read: Reading, run: Instance) -> str:
+    """Name a run that is no plan and no matter, so that it can be told from others of its process."""
+    definition = read.deployments.get(run.definition_id)
+    which = run.business_key or _("matter number %(number)s", number=run.id)
+    return f"{definition.name or definition.key} · {which}"

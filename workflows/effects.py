@@ -151,6 +151,13 @@ def _of_tasks(events: Sequence[engine.events.Event], actor: Actor) -> Iterator[E
     yield from (one for task, one in moved.items() if task not in ended and one.due != one.new_due)
 
 
+def own_ended(uow: UnitOfWork) -> Iterator[Effect]:
+    """Yield the tasks of the actor's own that an act has withdrawn, for acts that do not say so by themselves."""
+    for event in uow.happened:
+        if isinstance(event, engine.events.TaskCancelled) and not event.handed_on and _is_own(event, uow.actor):
+            yield _effect(event, event.task_id, Fate.ENDS, event.due_at)
+
+
 def _effect(
     of: Task | engine.events.TaskEvent,
     key: str,

@@ -71,11 +71,13 @@ def _passed_on(step: Element) -> Iterator[str]:
 
 
 def _answers(form: bytes | None) -> Iterator[str]:
-    """Yield the names under which a form keeps its answers; none where it cannot be read, which the gate says."""
-    try:
-        waiting = [json.loads(form or b"{}")]
-    except (ValueError, RecursionError):
-        return
+    with suppress(ValueError, RecursionError):  # the gate says that it cannot be read
+        yield from answers_in(json.loads(form or b"{}"))
+
+
+def answers_in(form: object) -> Iterator[str]:
+    """Yield the names under which a form keeps its answers."""
+    waiting = [form]
     while waiting:
         part = waiting.pop()
         if not isinstance(part, dict):

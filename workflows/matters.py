@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
 from workflows.organization.authority import may_start
-from workflows.organization.doers import OFFICE, UNIT, kinds_of, stands_alone
+from workflows.organization.doers import OFFICE, PLANNING, UNIT, kinds_of, stands_alone
 from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
 from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind, group, split_group
@@ -65,8 +65,10 @@ def offices_for(session: Session, process: Process, groups: Collection[str], are
     return [one for one in offices if may_start(groups, process, {UNIT: area, OFFICE: one.code})]
 
 
-def start_matter(uow: UnitOfWork, matter: Matter, *, once: str | None = None) -> Instance:
-    """Start a run with the values that roles read; the same `once` starts no second one.
+def start_matter(
+    uow: UnitOfWork, matter: Matter, *, once: str | None = None, values: Mapping[str, object] | None = None
+) -> Instance:
+    """Start a run with the values that roles read, beside further `values`; the same `once` starts no second one.
 
     Raises:
         NotAuthorized: The actor may not.
@@ -74,7 +76,7 @@ def start_matter(uow: UnitOfWork, matter: Matter, *, once: str | None = None) ->
     area = uow.session.get_one(Unit, matter.unit)
     whose = uow.session.get_one(Unit, matter.office).name_th if matter.office else area.name_th
     subject = " ".join(matter.subject.split())
-    variables: dict[str, object] = {"matter": subject, UNIT: area.code, "unit_name": area.name_th}
+    variables: dict[str, object] = {**(values or {}), "matter": subject, UNIT: area.code, "unit_name": area.name_th}
     if matter.office:
         variables[OFFICE] = matter.office
     if area.kind in (UnitKind.PROVINCE, UnitKind.CLUSTER):
@@ -84,6 +86,11 @@ def start_matter(uow: UnitOfWork, matter: Matter, *, once: str | None = None) ->
         variables |= {"level": area.kind, "convener": group(head, area.code), "secretariat": group(desk, area.code)}
     short = whose if len(whose) <= _LONGEST_UNIT else f"{whose[:_LONGEST_UNIT]}…"
     return uow.instances.start(matter.process_id, variables, f"{subject}{_BETWEEN}{short}", idempotency_key=once)
+
+
+def is_matter(process_id: str, business_key: str | None) -> bool:
+    """Tell whether a run was started under a subject, or is part of one that was."""
+    return process_id not in PLANNING and read_key(business_key or "") is not None
 
 
 def read_key(business_key: str) -> tuple[str, str] | None:

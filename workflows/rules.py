@@ -9,14 +9,15 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
-from workflows.lost_results import RESULT_GONE
-from workflows.organization.doers import kinds_of, roles_at_values
+from workflows.lost_results import RESULT_GONE, answers_in
+from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.vacancies import existing
 from workflows.outcomes import OUTCOMES_ALIKE, Outcomes
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
+from workflows.shared_results import RESULT_SHARED, shared_results
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -121,6 +122,7 @@ DOMAIN_RULES: Final = {
         REQUIRED_STEP_GONE,
         REQUIRED_STEP_AVOIDED,
         RESULT_GONE,
+        RESULT_SHARED,
     )
 }
 """Rule by code: for pages that say it in Thai."""
@@ -141,7 +143,6 @@ FIELD_TYPES = frozenset(
     }
 )
 MAX_FORM_DEPTH = 8
-OWN_WORK: Final = "external."
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _ANSWER = re.compile(r" then (null else)?")
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
@@ -152,7 +153,15 @@ _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
 def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
     """Return the domain's rules over these roles and handler types."""
     known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers))
-    return (*known, roles_that_are_there, outcomes_told_apart, steps_of_nobody, known_due_steps, common_era)
+    return (
+        *known,
+        roles_that_are_there,
+        outcomes_told_apart,
+        results_kept_apart,
+        steps_of_nobody,
+        known_due_steps,
+        common_era,
+    )
 
 
 class KnownRoles:
@@ -227,6 +236,16 @@ def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]
             for words in outcomes.alike(element)
         ]
     return problems
+
+
+def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """Steps that are open side by side give results of their own."""
+    answers = {name: set(answers_in(form)) for name, form in _read_forms(resources).items()}
+    return [
+        _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
+        for process in definitions.processes
+        for step, other, names in shared_results(process, answers)
+    ]
 
 
 class KnownForms:

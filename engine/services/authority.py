@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from engine.errors import NotAuthorized, TaskAlreadyClaimed
 from engine.execution.transaction import Transaction
-from engine.ports import SYSTEM, Actor, AsksAhead, StartPolicy, Variables
+from engine.ports import SYSTEM, Actor, AsksAhead, ChoicePolicy, StartPolicy, Variables
 from engine.views import Instance, Task
 
 if TYPE_CHECKING:
@@ -108,6 +108,16 @@ def check_start(tx: Transaction, definition_id: int, variables: Variables) -> No
         return
     process = tx.models.get(tx.connection, definition_id).model.process
     policy.check_start(tx.session, process, variables, tx.actor, tx.now)
+
+
+def check_choice(tx: Transaction, instance: Instance, element_id: str) -> None:
+    """Ask the host's policy about an act in an ad-hoc sub-process."""
+    policy: object = tx.ports.authority
+    if tx.actor.id == SYSTEM.id or tx.approves or not isinstance(policy, ChoicePolicy):
+        check(tx, "activate", instance)
+        return
+    process = tx.models.get(tx.connection, instance.definition_id).process
+    policy.check_choice(tx.session, process, instance, tx.actor, tx.now, element_id=element_id)
 
 
 def approves_alone(tx: Transaction, *authors: str | None, single: bool) -> bool:

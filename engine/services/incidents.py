@@ -81,7 +81,8 @@ class Incidents:
     def retry(self, incident_id: int) -> Incident:
         """Try the failed job again, after a repair; the incident is resolved.
 
-        External work whose handler this engine has is done by that.
+        External work whose handler this engine has is done by that. Work that nobody takes, and that nothing here
+        can do, is on offer already: its incident stays open until somebody takes it.
 
         Raises:
             IncidentNotFound: There is none with this id.
@@ -102,6 +103,8 @@ class Incidents:
             place = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
             facts = {"instance_id": run.id, "definition_id": run.definition_id, "payload": {"anew": True}}
             insert_immediate(self._tx, JobKind.CONTINUE, **place, **facts)
+        elif row["code"] == NO_WORKER:
+            return incident_view(row)
         return self._close(run, row)
 
     def _begins_anew(self, run: Run, job: AnyRow, code: str) -> bool:

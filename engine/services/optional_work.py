@@ -3,21 +3,34 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
+from sqlalchemy import and_, or_, select
+
+from engine.bpmn.model import ElementKind
 from engine.errors import InstanceNotFound
 from engine.execution import stepper
 from engine.execution.run import lock_run
 from engine.execution.transaction import Transaction
-from engine.services.authority import check
+from engine.services.authority import check_choice
 from engine.services.commands import Commands
 from engine.services.ids import number
 from engine.services.instances import Instances
+from engine.services.pages import bounded
 from engine.states import InstanceState
+from engine.store import DefinitionRow, HistoryRow, InstanceRow
+from engine.store.prepared import Prepared
 from engine.views import AdHocChoice, Instance
 
 if TYPE_CHECKING:
     from engine.interpreter.process import LoadedProcess
+    from engine.bpmn.model import Process
+
+_D: Final = DefinitionRow.__table__.c
+_H: Final = HistoryRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+_ACTIVE: Final = _I.state == str(InstanceState.ACTIVE)
+_IN_USE: Final = Prepared(select(_D.id).where(select(_I.id).where(_I.definition_id == _D.id, _ACTIVE).exists()))
 
 
 class OptionalWork:
@@ -48,6 +61,29 @@ class OptionalWork:
             )
             for token, element_id, choices, may_conclude in stepper.choices(self._tx, int(found.id))
         ]
+
+    def reached(
+        self, wanted: Callable[[Process, str], bool], *, limit: int = 100, after: int | None = None
+    ) -> list[str]:
+        """List the active runs that have come to an ad-hoc sub-process, newest first; `choices` says what still runs.
+
+        Args:
+            wanted: Tells by the diagram and its id there whether a sub-process is of interest.
+            limit: How many at most.
+            after: The last id of the page before.
+        """
+        tx, of_versions = self._tx, []
+        for version in _IN_USE.rows(tx.connection, {}):
+            process = tx.models.get(tx.connection, version["id"]).process
+            kinds = {key: process.elements[key].kind for key in process.children if key in process.elements}
+            places = [key for key in kinds if kinds[key] is ElementKind.AD_HOC_SUB_PROCESS and wanted(process, key)]
+            if places:
+                came = select(_H.seq).where(_H.instance_id == _I.id, _H.element_id.in_(places))
+                of_versions.append(and_(_I.definition_id == version["id"], _ACTIVE, came.exists()))
+        if not of_versions:
+            return []
+        runs = select(_I.id).where(or_(*of_versions), *([] if after is None else [_I.id < after]))
+        return [str(run) for run in tx.connection.scalars(runs.order_by(_I.id.desc()).limit(bounded(tx, limit)))]
 
     def activate(
         self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, idempotency_key: str | None = None
@@ -103,13 +139,13 @@ class OptionalWork:
         command, kind = named
         instance_id, ad_hoc = str(arguments["instance"]), str(arguments["ad_hoc"])
         run_id = number(instance_id, InstanceNotFound)
-        check(self._tx, "activate", self._instances.get(instance_id))
+        element_id = next((one.element_id for one in self.choices(instance_id) if one.id == ad_hoc), ad_hoc)
+        check_choice(self._tx, self._instances.get(instance_id), element_id)
 
         def advance() -> Instance:
             run = lock_run(self._tx, run_id)
             run.ensure_active()
-            known = {token: element for token, element, *_ in stepper.choices(self._tx, run.id)}
-            run.record(kind, known.get(ad_hoc, ad_hoc), dict(details), by=self._tx.actor)
+            run.record(kind, element_id, dict(details), by=self._tx.actor)
             stepper.advance(run, act)
             run.save()
             self._tx.dispatch()

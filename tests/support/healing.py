@@ -17,6 +17,7 @@ from tests.support.broken_rules import (
     S,
     boundary,
     catch,
+    ext,
     links,
     message,
     mid,
@@ -37,6 +38,7 @@ BESIDE = {
     "f.form": b'{"id": "f", "type": "default", "components": []}',
     "d.dmn": DECISION.encode(),
     "g.form": TWO_OUTCOMES,
+    "h.form": b'{"id": "h", "type": "default", "components": [{"type": "textfield", "key": "a", "label": "a"}]}',
 }
 FORM = '<zeebe:formDefinition formId="f"/>'
 
@@ -46,11 +48,16 @@ def _for(groups: str) -> str:
 
 
 WHOLE = _for("governor@TH-52") + FORM
+ASKS = ext(_for("governor@TH-52") + FORM.replace('"f"', '"h"'))
+SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
+    f'<bpmn:userTask id="{name}">{ASKS}</bpmn:userTask>' for name in "tx"
+)
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
     ("outcomes_alike", "x", settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', '"g"'))),
+    ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
     ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
     ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),

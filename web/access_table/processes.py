@@ -6,7 +6,16 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.access_table.terms import ADMINISTRATORS, OVERSEERS, SIGNED_IN, Answer, Route, managed_lines, page_lines
+from web.access_table.terms import (
+    ADMINISTRATORS,
+    CYCLE_DESK,
+    OVERSEERS,
+    SIGNED_IN,
+    Answer,
+    Route,
+    managed_lines,
+    page_lines,
+)
 
 PROCESSES: Final = (
     Route("GET", "processes.index", _l("The deployed processes"), page_lines(OVERSEERS)),
@@ -88,7 +97,10 @@ PROCESSES: Final = (
     Route("POST", "processes.act_on_scenarios", _l("Play, accept or remove scenarios of a draft"), managed_lines()),
     Route("GET", "processes.instance", _l("A run of a process"), managed_lines(who=OVERSEERS)),
     Route("POST", "processes.act_on_instance", _l("Pause a run, let it go on, or end it"), managed_lines()),
-    Route("POST", "processes.choose", _l("Begin optional work of a run"), managed_lines()),
+    Route(
+        "POST", "processes.choose", _l("Begin optional work of any run; whoever does its tasks may in that run"),
+        managed_lines(who=ADMINISTRATORS | CYCLE_DESK),
+    ),
     Route("GET", "processes.repair", _l("What can be done to put a run right"), managed_lines()),
     Route(
         "POST", "processes.carry_out_repair", _l("Put a run right, or see what would come of it"),

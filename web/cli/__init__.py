@@ -41,6 +41,8 @@ NOUNS: Final = {
     "restore": "web.cli.restore",
     "secret": "web.cli.secret",
     "serve": "web.cli.serve",
+    "signal": "web.cli.signal",
+    "start": "web.cli.start",
     "users": "web.cli.users",
     "validate": "web.cli.validate",
     "worker": "web.cli.worker",

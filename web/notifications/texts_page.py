@@ -45,6 +45,7 @@ _EXAMPLES: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON,
 _EVENTS: Final[Mapping[MessageKind, Mapping[str, object]]] = {
     MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
     MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
+    MessageKind.OWN_MATTER: {"how": "returned"},
     MessageKind.TAKEN_BACK: {"how": "withdrawn"},
 }
 blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")

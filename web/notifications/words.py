@@ -20,7 +20,13 @@ from workflows.notifications import Channel, Message, MessageKind
 
 OWNER = "owner"
 WITH_A_REASON = frozenset(
-    {MessageKind.NEW_TASK, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED, MessageKind.TAKEN_BACK}
+    {
+        MessageKind.NEW_TASK,
+        MessageKind.PLAN_RESULT,
+        MessageKind.OPINION_ANSWERED,
+        MessageKind.TAKEN_BACK,
+        MessageKind.OWN_MATTER,
+    }
 )
 _OF_A_TASK = frozenset(
     {MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW},
@@ -261,6 +267,17 @@ def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     return str(_("“%(task)s” reaches nobody: nobody is in the position %(position)s. Appoint somebody.", **said))
 
 
+def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
+    how, step = _text(facts, "how"), ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
+    if how == "returned":
+        words = _("The matter that you have started was sent back.")
+    elif how == "cancelled":
+        words = _("The matter that you have started was called off.")
+    else:
+        words = _("The matter that you have started has come to its end.")
+    return f"{words} ({step})" if step else str(words)
+
+
 def _of_account(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _(
@@ -281,6 +298,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.NOBODYS_TASK: _nobodys_task,
     MessageKind.PLAN_RESULT: say_result,
     MessageKind.OPINION_ANSWERED: say_answered,
+    MessageKind.OWN_MATTER: _own_matter,
     MessageKind.TAKEN_BACK: say_taken_back,
     MessageKind.ACTED_FOR: say_acted_for,
     MessageKind.WAY_IN: say_way_in,

@@ -14,7 +14,7 @@ from web.composition import Reading, composition
 from web.operations.stranded import Stranded, read_stranded
 from web.operations.watching import look
 from web.panels import Subject
-from web.run_words import element_names, trouble_of
+from web.run_words import element_names, run_title, trouble_of
 
 STUCK_OF_PAGE: Final = 25
 JOBS_SHOWN: Final = 20
@@ -27,7 +27,7 @@ class StuckLine:
     incident: Incident
     instance: Instance | None
     subject: Subject | None
-    title: str  # what the plan, or else its process, is called
+    title: str  # what the plan, or else the run, is called
     step: str
     trouble: str
 
@@ -135,8 +135,7 @@ def _title(read: Reading, instance: Instance | None, subject: Subject | None) ->
         return subject.title
     if instance is None:
         return str(_("No plan yet: something that would have started one"))
-    definition = read.deployments.get(instance.definition_id)
-    return definition.name or definition.key
+    return run_title(read, instance)
 
 
 def _step(read: Reading, instance: Instance | None, element_id: str | None) -> str:

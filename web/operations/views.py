@@ -15,6 +15,7 @@ from engine import (
     IncidentState,
     InstanceState,
     InvalidVariables,
+    JobKind,
     JobState,
     RepairAct,
     RepairPlan,
@@ -187,6 +188,9 @@ def _went_on(read: Reading, incident: Incident) -> str:
         return str(_("It goes on, and has come to its end."))
     wanted = TaskFilter(instance_id=incident.instance_id)
     tasks = read.tasks.find(wanted, limit=NAMED)
+    jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LATER_SEEN)
+    if any(job.kind is JobKind.EXTERNAL and job.element_id == incident.element_id for job in jobs):
+        return str(_("The work is offered to its program again. If none takes it within a minute, it shows here."))
     if not tasks:
         return str(_("It goes on."))
     return str(_("It goes on. Next: %(steps)s.", steps=with_the_rest(read, [task.name for task in tasks], wanted)))

@@ -1,35 +1,48 @@
-"""Work that nobody has to do: an administrator begins what a diagram leaves to choice."""
+"""Work that nobody has to do: those who would do it begin what a diagram leaves to choice, or say that it is done."""
 
 from __future__ import annotations
 
-from flask import flash, redirect, request, url_for
+from flask import abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import InstanceNotActive, InvalidArgument, StateConflict
-from web.access import requires_role
-from web.composition import transact
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
+from web.access import opens, signed_in
+from web.effects import Question, transact_with_what_follows
+from web.processes.blueprint import blueprint
 from web.repeats import key_of
+from workflows.effects import own_ended
+from workflows.organization.authority import who_may
 
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
-@requires_role(ADMINISTRATOR)
+@signed_in
 def choose(instance_id: str) -> Response:
     """Begin one piece of optional work, or say that all of it is done where no piece is named.
 
-    The form names the line of history that it was made after: it counts once.
+    The form names the line of history that it was made after: it counts once. Tasks that would end are shown first.
     """
     ad_hoc, element, seen = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
     key = key_of(instance_id, ad_hoc, element, seen)
-    try:
+    back = url_for("tasks.inbox", tab=TaskList.TAKEABLE.value)
+    if opens("processes.instance") and not request.form.get("inbox"):
+        back = url_for("processes.instance", instance_id=instance_id)
+
+    def act(uow: UnitOfWork) -> None:
         if element:
-            transact(lambda uow: uow.optional_work.activate(instance_id, ad_hoc, [element], idempotency_key=key))
+            uow.optional_work.activate(instance_id, ad_hoc, [element], idempotency_key=key)
         else:
-            transact(lambda uow: uow.optional_work.conclude(instance_id, ad_hoc, idempotency_key=key))
+            uow.optional_work.conclude(instance_id, ad_hoc, idempotency_key=key)
+
+    question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back)
+    try:
+        transact_with_what_follows(act, further=own_ended, question=question)
+    except InstanceNotFound:
+        abort(403 if who_may("activate").isdisjoint(current_user.actor.groups) else 404)
     except (InstanceNotActive, InvalidArgument, StateConflict):
         flash(_("Nothing was begun: this work can no longer be chosen."), "late")
     else:
         begun = _("Begun. It stands in the history who chose it.")
         flash(begun if element else _("Done. It stands in the history who said so."), "done")
-    return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
+    return redirect(back, code=303)

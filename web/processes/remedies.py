@@ -240,6 +240,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "outcomes_alike": _FORM,
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
+    "result_shared": _FORM,
     "result_gone": _BY_PLACE,
     "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),

@@ -39,7 +39,7 @@ from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.run_history import RunHistory, run_history
 from web.processes.run_lines import RunLine, run_lines
 from web.processes.told_data import ToldData, told_data, words_in
-from web.repeats import was_done
+from web.repeats import latest_line, was_done
 from web.run_words import (
     JOB_KINDS,
     JOB_STATES,
@@ -218,12 +218,6 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         job_kinds=JOB_KINDS,
         job_states=JOB_STATES,
     )
-
-
-def latest_line(read: Reading, instance_id: str) -> str:
-    """Return the number of the latest line of history: a form that is sent again still names it."""
-    latest = read.history.latest(instance_id, limit=1)
-    return str(latest[0].seq) if latest else ""
 
 
 def _parts(read: Reading, instance_id: str) -> list[tuple[RunLine, str]]:

@@ -26,6 +26,7 @@ from web.panels import Panel, Subject
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.answers import Answers, answers_of
+from web.tasks.beside import without_answers_beside
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
@@ -264,7 +265,7 @@ def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[s
     if form is None:
         return _empty_form()
     proposed = composition().panels.proposed(read, task)
-    known = form.without_decision(composition().panels.variables(read, task))
+    known = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
     return form.open(known, draft.typed if draft else None, chosen=chosen, proposed=proposed)
 
 

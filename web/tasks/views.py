@@ -41,6 +41,7 @@ from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.inbox import Wish, read_inbox
 from web.tasks.kept import UNSENT, told_end
+from web.tasks.optional import OptionalPage, optional_work
 from web.tasks.other_positions import work_elsewhere
 from web.tasks.owed_inputs import counted_with, owed_inputs
 from web.tasks.page import (
@@ -106,12 +107,16 @@ def inbox() -> str:
             holders=lambda tasks: holders_of(read, tasks, reader=current_user),
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
+        optional = OptionalPage()
+        if found.wish.tab in OWN_TABS and not (found.filtered or found.wish.after):
+            optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
         open_id = request.args.get("task", "")
         page = _pane(read, open_id, found.wish) if open_id else None
         return render_template(
             "tasks/inbox.html",
             inbox=counted_with(found, owed),
             owed=owed if found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after) else (),
+            optional=optional,
             tabs=TABS,
             urgency_names=URGENCY_NAMES,
             open_id=open_id if page else "",

@@ -15,6 +15,7 @@ from workflows.arrivals.facts import key_of, notice
 from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
 from workflows.arrivals.nobodys import tell_of_nobodys
+from workflows.arrivals.starters import notices_of_matters
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
 from workflows.notifications import Arrival, Notice, tell
@@ -50,6 +51,7 @@ class Batch:
 
     def __init__(self, uow: UnitOfWork, positions: Positions, events: Sequence[Row[Any]]) -> None:
         self._uow = uow
+        self._all = events
         self._events: Mapping[int, list[Row[Any]]] = defaultdict(list)
         self._why: dict[tuple[int, dt.datetime], tuple[Arrival, str]] = {}
         for event in events:
@@ -78,7 +80,11 @@ class Batch:
                 notices += self._notices(tasks[str(number)], people, events)
         losses = self._losses(positions, notices)  # before what they were told counts as read
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
-        tell(self._uow.session, [*notices, *losses], now=self._uow.now)
+        back = {
+            (one.person_id, str(one.facts["business_key"])) for one in notices if one.facts["how"] == Arrival.RETURNED
+        }
+        of_matters = notices_of_matters(self._uow, self._all, tasks, returned_to=back)
+        tell(self._uow.session, [*notices, *losses, *of_matters], now=self._uow.now)
         unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
         tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
 

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 import engine
 from engine import HandlerContext, Prepared
 from workflows.arrivals.models import ArrivalEvent, Happening
+from workflows.matters import is_matter
 from workflows.notifications.kinds import Loss
 from workflows.notifications.models import ARRIVED, Notification
 
@@ -44,6 +45,8 @@ class ArrivalKeeper:
         """Note one event."""
         if isinstance(event, engine.events.InstanceRepaired):
             _put(session, event, Happening.REPAIRED, event.reason, now)
+        if isinstance(event, engine.events.InstanceEnded) and is_matter(event.process_id, event.business_key):
+            _put(session, event, Happening.ENDED, "", now)
         if not isinstance(event, engine.events.TaskEvent):
             return
         kind, detail = _happening(event)

@@ -39,6 +39,9 @@ class MessageKind(StrEnum):
     `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
     opinion, the `reason` of its answer.
 
+    `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
+    are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.
+
     `taken_back` is about one or several tasks: `task_id`, `name`, `business_key` and `group` are those of the first,
     `count` says how many, `how` what has become of them (`Loss`), `reason` why.
 
@@ -65,6 +68,7 @@ class MessageKind(StrEnum):
     NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
+    OWN_MATTER = "own_matter"  # a matter that this person has started was sent back, or is over
     TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds, or this person in one
     WAY_IN = "way_in"  # somebody else has opened a way into the account of this person
@@ -111,7 +115,7 @@ OF_OFFICE_HOURS: Final = frozenset(
     {
         MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW,
         MessageKind.DUE_MOVED, MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED,
-        MessageKind.TAKEN_BACK,
+        MessageKind.TAKEN_BACK, MessageKind.OWN_MATTER,
     }
 )  # fmt: skip
 """Reminders and events of work: what arises at night or on a day off waits for the next working morning."""

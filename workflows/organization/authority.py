@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
 from workflows.organization.directory import Directory, capacities_of, is_active
-from workflows.organization.doers import first_positions, stands_alone
+from workflows.organization.doers import choosers, first_positions, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
 from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
@@ -133,6 +133,19 @@ class Authority:
         """
         if not may_start(self._directory.groups_of(session, actor, at), process, variables):
             self.check(session, "start", actor, at, None)
+
+    def check_choice(
+        self, session: Session, process: Process, instance: Instance, actor: Actor, at: dt.datetime, *, element_id: str
+    ) -> None:
+        """Check an act in an ad-hoc sub-process (engine.ChoicePolicy): whoever does one of its tasks may.
+
+        Raises:
+            NotAuthorized: The actor may not.
+        """
+        # What names no element is over, which the engine says to whoever has a part in the run.
+        scope = element_id if element_id in process.elements else process.id
+        if choosers(process, scope, instance.variables).isdisjoint(self._directory.groups_of(session, actor, at)):
+            self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
         """Check an act that is about a unit's work but does none of it: to remind of it, to add a remark.

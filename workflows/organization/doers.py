@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind
@@ -14,6 +14,8 @@ if TYPE_CHECKING:
 
 UNIT: Final = "unit"
 OFFICE: Final = "starting_office"
+OWN_WORK: Final = "external."
+"""How the types of work begin that programs of an office do; all others are the product's, and need a plan."""
 _OF_PLANS: Final = {"provincial-plan": UnitKind.PROVINCE, "cluster-plan": UnitKind.CLUSTER}
 PLANNING: Final = frozenset({*_OF_PLANS, "consultation", "national-review", "planning-cycle"})
 """The processes that begin with a cycle, or by each other."""
@@ -42,7 +44,7 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
 
 def stands_alone(process: Process) -> bool:
     """Tell whether people start a process: it is none of planning, its work needs no plan, it has a plain start."""
-    needs_plan = process.id in PLANNING or any(one.work is not None for one in process.elements.values())
+    needs_plan = process.id in PLANNING or any(map(_is_work_on_plans, process.elements.values()))
     return not needs_plan and bool(_starts(process))
 
 
@@ -56,14 +58,48 @@ def first_positions(process: Process, variables: Mapping[str, object]) -> set[st
             continue
         seen.add(element.id)
         if element.user_task is not None:
-            text = _groups(element)
-            found.update(_NAMED.findall(text))
-            found.update(group(role, str(variables.get(value))) for role, value in _AT_VALUE.findall(text))
+            found |= _positions(element, variables)
         elif process.children.get(element.id):
             waiting += _starts(process, element.id)
         else:
             waiting += [process.flows[flow].target for flow in element.outgoing]
     return found
+
+
+def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:
+    """Return the positions that choose the optional work of an ad-hoc sub-process: those that do its tasks."""
+    return {position for task in _tasks_in(process, scope) for position in _positions(task, variables)}
+
+
+def may_have_role(process: Process, scope: str, roles: Collection[str]) -> bool:
+    """Tell by the diagram alone whether one of some roles may do a task of a sub-process."""
+    texts = filter(None, map(_groups, _tasks_in(process, scope)))
+    return any("@" not in text or any(f"{role}@" in text for role in roles) for text in texts)
+
+
+def _tasks_in(process: Process, scope: str) -> Iterator[Element]:
+    waiting = list(process.children.get(scope, ()))
+    while waiting:
+        element = process.elements[waiting.pop()]
+        waiting += process.children.get(element.id, ())
+        if element.user_task is not None:
+            yield element
+
+
+def _positions(task: Element, variables: Mapping[str, object]) -> set[str]:
+    """Return the positions that a task names: written out, at a value of the run, or held by one."""
+    text = _groups(task)
+    held = variables.get(text.strip())
+    return {
+        *_NAMED.findall(text),
+        *(group(role, str(variables.get(value))) for role, value in _AT_VALUE.findall(text)),
+        *(one for one in (held if isinstance(held, list) else [held]) if isinstance(one, str)),
+    }
+
+
+def _is_work_on_plans(element: Element) -> bool:
+    work = element.work
+    return work is not None and not work.type.is_feel and not work.type.text.startswith(OWN_WORK)
 
 
 def _starts(process: Process, scope: str = "") -> list[str]:

@@ -92,17 +92,19 @@ def test_a_worker_that_is_gone_is_missed_a_minute_after_its_lease(memory_driver:
     assert told(driver) == [("mail", "job_failed")]
 
 
-def test_what_was_laid_down_stays_so_and_a_retry_gives_another_minute(memory_driver: Driver) -> None:
+def test_what_was_laid_down_stays_so_and_a_retry_without_a_taker_hides_nothing(memory_driver: Driver) -> None:
     driver = memory_driver
     driver.deploy(MAIL)
     runs = [driver.start("p").id for _ in range(2)]
     driver.pass_time(minutes=1)
 
     driver.engine.resolve_incident(driver.engine.incidents(instance_id=runs[0])[0].id)
-    driver.engine.retry_incident(driver.engine.incidents(instance_id=runs[1])[0].id)
+    again = driver.engine.retry_incident(driver.engine.incidents(instance_id=runs[1])[0].id)
 
-    assert (driver.pass_time(seconds=59), driver.pass_time(seconds=1)) == (0, 1)
-    assert [incident.instance_id for incident in driver.engine.incidents()] == [runs[1]]
+    assert (again.state, driver.engine.incidents()) == ("open", [again])
+    assert (driver.pass_time(minutes=2), driver.engine.incidents()) == (0, [again])
+    assert len(driver.engine.fetch_jobs("send-mail", limit=2)) == 2
+    assert driver.engine.incidents() == []
 
 
 def test_the_minute_does_not_run_in_a_suspended_run_and_the_incident_ends_with_its_step(memory_driver: Driver) -> None:
