@@ -152,7 +152,11 @@ def test_each_of_two_reviewers_gives_their_own_answer_and_both_are_read(product:
 
 def test_work_that_nobody_takes_stays_stuck_after_a_retry_and_is_named(product: Product) -> None:
     run = _start(
-        product, process("mail", "ส่งหนังสือ").start().service_task("send", "external.mail").end(), "mail", "เชิญประชุม", "TH"
+        product,
+        process("mail", "ส่งหนังสือ").start().service_task("send", "external.mail").end(),
+        "mail",
+        "เชิญประชุม",
+        "TH",
     )
     others = [product.engine.start("mail", business_key=key).id for key in ("ลป 0017/9", None)]
     product.clock.advance(dt.timedelta(minutes=1))
