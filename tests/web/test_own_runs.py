@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import json
 import re
 from collections.abc import Iterator
@@ -159,7 +158,7 @@ def test_work_that_nobody_takes_stays_stuck_after_a_retry_and_is_named(product: 
         "TH",
     )
     others = [product.engine.start("mail", business_key=key).id for key in ("ลป 0017/9", None)]
-    product.clock.advance(dt.timedelta(minutes=1))
+    product.clock.advance(minutes=1)
     product.engine.run_due()
     admin, (case,) = _as(product, ADMIN), product.engine.incidents(instance_id=run)
 

@@ -9,11 +9,13 @@ from werkzeug.wrappers import Response
 
 from engine import InstanceNotActive, InstanceNotFound, InvalidArgument, StateConflict, TaskList, UnitOfWork
 from web.access import opens, signed_in
+from web.composition import reading
 from web.effects import Question, transact_with_what_follows
 from web.processes.blueprint import blueprint
 from web.repeats import key_of
 from workflows.effects import own_ended
 from workflows.organization.authority import who_may
+from workflows.organization.doers import choosers
 
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
@@ -23,6 +25,8 @@ def choose(instance_id: str) -> Response:
 
     The form names the line of history that it was made after: it counts once. Tasks that would end are shown first.
     """
+    if who_may("activate").isdisjoint(current_user.actor.groups) and not _has_a_part(instance_id):
+        abort(403)
     ad_hoc, element, seen = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
     key = key_of(instance_id, ad_hoc, element, seen)
     back = url_for("tasks.inbox", tab=TaskList.TAKEABLE.value)
@@ -38,11 +42,20 @@ def choose(instance_id: str) -> Response:
     question = Question(str(_("End this part, and withdraw its open tasks?")), str(_("End this part")), back)
     try:
         transact_with_what_follows(act, further=own_ended, question=question)
-    except InstanceNotFound:
-        abort(403 if who_may("activate").isdisjoint(current_user.actor.groups) else 404)
     except (InstanceNotActive, InvalidArgument, StateConflict):
         flash(_("Nothing was begun: this work can no longer be chosen."), "late")
     else:
         begun = _("Begun. It stands in the history who chose it.")
         flash(begun if element else _("Done. It stands in the history who said so."), "done")
     return redirect(back, code=303)
+
+
+def _has_a_part(instance_id: str) -> bool:
+    """Tell whether a task of a run is for the present position; others do not learn that there is such a run."""
+    with reading() as read:
+        try:
+            run = read.instances.get(instance_id)
+        except InstanceNotFound:
+            return False
+        process = read.deployments.process(run.definition_id)
+    return not choosers(process, process.id, run.variables).isdisjoint(current_user.actor.groups)
