@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Any
 
 from engine import events
-from engine.anchors import Anchor, ChainHead, SignedAnchor
+from engine.audit.anchors import Anchor, ChainHead, SignedAnchor
+from engine.audit.keys import PublicKey, SigningKey
 from engine.bpmn.differences import Change, ChangeKind, differences
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import (
@@ -54,7 +55,7 @@ from engine.errors import (
     TaskNotActive,
     TaskNotFound,
 )
-from engine.migration import (
+from engine.migration.plan import (
     MigrationItem,
     MigrationPlan,
     MigrationVerdict,
@@ -63,7 +64,7 @@ from engine.migration import (
     TimeChoice,
     TimeMove,
 )
-from engine.names import ONE_WORD, THAI_MARKS
+from engine.name_patterns import ONE_WORD, THAI_MARKS
 from engine.ports import (
     SYSTEM,
     Actor,
@@ -91,8 +92,8 @@ from engine.ports import (
     WorkingCalendar,
 )
 from engine.problems import Problem, Rule, Severity
-from engine.repair import RepairAct, RepairPlan, RepairStep, RepairVerdict, Waiting
-from engine.seals import PublicKey, SigningKey
+from engine.repair.plan import RepairAct, RepairPlan, RepairStep, RepairVerdict, Waiting
+from engine.search_text import fold, mended, sought_words
 from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, MigrationState, TaskState
 from engine.store.base import Base, UtcDateTime
 from engine.store.database import open_database
@@ -120,9 +121,10 @@ from engine.views import (
     Task,
     Token,
 )
-from engine.words import fold, mended, sought_words
 
 if TYPE_CHECKING:
+    from engine.audit.anchor_series import AnchorSeries, file_name, read_anchors
+    from engine.audit.chain_rows import verify_chains_of
     from engine.bpmn.layout import in_utf_8, with_layout
     from engine.bpmn.merging import Merged, Touch, merge_diagrams, touched_parts
     from engine.bpmn.steps import DiagramSteps, Step, Way
@@ -142,9 +144,10 @@ if TYPE_CHECKING:
         read_decisions,
         written_decisions,
     )
+    from engine.drafts.proposals import ApprovedDrafts
     from engine.execution.calendar import IsoCalendar
-    from engine.execution.keywords import find_task_by
     from engine.execution.subjects import describe_subjects
+    from engine.execution.task_keywords import find_task_by
     from engine.execution.transaction import attest
     from engine.feel import (
         ADD_WORKING_DAYS,
@@ -156,15 +159,12 @@ if TYPE_CHECKING:
         compile_unary_tests,
     )
     from engine.job_executor import Worker
+    from engine.migration.batches import BatchedMigrations
     from engine.process_engine import ProcessEngine
     from engine.rehearsal import Rehearsal
-    from engine.services.anchor_series import AnchorSeries, file_name, read_anchors
     from engine.services.bundles import Bundle, BundleFile, form_ids
-    from engine.services.chain_rows import verify_chains_of
     from engine.services.history_search import HistoryFilter
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
-    from engine.services.migration_batches import BatchedMigrations
-    from engine.services.proposals import ApprovedDrafts
     from engine.services.search import Named, find_subjects, words_are_indexed
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
@@ -181,9 +181,9 @@ _LATE = {
     "touched_parts": "engine.bpmn.merging",
     "Way": "engine.bpmn.steps",
     "Rehearsal": "engine.rehearsal",
-    "ApprovedDrafts": "engine.services.proposals",
-    "BatchedMigrations": "engine.services.migration_batches",
-    "AnchorSeries": "engine.services.anchor_series",
+    "ApprovedDrafts": "engine.drafts.proposals",
+    "BatchedMigrations": "engine.migration.batches",
+    "AnchorSeries": "engine.audit.anchor_series",
     "GATE_RULES": "engine.validation",
     "GateResult": "engine.validation",
     "Limits": "engine.validation",
@@ -223,21 +223,21 @@ _LATE = {
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
     "attest": "engine.execution.transaction",
-    "find_task_by": "engine.execution.keywords",
+    "find_task_by": "engine.execution.task_keywords",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",
     "Named": "engine.services.search",
     "words_are_indexed": "engine.services.search",
-    "file_name": "engine.services.anchor_series",
+    "file_name": "engine.audit.anchor_series",
     "Bundle": "engine.services.bundles",
     "BundleFile": "engine.services.bundles",
     "form_ids": "engine.services.bundles",
-    "read_anchors": "engine.services.anchor_series",
+    "read_anchors": "engine.audit.anchor_series",
     "in_utf_8": "engine.bpmn.layout",
     "expressions_in": "engine.validation.expressions",
     "is_variable_path": "engine.validation",
     "with_layout": "engine.bpmn.layout",
-    "verify_chains_of": "engine.services.chain_rows",
+    "verify_chains_of": "engine.audit.chain_rows",
 }
 
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, ClassVar
 
 if TYPE_CHECKING:
     from engine.problems import Problem
-    from engine.repair import RepairVerdict
+    from engine.repair.plan import RepairVerdict
 
 
 class EngineError(Exception):

@@ -15,36 +15,36 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine.config import EngineConfig
+from engine.drafts.proposals import Proposals
+from engine.drafts.service import Drafts
 from engine.errors import DatabaseUnavailable, InvalidArgument
 from engine.events import Event
-from engine.execution.models import ModelCache
+from engine.execution.model_cache import ModelCache
 from engine.execution.transaction import Transaction
+from engine.migration.batches import MigrationBatches
+from engine.migration.service import Migrations
 from engine.ports import SYSTEM, Actor, Ports
+from engine.repair.service import Repairs
+from engine.services.ad_hoc_work import OptionalWork
 from engine.services.anchors import Anchors
-from engine.services.commands import Commands
 from engine.services.deployments import Deployments
-from engine.services.drafts import Drafts
 from engine.services.erasure import Erasure
 from engine.services.history import History
+from engine.services.idempotency import Commands
 from engine.services.inbox import Inbox
 from engine.services.incidents import Incidents
+from engine.services.instance_counts import Standings
 from engine.services.instances import Instances
 from engine.services.jobs import Jobs
 from engine.services.messages import Messages
-from engine.services.migration_batches import MigrationBatches
-from engine.services.migrations import Migrations
-from engine.services.optional_work import OptionalWork
 from engine.services.outbox import Outbox
-from engine.services.proposals import Proposals
-from engine.services.reopenings import Reopenings
-from engine.services.repairs import Repairs
-from engine.services.standings import Standings
+from engine.services.task_reopening import Reopenings
 from engine.services.tasks import Tasks
-from engine.services.unserved_work import UnservedWork
+from engine.services.unclaimed_jobs import UnservedWork
 from engine.store.database import begin, is_in_memory
+from engine.store.errors import translate
 from engine.store.forks import MindsForks, follow_forks
 from engine.store.open_connections import OpenConnections
-from engine.store.refusals import translate
 
 S = TypeVar("S")
 _AT_ONCE: Final = nullcontext()

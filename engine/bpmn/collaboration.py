@@ -9,7 +9,7 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn.correlation import KEY
 from engine.bpmn.model import ElementKind
-from engine.bpmn.sheet import Sheet
+from engine.bpmn.parse_context import Sheet
 from engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, bpmn, reference
 
 _PARTICIPANT = bpmn("participant")

@@ -18,7 +18,7 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn.data_items import variable_name
 from engine.bpmn.model import Element, ElementKind, Expression, Mapping_, Message
-from engine.bpmn.sheet import Sheet, expression, text_of
+from engine.bpmn.parse_context import Sheet, expression, text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
 PROPERTY: Final = bpmn("correlationProperty")

@@ -13,8 +13,8 @@ from lxml import etree
 from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Association, Data, LoopData
 from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
+from engine.bpmn.parse_context import Sheet, expression, text_of
 from engine.bpmn.roots import read_data_expression
-from engine.bpmn.sheet import Sheet, expression, text_of
 from engine.bpmn.vocabulary import bpmn, reference
 
 _INPUT, _OUTPUT = bpmn("dataInputAssociation"), bpmn("dataOutputAssociation")

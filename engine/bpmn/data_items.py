@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.bpmn.model import Expression
 from engine.bpmn.vocabulary import FEEL_WORDS
-from engine.names import ONE_WORD
+from engine.name_patterns import ONE_WORD
 
 _WORD = re.compile(ONE_WORD)
 _PLACEHOLDER = "__targetRef_placeholder"  # drawn by modelers where an association has to end somewhere

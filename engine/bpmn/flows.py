@@ -10,9 +10,9 @@ from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
 from engine.bpmn.model import Expression, SequenceFlow
 from engine.bpmn.nodes import Node
+from engine.bpmn.parse_context import Attributes, Sheet
 from engine.bpmn.roots import read_formal_expression
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
-from engine.bpmn.sheet import Attributes, Sheet
 
 
 def settle(processes: Sequence[etree._Element], sheet: Sheet) -> None:

@@ -10,8 +10,8 @@ from lxml import etree
 
 from engine.bpmn.model import ElementKind, Process
 from engine.bpmn.nodes import read_node
+from engine.bpmn.parse_context import Sheet
 from engine.bpmn.roots import Roots
-from engine.bpmn.sheet import Sheet
 from engine.bpmn.vocabulary import bpmn
 
 GLOBAL_TASKS: Final = {

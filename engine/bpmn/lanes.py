@@ -8,7 +8,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
-from engine.bpmn.sheet import Attributes, Sheet
+from engine.bpmn.parse_context import Attributes, Sheet
 
 
 def read_lanes(lane_sets: Iterable[etree._Element], nodes: Mapping[str, object], sheet: Sheet) -> dict[str, str]:

@@ -11,6 +11,7 @@ from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
 from engine.bpmn.data import read_data
 from engine.bpmn.juel import is_juel
+from engine.bpmn.loop_characteristics import read_loop, read_multi_instance
 from engine.bpmn.model import (
     AdHoc,
     CallSettings,
@@ -23,10 +24,9 @@ from engine.bpmn.model import (
     MultiInstance,
     StandardLoop,
 )
-from engine.bpmn.repetition import read_loop, read_multi_instance
+from engine.bpmn.parse_context import Attributes, Sheet, expression
 from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
-from engine.bpmn.sheet import Attributes, Sheet, expression
 from engine.bpmn.vocabulary import namespace
 
 _WITH_MESSAGE = frozenset({ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK})

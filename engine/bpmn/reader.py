@@ -10,7 +10,6 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
-from engine.bpmn.assumptions import assume_conditions, assume_names, ignore_conditions
 from engine.bpmn.collaboration import read_collaboration
 from engine.bpmn.correlation import PROPERTY, SUBSCRIPTION, Correlation
 from engine.bpmn.data import apply_data, objects_of, read_data
@@ -18,17 +17,18 @@ from engine.bpmn.dialects import translate
 from engine.bpmn.flows import Flows, settle
 from engine.bpmn.global_tasks import GLOBAL_TASKS, mark_called, read_global_task
 from engine.bpmn.hardened_xml import parse
+from engine.bpmn.implicit_defaults import assume_conditions, assume_names, ignore_conditions
 from engine.bpmn.lanes import read_lanes
 from engine.bpmn.limits import Limits
 from engine.bpmn.message_flows import carried_messages
+from engine.bpmn.missing_shapes import tell_undrawn
 from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
 from engine.bpmn.nodes import Node, read_node
+from engine.bpmn.parse_context import Attributes, Sheet
 from engine.bpmn.references import check_references
 from engine.bpmn.roots import Roots, read_root
 from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
-from engine.bpmn.sheet import Attributes, Sheet
-from engine.bpmn.undrawn import tell_undrawn
 from engine.bpmn.vocabulary import reference
 
 __all__ = ["Limits", "UnreadableXml", "read"]

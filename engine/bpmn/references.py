@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import NODE_KINDS, bpmn, local, reference
 
 _REFERENCES: Final[Mapping[str, tuple[str, ...]]] = {

@@ -11,8 +11,8 @@ from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Data
 from engine.bpmn.juel import is_juel
 from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
-from engine.bpmn.sheet import Attributes, Sheet, expression, text_of
-from engine.bpmn.unmarked import is_comparison, is_wording, is_worked_out, unmarked_to_feel
+from engine.bpmn.parse_context import Attributes, Sheet, expression, text_of
+from engine.bpmn.unmarked_conditions import is_comparison, is_wording, is_worked_out, unmarked_to_feel
 from engine.bpmn.vocabulary import zeebe
 from engine.bpmn.xpath import xpath_to_feel
 

@@ -18,7 +18,7 @@ from engine.bpmn.model import (
     UserTaskSettings,
     WorkSettings,
 )
-from engine.bpmn.sheet import Attributes, Sheet
+from engine.bpmn.parse_context import Attributes, Sheet
 from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, SAANPHAEN, local, namespace, saanphaen, zeebe
 
 _WORKING = frozenset(

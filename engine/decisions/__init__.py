@@ -7,13 +7,13 @@
 something is null that should not be: a hit policy that does not hold, a value of another type or not allowed.
 """
 
+from engine.decisions.display import WrittenDecision, WrittenTable, written_decisions
 from engine.decisions.evaluation import Outcome, decide
 from engine.decisions.grid import DecisionGrids, Grid, GridColumn, GridRule, new_decision
 from engine.decisions.model import Decision, DecisionFile, Service
 from engine.decisions.reader import NO_DECISIONS, DecisionFiles, needed_with, read_decisions
 from engine.decisions.rules import DECISION_RULES, UNREADABLE_TEXTS
 from engine.decisions.trace import Failure, MatchedRule, TableRecord, shown
-from engine.decisions.written import WrittenDecision, WrittenTable, written_decisions
 
 __all__ = [
     "DECISION_RULES",

@@ -10,7 +10,7 @@ from lxml import etree
 from engine.decisions import rules
 from engine.decisions.hit_policies import LISTING
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.sheet import Sheet, identified
+from engine.decisions.parse_context import Sheet, identified
 from engine.decisions.tables import read_table
 from engine.decisions.trace import DecisionRun, shown
 from engine.decisions.vocabulary import BOXED, SILENT, child, children, local, text_of

@@ -14,8 +14,8 @@ from lxml import etree
 
 from engine.bpmn.hardened_xml import parse_any
 from engine.bpmn.limits import Limits
-from engine.bpmn.placing import put, take
 from engine.bpmn.rules import UnreadableXml
+from engine.bpmn.xml_editing import put, take
 from engine.decisions import rules
 from engine.decisions.reader import DEPTH
 from engine.decisions.vocabulary import DECISION, DRG, VERSIONS, child, children, local, namespace, text_of

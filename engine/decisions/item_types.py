@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.decisions import rules
 from engine.decisions.model import ANY, Holds, ItemType
-from engine.decisions.sheet import Sheet
+from engine.decisions.parse_context import Sheet
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure, Run, Scope

@@ -12,7 +12,7 @@ from engine.decisions import rules
 from engine.decisions.boxed import Boxed, named_within
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
-from engine.decisions.sheet import Sheet
+from engine.decisions.parse_context import Sheet
 from engine.decisions.vocabulary import (
     BOXED,
     DECISION,

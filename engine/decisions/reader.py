@@ -15,7 +15,7 @@ from engine.decisions import rules
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.linking import Linker
 from engine.decisions.model import DecisionFile
-from engine.decisions.sheet import Sheet
+from engine.decisions.parse_context import Sheet
 from engine.decisions.vocabulary import DRG, SILENT, VERSIONS, children, is_feel, local, namespace
 from engine.problems import Problem
 

@@ -14,7 +14,7 @@ from engine.decisions import rules
 from engine.decisions.hit_policies import AGGREGATIONS, LISTING, ORDERED, HitPolicy, Policy, Rank, rank_by
 from engine.decisions.item_types import allowed
 from engine.decisions.model import Holds
-from engine.decisions.sheet import identified
+from engine.decisions.parse_context import identified
 from engine.decisions.trace import DecisionRun, MatchedRule, TableRecord, shown
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree

@@ -11,8 +11,8 @@ from engine import codec
 from engine.decisions import Failure, Outcome, TableRecord, decide, shown
 from engine.execution.decision_cache import Hashes
 from engine.execution.decision_rows import TooManyRows, in_rows
-from engine.execution.lent import lent_functions
 from engine.execution.transaction import Transaction
+from engine.execution.working_days import lent_functions
 from engine.feel import FeelError, as_json
 from engine.interpreter.contract import DecisionCall, StepFailed
 from engine.store import BundleFileRow, DecisionRow

@@ -16,7 +16,7 @@ from engine.errors import InvalidVariables
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
 from engine.ports import BpmnError, HandlerContext
-from engine.store.refusals import what_is_missing
+from engine.store.errors import what_is_missing
 
 log = logging.getLogger(__name__)
 

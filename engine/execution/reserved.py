@@ -5,17 +5,17 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from engine.bpmn import correspondence
+from engine.bpmn.bypassed_steps import Ways
 from engine.bpmn.model import ElementKind, Process
-from engine.bpmn.passing import Ways
 from engine.errors import DecidedByOthers
 from engine.execution import stepper
-from engine.execution.migration_rows import entered
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
-from engine.migration import MigrationPlan, Obstacle, ObstacleCode
+from engine.migration import mapping
+from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
+from engine.migration.rows import entered
 from engine.ports import Reserved
-from engine.repair import RepairAct, RepairStep
+from engine.repair.plan import RepairAct, RepairStep
 from engine.views import Token
 
 _LEFT_OUT: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
@@ -81,7 +81,7 @@ def led_past(
         Ways(new),
         {plan.elements.get(one, one) for one in entered(tx, run_id)},
     )
-    proposed = correspondence.propose(old, new)
+    proposed = mapping.propose(old, new)
     for before, after in chosen:
         here = proposed.get(before)
         if here == after:

@@ -10,10 +10,10 @@ from typing import Any, Final
 from sqlalchemy import ScalarSelect, Select, bindparam, insert, select, update
 
 from engine import codec
+from engine.audit.trail import GENESIS, Line, digest
 from engine.errors import ConcurrentUpdate, InstanceNotActive, InstanceNotFound
-from engine.execution.models import Deployed
+from engine.execution.model_cache import Deployed
 from engine.execution.rows import Columns
-from engine.execution.trail import GENESIS, Line, digest
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM, Actor
 from engine.states import InstanceState

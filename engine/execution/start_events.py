@@ -12,9 +12,9 @@ from sqlalchemy import bindparam, delete, insert, select, update
 from engine.bpmn.model import Element, EventDefinition, EventKind, Expression, Process
 from engine.bpmn.starts import awaited_by, entries
 from engine.execution.jobs import insert_jobs, job_values
-from engine.execution.lent import lent_functions
 from engine.execution.rows import Columns
 from engine.execution.transaction import Transaction
+from engine.execution.working_days import lent_functions
 from engine.feel import FeelError, compile_expression
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.timers import Cycle, UnreadableTimer, resolve

@@ -17,12 +17,12 @@ from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
 from engine.execution.decisions import DecisionCalls
+from engine.execution.effects import Sync
 from engine.execution.handlers import HandlerCalls
 from engine.execution.jobs import continue_later, continue_parked, settle_continuation, settle_parked
-from engine.execution.lent import lent_functions
 from engine.execution.run import Run
-from engine.execution.sync import Sync
 from engine.execution.transaction import Transaction
+from engine.execution.working_days import lent_functions
 from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
 from engine.interpreter.process import LoadedProcess
 from engine.store import InstanceRow, StatePartRow, TaskRow

@@ -10,9 +10,9 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
 from engine.execution.transaction import Transaction
+from engine.search_text import fold
 from engine.store import SubjectRow
 from engine.store.prepared import Prepared
-from engine.words import fold
 
 _NEW: Final[dict[str, Any]] = {"key": bindparam("new_key"), "words": bindparam("new_words")}
 _NOTE: Final = {

@@ -25,7 +25,7 @@ from engine.store.prepared import Prepared
 if TYPE_CHECKING:
     from sqlalchemy import Connection
 
-    from engine.execution.models import ModelCache
+    from engine.execution.model_cache import ModelCache
     from engine.execution.run import Run
 
 _PUT: Final = Prepared(insert(OutboxRow))

@@ -23,8 +23,8 @@ from engine.feel.builtins.working_days import ADD as ADD_WORKING_DAYS
 from engine.feel.builtins.working_days import BETWEEN as WORKING_DAYS_BETWEEN
 from engine.feel.errors import AssertionFailed, FeelError, FeelSyntaxError, LimitReached
 from engine.feel.expression import CompiledExpression, compile_expression, compile_unary_tests
+from engine.feel.json_values import as_json
 from engine.feel.values import Function, Range, YearsMonthsDuration
-from engine.feel.written import as_json
 
 FEEL_FUNCTIONS: Final[Mapping[str, tuple[str, ...]]] = {
     "is defined": ("value",),  # which the compiler does itself

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from typing import Any, Final
 
 from engine.feel.environment import Run
-from engine.feel.far import FarMoment
+from engine.feel.far_dates import FarMoment
 from engine.feel.moments import offset_of
 from engine.feel.numeric import to_decimal
 from engine.feel.values import Kind, Range, Value, kind_of

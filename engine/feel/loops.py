@@ -9,7 +9,7 @@ from typing_extensions import override
 
 from engine.feel import tree
 from engine.feel.environment import Closure, Run, Scope
-from engine.feel.far import day_at
+from engine.feel.far_dates import day_at
 from engine.feel.numeric import is_number, whole
 from engine.feel.static_types import is_truth
 from engine.feel.temporal import PROPERTIES

@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-from engine.feel import far
+from engine.feel import far_dates
 from engine.feel.values import YearsMonthsDuration
 
 Temporal = dt.date | dt.time | dt.timedelta | YearsMonthsDuration  # a datetime is a date in Python
@@ -48,7 +48,7 @@ def read_date(text: str) -> dt.date | None:
 def make_date(year: int, month: int, day: int) -> dt.date | None:
     """Return a date, or None where the calendar has none."""
     try:
-        found: dt.date = far.day_of(year, month, day)
+        found: dt.date = far_dates.day_of(year, month, day)
     except (ValueError, OverflowError):
         return None
     return found
@@ -87,17 +87,17 @@ def read_date_time(text: str) -> dt.datetime | None:
     date, time = read_date(day), read_time(clock) if separator else None
     if date is None or time is None:
         return None
-    found: dt.datetime = far.moment_of(date, time)
+    found: dt.datetime = far_dates.moment_of(date, time)
     if clock.startswith("24"):
-        found = far.later(found, dt.timedelta(days=1))
+        found = far_dates.later(found, dt.timedelta(days=1))
     return found
 
 
 def _in_zone(moment: Any, zone: dt.tzinfo) -> Any:
     if moment.tzinfo is None:
-        return far.moment_of(moment.date(), moment.timetz().replace(tzinfo=zone))
+        return far_dates.moment_of(moment.date(), moment.timetz().replace(tzinfo=zone))
     try:
-        return moment if isinstance(moment, far.FarMoment) else moment.astimezone(zone)
+        return moment if isinstance(moment, far_dates.FarMoment) else moment.astimezone(zone)
     except OverflowError:  # the first or last day of the calendar, and in that zone the one beyond
         return moment
 
@@ -153,14 +153,14 @@ def show(value: Temporal) -> str:
     """Write a date, time or duration as FEEL reads it."""
     if isinstance(value, dt.datetime) and value.fold and value.utcoffset() != value.replace(fold=0).utcoffset():
         return show_with_offset(value)  # the hour that comes twice when summer time ends: a zone alone means the first
-    if isinstance(value, dt.datetime | far.FarMoment):
+    if isinstance(value, dt.datetime | far_dates.FarMoment):
         return f"{value.date().isoformat()}T{show(value.timetz())}"
     if isinstance(value, dt.time):
         fraction = f".{value.microsecond:06}".rstrip("0") if value.microsecond else ""
         return f"{value.replace(microsecond=0, tzinfo=None).isoformat()}{fraction}{_zone_shown(value)}"
     if isinstance(value, dt.timedelta):
         return _days_shown(value)
-    return value.isoformat() if isinstance(value, dt.date | far.FarDate) else str(value)
+    return value.isoformat() if isinstance(value, dt.date | far_dates.FarDate) else str(value)
 
 
 def show_with_offset(value: Any) -> str:

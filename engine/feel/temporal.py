@@ -9,7 +9,7 @@ from decimal import Decimal
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
-from engine.feel import far
+from engine.feel import far_dates
 from engine.feel.moments import offset_of
 from engine.feel.numeric import CONTEXT, is_number, to_decimal, whole
 from engine.feel.values import Kind, Value, YearsMonthsDuration, kind_of
@@ -95,7 +95,7 @@ def months_between(start: dt.date, end: dt.date) -> YearsMonthsDuration:
 
 def as_date_time(value: dt.date) -> Any:
     """Return a date as its beginning in UTC (DMN 1.5, 10.3.2.9.4), and a date and time as it is."""
-    return value if kind_of(value) is Kind.DATE_TIME else far.moment_of(value, dt.time(tzinfo=dt.UTC))
+    return value if kind_of(value) is Kind.DATE_TIME else far_dates.moment_of(value, dt.time(tzinfo=dt.UTC))
 
 
 def _day(value: dt.date) -> tuple[int, int, int]:
@@ -105,8 +105,8 @@ def _day(value: dt.date) -> tuple[int, int, int]:
 def _between(a: Any, b: Any) -> Value:
     if (a.tzinfo is None) is not (b.tzinfo is None):
         return None
-    if isinstance(a, far.FarMoment) or isinstance(b, far.FarMoment):
-        return dt.timedelta(microseconds=far.micros_of(a) - far.micros_of(b))
+    if isinstance(a, far_dates.FarMoment) or isinstance(b, far_dates.FarMoment):
+        return dt.timedelta(microseconds=far_dates.micros_of(a) - far_dates.micros_of(b))
     if a.tzinfo is None:
         return a - b
     return a.replace(tzinfo=None) - b.replace(tzinfo=None) - ((a.utcoffset() or _ZERO) - (b.utcoffset() or _ZERO))
@@ -116,7 +116,7 @@ def _plus_days(a: Value, b: dt.timedelta, kind: Kind) -> Value:
     if kind is Kind.DAYS:
         return a + b
     if kind is Kind.DATE:
-        return far.later(far.moment_of(a, dt.time()), b).date()
+        return far_dates.later(far_dates.moment_of(a, dt.time()), b).date()
     if kind is Kind.DATE_TIME:
         return _later(a, b)
     if kind is Kind.TIME:
@@ -126,14 +126,14 @@ def _plus_days(a: Value, b: dt.timedelta, kind: Kind) -> Value:
 
 def _later(moment: Any, length: dt.timedelta) -> Value:
     """A day is 24 hours, so that in a zone with summer time the clock may show another hour."""
-    if isinstance(moment, far.FarMoment):
-        return far.later(moment, length)
+    if isinstance(moment, far_dates.FarMoment):
+        return far_dates.later(moment, length)
     try:
         if isinstance(moment.tzinfo, ZoneInfo):
             return (moment.astimezone(dt.UTC) + length).astimezone(moment.tzinfo)
         return moment + length
     except OverflowError:
-        return far.later(moment, length)
+        return far_dates.later(moment, length)
 
 
 def _plus_months(a: Value, b: YearsMonthsDuration, kind: Kind) -> Value:
@@ -143,8 +143,8 @@ def _plus_months(a: Value, b: YearsMonthsDuration, kind: Kind) -> Value:
         return None
     year, month = divmod(a.year * 12 + a.month - 1 + b.months, 12)
     last = calendar.monthrange(2_000 + year % 400, month + 1)[1]
-    day = far.day_of(year, month + 1, min(a.day, last))
-    return day if kind is Kind.DATE else far.moment_of(day, a.timetz())
+    day = far_dates.day_of(year, month + 1, min(a.day, last))
+    return day if kind is Kind.DATE else far_dates.moment_of(day, a.timetz())
 
 
 def _months(value: Decimal) -> YearsMonthsDuration | None:
@@ -191,7 +191,7 @@ def _value(value: Any) -> Value:
         micros = value // _MICRO
     else:
         moment = dt.datetime.combine(_EPOCH, value) if kind is Kind.TIME else as_date_time(value)
-        micros = far.micros_of(moment) - far.micros_of(_EPOCH)
+        micros = far_dates.micros_of(moment) - far_dates.micros_of(_EPOCH)
     return micros // _SECOND if micros % _SECOND == 0 else CONTEXT.divide(Decimal(micros), Decimal(_SECOND))
 
 

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any, Final
 
 from typing_extensions import override
 
-from engine.feel.far import FarDate, FarMoment
+from engine.feel.far_dates import FarDate, FarMoment
 
 if TYPE_CHECKING:
     from engine.feel.types import FeelType

@@ -10,7 +10,7 @@ from engine.bpmn.model import Expression
 from engine.feel import FeelError, compile_expression
 from engine.interpreter.contract import StepContext, StepFailed
 from engine.interpreter.scopes import Scope
-from engine.words import storable
+from engine.search_text import storable
 
 FAILED = "expression_error"
 _LARGEST: Final = 2**31 - 1  # of a setting: what a column of the database holds

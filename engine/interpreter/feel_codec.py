@@ -6,7 +6,7 @@ from typing import Any
 
 from engine.codec import from_json, register, to_json
 from engine.feel import Range, YearsMonthsDuration
-from engine.feel.far import FarDate, FarMoment
+from engine.feel.far_dates import FarDate, FarMoment
 from engine.feel.moments import read_date, read_date_time, show
 
 

@@ -16,13 +16,13 @@ from engine.bpmn.reader import Limits
 from engine.clock import SystemClock
 from engine.config import EngineConfig
 from engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
-from engine.execution.models import ModelCache
+from engine.execution.model_cache import ModelCache
 from engine.ports import SYSTEM, Actor, Clock, Ports
 from engine.process_engine.duties import Duties, Moments
 from engine.process_engine.verbs import Verbs, as_actor
 from engine.services.job_failures import Failure
 from engine.services.jobs import Outcome
-from engine.services.unserved_work import WatchOverWork
+from engine.services.unclaimed_jobs import WatchOverWork
 from engine.store import schema
 from engine.store.database import open_database
 from engine.unit_of_work import Database, UnitOfWork, open_unit
@@ -139,7 +139,7 @@ class ProcessEngine(Verbs):
         Raises:
             ExpressionError: It cannot be read or evaluated.
         """
-        from engine.execution.lent import lent_functions
+        from engine.execution.working_days import lent_functions
         from engine.feel import FeelError, compile_expression
 
         with ExitStack() as opened:

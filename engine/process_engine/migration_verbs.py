@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.migration import MigrationPlan, MigrationVerdict
+from engine.migration.plan import MigrationPlan, MigrationVerdict
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
 from engine.views import Instance

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager
 from engine.errors import RepairRefused
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
-from engine.repair import RepairPlan, RepairVerdict
+from engine.repair.plan import RepairPlan, RepairVerdict
 from engine.unit_of_work import UnitOfWork
 
 

@@ -8,14 +8,14 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import BinaryIO, Final
 
-from engine.anchors import SignedAnchor
+from engine.audit.anchor_series import AnchorSeries
+from engine.audit.anchors import SignedAnchor
+from engine.audit.keys import SigningKey
+from engine.audit.verification import Progress
 from engine.errors import InvalidArgument
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.migration_verbs import MigrationVerbs
 from engine.process_engine.repair_verbs import RepairVerbs
-from engine.seals import SigningKey
-from engine.services.anchor_series import AnchorSeries
-from engine.services.chains import Progress
 from engine.services.task_lists import TaskFilter
 from engine.states import IncidentState, InstanceState, TaskState
 from engine.views import (

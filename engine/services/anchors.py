@@ -6,10 +6,10 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, func, insert, select, text, true, update
 
-from engine.anchors import FIRST_FOLLOWS, Anchor, ChainHead, SignedAnchor
+from engine.audit.anchors import FIRST_FOLLOWS, Anchor, ChainHead, SignedAnchor
+from engine.audit.keys import SigningKey
 from engine.execution.transaction import Transaction
-from engine.seals import SigningKey
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
 from engine.store import AnchorRow, InstanceRow
 from engine.store.process_instance import UNANCHORED
 

@@ -16,16 +16,17 @@ from engine.bpmn.model import Definitions, Process
 from engine.bpmn.reader import read
 from engine.errors import DeploymentRejected, NotFound, ProcessNotFound
 from engine.events import DefinitionDeployed
-from engine.execution.models import definition_view
+from engine.execution.model_cache import definition_view
 from engine.execution.start_events import replace_start_events
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
+from engine.search_text import fold
 from engine.services.authority import check
 from engine.services.bundles import Bundle, BundleFile, Files, bundle_of
-from engine.services.change_findings import of_change
 from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
+from engine.services.version_rules import of_change
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
 from engine.validation import (
@@ -39,7 +40,6 @@ from engine.validation import (
     validate,
 )
 from engine.views import Deployment, ProcessDefinition
-from engine.words import fold
 
 _D: Final = DefinitionRow.__table__.c
 _B: Final = BundleFileRow.__table__.c

@@ -15,11 +15,11 @@ from typing import Any, Final
 import orjson
 from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, select, update
 
+from engine.audit.trail import GENESIS, Line, digest
+from engine.audit.verification import ERASED
 from engine.execution.run import lock_run
-from engine.execution.trail import GENESIS, Line, digest
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
-from engine.services.chains import ERASED
 from engine.store import Base, HistoryRow
 
 _H: Final = HistoryRow.__table__.c

@@ -8,16 +8,16 @@ from typing import BinaryIO, Final
 from sqlalchemy import Subquery, bindparam, func, select
 
 from engine import codec
+from engine.audit.chain_rows import verify_chains_of, write_history
+from engine.audit.trail import GENESIS
+from engine.audit.verification import Marks, Progress
 from engine.errors import InstanceNotFound
 from engine.execution.rows import AnyRow
 from engine.execution.run import lock_run
-from engine.execution.trail import GENESIS
 from engine.execution.transaction import Transaction
-from engine.services.chain_rows import verify_chains_of, write_history
-from engine.services.chains import Marks, Progress
 from engine.services.history_search import HistoryFilter, lines_wanted
 from engine.services.ids import number
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
 from engine.store import HistoryRow, InstanceRow
 from engine.views import AuditFinding, AuditReport, HistoryEntry
 

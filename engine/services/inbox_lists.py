@@ -32,8 +32,8 @@ from sqlalchemy import (
     union_all,
 )
 
+from engine.services.index_hints import among, as_it_comes, asked_for_each, beginning_at
 from engine.services.search import Sought
-from engine.services.walking import among, as_it_comes, asked_for_each, beginning_at
 from engine.store import DefinitionRow, TaskCandidateRow, TaskRow, UtcDateTime
 from engine.store.prepared import Prepared
 from engine.store.task import DONE, NEVER, NOBODY, OPEN

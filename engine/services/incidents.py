@@ -14,8 +14,8 @@ from engine.execution.run import Run, lock_run
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.services.ids import number
-from engine.services.pages import bounded
-from engine.services.unserved_work import NO_WORKER
+from engine.services.pagination import bounded
+from engine.services.unclaimed_jobs import NO_WORKER
 from engine.states import IncidentState, JobKind, JobState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow, JobRow
 from engine.store.job import OPEN as OPEN_JOB

@@ -11,8 +11,8 @@ from sqlalchemy import bindparam, func, select
 from engine import events
 from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict
 from engine.execution import stepper
-from engine.execution.closing import close_run
-from engine.execution.facts import run_facts
+from engine.execution.close_waits import close_run
+from engine.execution.event_fields import run_facts
 from engine.execution.jobs import hold_jobs
 from engine.execution.reserved import expect_free
 from engine.execution.rows import instance_view
@@ -21,9 +21,9 @@ from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.transaction import Transaction
 from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
-from engine.services.commands import Commands
+from engine.services.idempotency import Commands
 from engine.services.ids import number
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
 from engine.services.starting import find_version, plain_start, start_run
 from engine.states import INSTANCE_TRANSITIONS, InstanceState
 from engine.store import DefinitionRow, IncidentRow, InstanceRow

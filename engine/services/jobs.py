@@ -22,8 +22,8 @@ from engine.services.checked_variables import checked_variables
 from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
 from engine.services.job_kinds import run_alone, run_in_instance
-from engine.services.pages import bounded
-from engine.services.unserved_work import UnservedWork
+from engine.services.pagination import bounded
+from engine.services.unclaimed_jobs import UnservedWork
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import JobRow
 from engine.store.job import DUE, EXTERNAL, OPEN, TROUBLED

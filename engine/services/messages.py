@@ -12,19 +12,19 @@ from engine.bpmn.model import EventKind
 from engine.errors import DecidedByOthers, InvalidArgument
 from engine.events import SignalBroadcast
 from engine.execution import correlation
-from engine.execution.conditions import starts_that_hold
+from engine.execution.conditional_starts import starts_that_hold
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM
+from engine.search_text import storable
 from engine.services.authority import check
 from engine.services.checked_variables import checked_variables
-from engine.services.commands import Commands
-from engine.services.gathering import Arrival, gather, part_of
-from engine.services.pages import bounded
+from engine.services.idempotency import Commands
+from engine.services.pagination import bounded
+from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import start_run
 from engine.store import SubscriptionRow
 from engine.views import Awaited, Message
-from engine.words import storable
 
 _S: Final = SubscriptionRow.__table__.c
 _AWAITED: Final = (

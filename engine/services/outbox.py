@@ -11,7 +11,7 @@ from sqlalchemy import bindparam, delete, insert, select, update
 
 from engine import codec
 from engine.execution.transaction import Transaction
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
 from engine.store import CommandRow, MessageRow, OutboxRow
 from engine.store.message import BUFFERED
 

@@ -35,12 +35,12 @@ from sqlalchemy import (
     union_all,
 )
 
-from engine.services.walking import among, asked_for_each, beginning_at
+from engine.search_text import ESCAPE, pattern, phrase, sought_words
+from engine.services.index_hints import among, asked_for_each, beginning_at
 from engine.store import SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.prepared import Prepared, first_rows
 from engine.store.subject import SHORTEST_PART, WORDS_INDEX, WORDS_TABLE
 from engine.store.task import TAKEN
-from engine.words import ESCAPE, pattern, phrase, sought_words
 
 _S: Final = SubjectRow.__table__.c
 _N: Final = TaskNameRow.__table__.c

@@ -11,12 +11,12 @@ from engine.bpmn.model import ElementKind
 from engine.errors import InvalidArgument, ProcessNotFound
 from engine.events import InstanceStarted
 from engine.execution import stepper
-from engine.execution.facts import run_facts
+from engine.execution.event_fields import run_facts
 from engine.execution.run import Run, insert_run
 from engine.execution.subjects import note_subject
 from engine.execution.transaction import Transaction
+from engine.search_text import storable
 from engine.store import DefinitionRow
-from engine.words import storable
 
 _D: Final = DefinitionRow.__table__.c
 _LATEST: Final = select(_D.id).where(_D.key == bindparam("process")).order_by(_D.version.desc()).limit(1)

@@ -15,7 +15,7 @@ from engine.execution.stepper import visible_variables
 from engine.execution.transaction import Transaction
 from engine.ports import Actor
 from engine.services.ids import number
-from engine.services.pages import bounded
+from engine.services.pagination import bounded
 from engine.states import TaskState
 from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from engine.store.prepared import Prepared

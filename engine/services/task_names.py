@@ -9,12 +9,12 @@ from sqlalchemy import update
 
 from engine.errors import NotAuthorized
 from engine.events import TaskRenamed
-from engine.execution.facts import run_facts, task_facts
+from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.run import Run
 from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM
+from engine.search_text import own_words
 from engine.store import TaskRow
-from engine.words import own_words
 
 
 def name_anew(tx: Transaction, run: Run, row: Mapping[str, Any], variables: Mapping[str, object]) -> dict[str, Any]:

@@ -29,7 +29,7 @@ from engine.events import (
 )
 from engine.execution import stepper
 from engine.execution.candidates import drop_candidates, move_candidates
-from engine.execution.facts import run_facts, task_facts
+from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.rows import read_names, task_view, write_names
 from engine.execution.run import Run, RunOf
 from engine.execution.stepper import StepFailed
@@ -38,8 +38,8 @@ from engine.execution.transaction import Transaction
 from engine.ports import SYSTEM, Actor, FinishedTask
 from engine.services.authority import ask_ahead, check_task
 from engine.services.checked_variables import checked_variables
-from engine.services.commands import Commands
-from engine.services.due_moves import DueMove, lock_tasks, move_due
+from engine.services.due_dates import DueMove, lock_tasks, move_due
+from engine.services.idempotency import Commands
 from engine.services.ids import number
 from engine.services.task_lists import WORK, TaskLists
 from engine.services.task_names import name_anew

@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sqlalchemy.engine.interfaces import DBAPIConnection
     from sqlalchemy.pool import ConnectionPoolEntry, PoolProxiedConnection
 
-    from engine.store.turns import Turns
+    from engine.store.write_queue import Turns
 
 _COURTESY: Final = 1.0  # seconds for which writers wait for each other before they wait for SQLite
 _IDLE: Final = 1.0  # seconds after which a connection is asked whether it is still there
@@ -198,7 +198,7 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
 def _turns_at(url: URL, *, patience: float) -> Turns | None:
     if is_in_memory(url) or sys.platform == "win32":
         return None
-    from engine.store.turns import Turns  # what it asks of the system is not there on all of them
+    from engine.store.write_queue import Turns  # what it asks of the system is not there on all of them
 
     with suppress(OSError):  # of a folder that is not there SQLite says so itself
         return Turns(str(url.database), patience=patience)
@@ -206,8 +206,8 @@ def _turns_at(url: URL, *, patience: float) -> Turns | None:
 
 
 def _open_postgresql(url: URL, pool_size: int, patience: float | None) -> Engine:
+    from engine.store.outages import ServerSilent, Silence
     from engine.store.postgresql import DRIVER
-    from engine.store.silence import ServerSilent, Silence
 
     url, options = read_pooling(url, patience=patience)
     engine = create_engine(

@@ -17,8 +17,8 @@ from sqlalchemy.dialects import registry
 from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
 
-from engine.store.journeys import Answer, Journeys, Statement
-from engine.store.silence import ServerSilent
+from engine.store.outages import ServerSilent
+from engine.store.pipeline import Answer, Journeys, Statement
 
 if TYPE_CHECKING:
     from sqlalchemy import Dialect

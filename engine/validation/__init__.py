@@ -10,7 +10,7 @@ from engine.validation.catalogue.structure import EVENT_WITHOUT_OUTGOING, WAY_ST
 from engine.validation.checked_file import executable_processes
 from engine.validation.expressions import is_variable_path
 from engine.validation.gate import GateResult, forms_inside, is_decision, is_resource, validate
-from engine.validation.several import validate_each
+from engine.validation.unrelated_files import validate_each
 
 OPEN_WAYS = frozenset({WAY_STOPS.code, EVENT_WITHOUT_OUTGOING.code})
 """What the standard allows and a file may hold, but nobody approves: a way that stops without an end."""

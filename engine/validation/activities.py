@@ -8,8 +8,8 @@ from engine.bpmn.model import Element, ElementKind, EventKind, Process
 from engine.bpmn.vocabulary import EVENTS
 from engine.validation.catalogue import settings as c
 from engine.validation.catalogue.refused import MISPLACED_SETTING
+from engine.validation.loops import check_repetition
 from engine.validation.numbers import is_whole_number
-from engine.validation.repetitions import check_repetition
 from engine.validation.report import Report
 
 _BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})

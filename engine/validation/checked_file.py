@@ -31,7 +31,7 @@ from engine.validation.links import check_links
 from engine.validation.reachability import check_reachability
 from engine.validation.report import Report
 from engine.validation.structure import check_structure
-from engine.validation.unread import check_unread
+from engine.validation.unknown_elements import check_unread
 from engine.validation.whitelist import check_whitelist
 
 _CAUSES: Final = {

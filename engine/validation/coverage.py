@@ -9,8 +9,8 @@ from engine.bpmn.model import Element, Mapping_, Process
 from engine.bpmn.vocabulary import WITH_DEFAULT
 from engine.feel import FeelSyntaxError, compile_expression
 from engine.feel.tree import Context, Literal, Name, Node
-from engine.validation.cases import Choices, missed_case
 from engine.validation.catalogue import structure as c
+from engine.validation.condition_cases import Choices, missed_case
 from engine.validation.report import Report
 
 Forms = Mapping[str, Mapping[str, Any]]

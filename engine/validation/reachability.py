@@ -8,8 +8,8 @@ from collections.abc import Iterator
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.bpmn.starts import begins_alone
-from engine.validation.alternatives import Alternatives
 from engine.validation.catalogue import structure as c
+from engine.validation.dominators import Alternatives
 from engine.validation.report import Report
 
 

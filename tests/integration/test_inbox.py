@@ -11,10 +11,10 @@ import pytest
 from sqlalchemy import Connection, insert, select
 
 from engine import InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
+from engine.search_text import fold
 from engine.services.inbox import Inbox, InboxFilter, TaskList, Withheld
 from engine.store import DefinitionRow, DeploymentRow, InstanceRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.task import ANYBODY, NEVER, NOBODY
-from engine.words import fold
 
 NOW = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)
 HOUR = dt.timedelta(hours=1)

@@ -17,7 +17,7 @@ OUR_CONSTANTS = "statements are put together from names and numbers that stand i
 # (file or folder, danger): why it is none there.
 ALLOWED = {
     ("engine/execution/retry.py", "guessable numbers"): "SystemRandom: jitter of pauses, no secret",
-    ("engine/services/chain_rows.py", "SQL from strings"): OUR_CONSTANTS,
+    ("engine/audit/chain_rows.py", "SQL from strings"): OUR_CONSTANTS,
     ("engine/store/database.py", "SQL from strings"): "pragmas with a number from the settings",
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",

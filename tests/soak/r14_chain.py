@@ -12,7 +12,7 @@ from typing import Any
 from sqlalchemy import Connection, select, text, update
 
 from engine import AnchorSeries, ProcessEngine, SigningKey
-from engine.execution.trail import GENESIS, Line, digest
+from engine.audit.trail import GENESIS, Line, digest
 from engine.store import HistoryRow, InstanceRow
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place

@@ -14,7 +14,7 @@ from typing_extensions import override
 from werkzeug.routing import Rule
 
 from engine.bpmn.model import Process
-from engine.execution import models
+from engine.execution import model_cache
 from engine.interpreter.process import ProcessModel
 from engine.validation import gate
 
@@ -63,7 +63,7 @@ class _Statements:
 
 _statements = _Statements()
 _models: dict[int, tuple[Process, ProcessModel]] = {}
-_build = models.build
+_build = model_cache.build
 
 
 def _known_model(process: Process) -> ProcessModel:
@@ -77,7 +77,7 @@ def share_what_is_compiled() -> None:
     """Let every application and engine that is made from now on share it."""
     Engine._compiled_cache = property(lambda _engine: _statements, lambda _engine, _own: None)  # type: ignore[assignment]
     gate.check_file = lru_cache(maxsize=100)(gate.check_file)
-    models.read = lru_cache(maxsize=500)(models.read)
-    models.build = _known_model
+    model_cache.read = lru_cache(maxsize=500)(model_cache.read)
+    model_cache.build = _known_model
     Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": _Memory()}
     Rule._compile_builder = _known_builder  # type: ignore[method-assign]

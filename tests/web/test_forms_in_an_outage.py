@@ -13,8 +13,8 @@ from sqlalchemy.exc import OperationalError
 from werkzeug.datastructures import MultiDict
 
 from engine import DatabaseUnavailable
+from engine.store.outages import ServerSilent
 from engine.store.postgresql import PostgresDialect
-from engine.store.silence import ServerSilent
 from tests.support.web import Office
 from web.access import public
 from web.composition import unit_of_work

@@ -12,7 +12,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
-from engine.bpmn.sheet import Sheet
+from engine.bpmn.parse_context import Sheet
 from engine.bpmn.vocabulary import BPMN, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
 _DIALECTS: Final = {

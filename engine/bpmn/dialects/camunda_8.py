@@ -8,11 +8,11 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import rules
+from engine.bpmn.dialects.duplicate_settings import drop_script
 from engine.bpmn.dialects.editing import Foreign, drop
 from engine.bpmn.dialects.filters import says_nothing_new
 from engine.bpmn.dialects.forms import form_name, take_written_form
-from engine.bpmn.dialects.twice import drop_script
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
 
 SPACES: Final = frozenset({ZEEBE})

@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.juel import is_juel, quoted
-from engine.bpmn.sheet import Sheet, expression, text_of
+from engine.bpmn.parse_context import Sheet, expression, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
 _ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from engine.bpmn.dialects.editing import Foreign, as_source, drop, holds_only
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, saanphaen
 
 BINDINGS: Final = frozenset({"latest", "deployment", "versionTag"})

@@ -6,7 +6,7 @@ from typing import Final
 
 from engine.bpmn.dialects.editing import Foreign, as_source, declare, drop, holds_only, settle
 from engine.bpmn.dialects.filters import says_nothing_new
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import CONDITION, ERROR, MESSAGE, bpmn, reference, saanphaen
 
 _CAUGHT: Final = {

@@ -13,6 +13,7 @@ from typing import Final
 
 from lxml import etree
 
+from engine.bpmn.dialects.duplicate_settings import give_way, keep_one
 from engine.bpmn.dialects.editing import Foreign, as_source, drop, holds_only, is_text
 from engine.bpmn.dialects.forms import take_form
 from engine.bpmn.dialects.java_decisions import BINDINGS, take_decision, take_decision_task
@@ -27,9 +28,8 @@ from engine.bpmn.dialects.java_events import (
 from engine.bpmn.dialects.java_loops import NAME, take_loop
 from engine.bpmn.dialects.parameters import take_parameters
 from engine.bpmn.dialects.quartz import take_cron
-from engine.bpmn.dialects.twice import give_way, keep_one
 from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
 SPACES: Final = frozenset(

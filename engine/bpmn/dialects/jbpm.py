@@ -14,7 +14,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, as_source, declare, drop, holds_only, only_expression
 from engine.bpmn.dialects.quartz import take_cron
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import SIGNAL, bpmn, local
 
 SPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/drools/flow"})

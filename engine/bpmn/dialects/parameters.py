@@ -8,7 +8,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, as_source, drop, is_text
 from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen
 
 _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})

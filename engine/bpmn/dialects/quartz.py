@@ -8,7 +8,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.dialects.editing import holds_only
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 
 _DAYS: Final = ("SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT")
 _FIELDS: Final = 6

@@ -12,7 +12,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_text
 from engine.bpmn.juel import quoted
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import local, saanphaen
 
 SPACES: Final = frozenset(

@@ -14,8 +14,8 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, is_text
-from engine.bpmn.dialects.people import take_people
-from engine.bpmn.sheet import Sheet, text_of
+from engine.bpmn.dialects.performers import take_people
+from engine.bpmn.parse_context import Sheet, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")

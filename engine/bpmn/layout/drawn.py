@@ -12,8 +12,8 @@ from lxml import etree
 from engine.bpmn.layout.board import Board
 from engine.bpmn.layout.drawing import Drawing, Shape
 from engine.bpmn.layout.grid import Point
-from engine.bpmn.placing import put, take
 from engine.bpmn.vocabulary import BPMN, BPMNDI, DIAGRAM, bpmn, reference
+from engine.bpmn.xml_editing import put, take
 
 _DC: Final = "http://www.omg.org/spec/DD/20100524/DC"
 _DI: Final = "http://www.omg.org/spec/DD/20100524/DI"

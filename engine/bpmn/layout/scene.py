@@ -10,7 +10,7 @@ from lxml import etree
 
 from engine.bpmn import vocabulary as v
 from engine.bpmn.model import Definitions
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
 _ARTIFACTS: Final = {

@@ -14,9 +14,8 @@ from engine.bpmn.layout.drawing import draw
 from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, draw_anew, shown_by
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
-from engine.bpmn.placing import put, take
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.reader import read
-from engine.bpmn.sheet import text_of
 from engine.bpmn.vocabulary import (
     ASSOCIATION,
     BPMN,
@@ -32,6 +31,7 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
+from engine.bpmn.xml_editing import put, take
 
 _LINES: Final = frozenset({SEQUENCE_FLOW, ASSOCIATION, MESSAGE_FLOW})
 _NAMES_IN_TEXT: Final = frozenset({INCOMING, OUTGOING, FLOW_NODE_REF})

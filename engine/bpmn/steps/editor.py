@@ -11,8 +11,7 @@ from engine.bpmn.layout.block import Block
 from engine.bpmn.layout.drawn import Drawn
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import EventKind
-from engine.bpmn.placing import put, take
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.document import Document, ids_in
 from engine.bpmn.steps.messages import message_settings, write_message
 from engine.bpmn.steps.piece import read_piece
@@ -29,6 +28,7 @@ from engine.bpmn.vocabulary import (
     bpmn,
     reference,
 )
+from engine.bpmn.xml_editing import put, take
 from engine.errors import ChangeRefused
 
 _DEFAULT_LIMITS: Final = Limits()

@@ -7,9 +7,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.placing import put, take
 from engine.bpmn.steps.document import Document
 from engine.bpmn.vocabulary import EVENT_DEFINITIONS, EXTENSION_ELEMENTS, MESSAGE, PROCESS, reference, zeebe
+from engine.bpmn.xml_editing import put, take
 
 _REFERENCE: Final = "messageRef"
 _EVENT: Final = next(tag for tag, kind in EVENT_DEFINITIONS.items() if kind.value == "message")

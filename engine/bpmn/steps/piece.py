@@ -16,10 +16,10 @@ from engine.bpmn.layout.block import Block
 from engine.bpmn.layout.drawing import Drawing, draw
 from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
-from engine.bpmn.placing import take
 from engine.bpmn.reader import read
 from engine.bpmn.steps.document import Document, ids_in
 from engine.bpmn.vocabulary import BPMN, INCOMING, NODE_KINDS, OUTGOING, PROCESS, SEQUENCE_FLOW, bpmn
+from engine.bpmn.xml_editing import take
 
 _START: Final = bpmn("startEvent")
 _NEXT: Final = "next"

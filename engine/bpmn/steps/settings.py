@@ -7,8 +7,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.placing import put, take
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.vocabulary import (
     COMPLETION_CONDITION,
     CONDITION,
@@ -23,6 +22,7 @@ from engine.bpmn.vocabulary import (
     saanphaen,
     zeebe,
 )
+from engine.bpmn.xml_editing import put, take
 
 etree.register_namespace("saanphaen", SAANPHAEN)  # else a file that does not know it gets a prefix like `ns0`
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from lxml import etree
 
 from engine.bpmn.model import ElementKind, EventKind
-from engine.bpmn.sheet import text_of
+from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.messages import message_settings
 from engine.bpmn.steps.settings import conditions_of, settings_of
 from engine.bpmn.vocabulary import (

@@ -13,7 +13,7 @@ from engine.feel import moments, numeric, temporal
 from engine.feel.comparison import compare
 from engine.feel.environment import Run
 from engine.feel.errors import FeelSyntaxError, LimitReached
-from engine.feel.far import FarMoment, moment_of
+from engine.feel.far_dates import FarMoment, moment_of
 from engine.feel.limits import MAX_NESTING, MAX_STRING, TEXT_A_STEP
 from engine.feel.numeric import Number, whole
 from engine.feel.parser import parse

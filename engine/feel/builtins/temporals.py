@@ -7,7 +7,7 @@ import datetime as dt
 from typing import Final
 
 from engine.feel.environment import Run
-from engine.feel.far import day_of
+from engine.feel.far_dates import day_of
 from engine.feel.signatures import Library
 
 LIBRARY: Final = Library()

@@ -8,7 +8,7 @@ from typing import Any, Final
 
 from engine.feel.environment import Run
 from engine.feel.errors import FeelError
-from engine.feel.far import FarDate, FarMoment
+from engine.feel.far_dates import FarDate, FarMoment
 from engine.feel.numeric import Number, whole
 from engine.feel.signatures import Library
 from engine.feel.values import Value

@@ -8,7 +8,7 @@ import pytest
 
 from engine import InstanceState, Rehearsal
 from engine.validation import validate
-from engine.validation.support import DATA
+from engine.validation.support_page import DATA
 from tests.support.bpmn import process
 from tests.support.correlated import ANSWERING, ASKING, correlated
 from tests.support.foreign_files import chain

@@ -21,7 +21,7 @@ from engine import (
     NotAuthorized,
     StateConflict,
 )
-from engine.services.draft_past import MOST_CHANGES
+from engine.drafts.undo import MOST_CHANGES
 from engine.store import DraftPastRow
 from tests.support.bpmn import Builder, bundle, process
 from tests.support.driver import Driver

@@ -10,7 +10,7 @@ from sqlalchemy.exc import OperationalError
 
 from engine import open_database, sqlite3
 from engine.store.database import begin
-from engine.store.turns import Turns
+from engine.store.write_queue import Turns
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from typing import Any
 import orjson
 from sqlalchemy import Connection, delete, insert, select, update
 
-from engine.execution.trail import GENESIS, Line, digest
+from engine.audit.trail import GENESIS, Line, digest
 from engine.store import HistoryRow, InstanceRow
 
 Row = dict[str, Any]

@@ -15,7 +15,7 @@ from sqlalchemy import make_url
 from sqlalchemy.exc import OperationalError
 
 from engine import DatabaseUnavailable, ProcessEngine
-from engine.store.silence import ServerSilent
+from engine.store.outages import ServerSilent
 from tests.integration.operations.conftest import Installation, checks, pages
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import pytest
 
-from engine.bpmn.correspondence import check, propose
 from engine.bpmn.model import Process
 from engine.bpmn.reader import read
+from engine.migration.mapping import check, propose
 from tests.support.bpmn import Builder, process
 
 

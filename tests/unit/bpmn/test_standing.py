@@ -6,7 +6,7 @@ import pytest
 
 from engine.bpmn.model import Process
 from engine.bpmn.reader import read
-from engine.bpmn.standing import Standing, TooManyWays, same_shape
+from engine.migration.reachable_states import Standing, TooManyWays, same_shape
 from tests.support.bpmn import Builder, process
 
 

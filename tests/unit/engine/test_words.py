@@ -7,7 +7,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from engine import sqlite3
-from engine.words import ESCAPE, fold, mended, pattern, phrase
+from engine.search_text import ESCAPE, fold, mended, pattern, phrase
 
 
 @pytest.mark.parametrize(

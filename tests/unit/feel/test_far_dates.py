@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 import engine.interpreter.feel_codec  # noqa: F401 - teaches the codec
 from engine import codec
 from engine.feel import as_json
-from engine.feel.far import day_at, day_of
+from engine.feel.far_dates import day_at, day_of
 from tests.unit.feel.evaluation import evaluate
 
 

@@ -18,8 +18,8 @@ from engine.interpreter.contract import (
     WaitKind,
     WaitOpened,
 )
-from engine.interpreter.migration import Migrated
 from engine.interpreter.process import LoadedProcess, ProcessModel
+from engine.migration.state import Migrated
 from tests.unit.interpreter.driver import NOW, ZONE
 from tests.unit.interpreter.random_blocks import Model
 

@@ -10,11 +10,11 @@ from random import Random
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
-from engine.bpmn.correspondence import check, propose
 from engine.bpmn.reader import read
-from engine.interpreter.migration import Route, migrate
 from engine.interpreter.process import ProcessModel, build
-from engine.migration import TimeChoice
+from engine.migration.mapping import check, propose
+from engine.migration.plan import TimeChoice
+from engine.migration.state import Route, migrate
 from tests.support.bpmn import Builder
 from tests.support.bpmn_outline import Node
 from tests.unit.interpreter.drawing import draw

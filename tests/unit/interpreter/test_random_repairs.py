@@ -10,8 +10,8 @@ from hypothesis import strategies as st
 from engine.bpmn.reader import read
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.process import LoadedProcess, build
-from engine.interpreter.repairing import Refused, RepairedProcess, Times
-from engine.repair import RepairAct, RepairStep
+from engine.repair.plan import RepairAct, RepairStep
+from engine.repair.process import Refused, RepairedProcess, Times
 from tests.unit.interpreter.drawing import draw
 from tests.unit.interpreter.random_blocks import Model
 from tests.unit.interpreter.stored_run import CONTEXT, Run, answer

@@ -14,7 +14,7 @@ from hypothesis import strategies as st
 
 from engine.feel import compile_expression
 from engine.validation import validate
-from engine.validation.cases import missed_case
+from engine.validation.condition_cases import missed_case
 from engine.validation.gate import GateResult
 from tests.support.bpmn import process
 from tests.support.bpmn_xml import bpmn_file, flow, line

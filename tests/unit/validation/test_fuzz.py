@@ -23,7 +23,7 @@ from engine.bpmn.limits import Limits
 from engine.bpmn.model import Unread
 from engine.bpmn.vocabulary import NODE_KINDS, PROCESS, SEQUENCE_FLOW, local, namespace
 from engine.validation import GateResult, validate
-from engine.validation.unread import verdict
+from engine.validation.unknown_elements import verdict
 from tests.support.mutants import mutant
 
 RUNS = int(os.environ.get("FUZZ_RUNS", "1000"))

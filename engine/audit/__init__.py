@@ -1,0 +1,1 @@
+"""What makes the history provable: hash chains, signed anchors, keys; their verbs stand in `services`."""

@@ -1,0 +1,91 @@
+"""The standard's human performers and potential owners as the Java engines read them: `user(a), group(b)`."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final
+
+from lxml import etree
+
+from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_formal, only_expression
+from engine.bpmn.parse_context import text_of
+from engine.bpmn.vocabulary import bpmn, local, reference
+
+_PART: Final = re.compile(r"\s*(?:(user|group)\s*\(\s*([^()]*?)\s*\)|([^(),]+?))\s*(?:,|$)")
+_PERFORMERS: Final = (bpmn("humanPerformer"), bpmn("performer"))
+
+
+def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
+    """Take who may do a user task; what cannot be read so stays, and the gate tells of it.
+
+    Args:
+        foreign: The user task.
+        resources: The names of the file's resources by id; a potential owner that refers to one is a group.
+    """
+    for xml in list(foreign.xml.iterchildren(*_PERFORMERS)):
+        name = only_expression(xml) or _resource(xml, resources)
+        if name and "(" not in name.replace("${", "").replace("#{", ""):
+            foreign.put("assignmentDefinition", assignee=name)
+            drop(xml)
+    users: list[str] = []
+    groups: list[str] = []
+    for xml in list(foreign.xml.iterchildren(bpmn("potentialOwner"))):
+        text, resource = only_expression(xml), _resource(xml, resources)
+        if text.startswith("="):  # FEEL tells a list of groups
+            foreign.put("assignmentDefinition", candidateGroups=text)
+            drop(xml)
+            continue
+        found = ([], [resource]) if resource and "," not in resource else _people(text)
+        if found is None:
+            continue
+        users += found[0]
+        groups += found[1]
+        drop(xml)
+    for xml in list(foreign.xml.iterchildren(*_PERFORMERS, bpmn("potentialOwner"))):
+        if _only_describes(xml):
+            foreign.without_effect(local(str(xml.tag)))
+            drop(xml)
+    for setting, names in (("candidateUsers", users), ("candidateGroups", groups)):
+        if names:
+            _add(foreign, setting, names)
+
+
+def _only_describes(role: etree._Element) -> bool:
+    """Tell whether a role says nothing that could be worked out: nothing at all, or words for people."""
+    expressions = [xml for xml in role.iterdescendants(bpmn("expression"), bpmn("formalExpression")) if text_of(xml)]
+    return role.find(bpmn("resourceRef")) is None and not any(map(is_formal, expressions))
+
+
+def _add(foreign: Foreign, setting: str, names: list[str]) -> None:
+    """Put names beside those that the task names already."""
+    found = foreign.put("assignmentDefinition")
+    written = found.attrib.pop(setting, None)
+    if written is not None and not str(written).startswith("="):
+        names = list(dict.fromkeys([*str(written).split(","), *names]))
+    elif written is not None:
+        found.set(setting, str(written))  # a list that is worked out: `put` tells of the contradiction
+    foreign.put("assignmentDefinition", **{setting: ",".join(names)})
+
+
+def _resource(role: etree._Element, resources: Mapping[str, str]) -> str:
+    """Return the name of the resource that a role refers to; empty where there is more in it."""
+    named = role.find(bpmn("resourceRef"))
+    if named is None or not holds_only(role, "resourceRef") or named.attrib or set(role.attrib) - {"id", "name"}:
+        return ""
+    return resources.get(reference(text_of(named)), "")
+
+
+def _people(text: str) -> tuple[list[str], list[str]] | None:
+    """Return users and groups of a list such as `user(a), group(b), c`; a plain name is a group."""
+    users: list[str] = []
+    groups: list[str] = []
+    place = 0
+    while place < len(text):
+        found = _PART.match(text, place)
+        if found is None:
+            return None
+        kind, named, plain = found.groups()
+        (users if kind == "user" else groups).append(named if kind else plain)
+        place = found.end()
+    return (users, groups) if users or groups else None

@@ -1,0 +1,88 @@
+"""What a file leaves out that engines other than Camunda 8 do without: conditions, and names of work and messages."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from lxml import etree
+
+from engine.bpmn import rules
+from engine.bpmn.flows import Flows
+from engine.bpmn.model import Element, ElementKind, EventKind, Expression, Message, WorkSettings
+from engine.bpmn.nodes import Node
+from engine.bpmn.parse_context import Sheet
+from engine.bpmn.vocabulary import bpmn
+
+_WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.BUSINESS_RULE_TASK})
+
+
+def assume_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> None:
+    """Let an inclusive gateway always take such a flow; of an exclusive one the only such flow is the default."""
+    if sheet.of_camunda_8:
+        return
+    for node in nodes.values():
+        element = node.element
+        outgoing = [flows.read[flow_id] for flow_id in flows.outgoing.get(element.id, ())]
+        bare = [flow for flow in outgoing if flow.condition is None and flow.id != element.default_flow]
+        if len(outgoing) < 2 or not bare:  # noqa: PLR2004 - nothing is decided
+            continue
+        if element.kind is ElementKind.INCLUSIVE_GATEWAY:
+            flows.read |= {flow.id: replace(flow, condition=Expression("true", is_feel=True)) for flow in bare}
+        elif element.kind is ElementKind.EXCLUSIVE_GATEWAY and element.default_flow is None and len(bare) == 1:
+            node.element = replace(element, default_flow=bare[0].id)
+        else:
+            continue
+        for flow in bare:
+            problem = rules.ASSUMED_CONDITION.problem(element_id=flow.id, file=sheet.file, line=flow.line, flow=flow.id)
+            sheet.problems.append(problem)
+
+
+def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> None:
+    """Leave out the condition of a default flow, as the standard says (BPMN 2.0.2, 10.6.2)."""
+    for default in filter(None, (node.element.default_flow for node in nodes.values())):
+        flow = flows.read.get(default)
+        if flow is None or flow.condition is None:
+            continue
+        flows.read[default] = replace(flow, condition=None)
+        if flow.condition.text:
+            rule = rules.DEFAULT_WITH_CONDITION
+            sheet.problems.append(rule.problem(element_id=flow.id, file=sheet.file, line=flow.line, flow=flow.id))
+
+
+def assume_names(nodes: Mapping[str, Node], root: etree._Element, sheet: Sheet) -> None:
+    """Let work that names no type, and events and receive tasks that name no message, go by the element's id.
+
+    A task that calls an operation is work of the operation's name. What other engines would do instead is not touched.
+    """
+    if sheet.of_camunda_8:
+        return
+    operations = {str(xml.get("id")): str(xml.get("name") or xml.get("id")) for xml in root.iter(bpmn("operation"))}
+    for node in nodes.values():
+        element = node.element
+        named = _named(element, node.operation and operations.get(node.operation))
+        if named is element or node.is_foreign:
+            continue
+        node.element = named
+        if node.operation is None:
+            sheet.problems.append(
+                rules.NAMED_BY_ID.problem(element_id=element.id, file=sheet.file, line=element.line, kind=element.kind)
+            )
+
+
+def _named(element: Element, operation: str | None) -> Element:
+    if element.work is not None or element.decision is not None or element.message is not None:
+        return element
+    if element.kind in _WORK:
+        return replace(element, work=WorkSettings(Expression(operation or element.id, is_feel=False)))
+    message = Message(element.id, Expression(element.id, is_feel=False), by_name=True)
+    if element.kind is ElementKind.RECEIVE_TASK:
+        return replace(element, message=message)
+    if not any(event.kind is EventKind.MESSAGE and event.message is None for event in element.events):
+        return element
+    events = (
+        replace(event, message=event.message or message) if event.kind is EventKind.MESSAGE else event
+        for event in element.events
+    )
+    return replace(element, events=tuple(events))

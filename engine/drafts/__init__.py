@@ -1,0 +1,1 @@
+"""Files that are edited, proposed and approved before they are deployed."""

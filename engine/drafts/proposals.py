@@ -1,0 +1,284 @@
+"""Proposals: a draft is deployed when a second person has looked at it, at once or on the day from which it holds."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Callable, Collection, Mapping
+from itertools import takewhile
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import select
+
+from engine.drafts.rows import DraftRows, view
+from engine.drafts.service import Drafts
+from engine.errors import DeploymentRejected, InvalidArgument, StateConflict
+from engine.execution.transaction import Transaction
+from engine.problems import Severity
+from engine.services.authority import approves_alone, check
+from engine.services.deployments import Deployments
+from engine.services.idempotency import Commands
+from engine.states import DraftState
+from engine.store import DraftRow
+from engine.views import Draft, ProcessDefinition
+
+if TYPE_CHECKING:
+    from sqlalchemy import Row
+    from sqlalchemy.orm import Session
+
+    from engine.unit_of_work import UnitOfWork
+
+_D: Final = DraftRow.__table__.c
+_APPROVED: Final = _D.state == str(DraftState.APPROVED)
+GROUNDS_NAMED: Final = "grounds_named"
+GROUNDS_CONFIRMED: Final = "grounds_confirmed"
+
+
+class Proposals:
+    """The verbs of four eyes."""
+
+    def __init__(self, tx: Transaction, commands: Commands, deployments: Deployments, drafts: Drafts) -> None:
+        self._tx = tx
+        self._commands = commands
+        self._deployments = deployments
+        self._drafts = drafts
+        self._rows = DraftRows(tx)
+
+    def propose(
+        self,
+        draft_id: int,
+        *,
+        revision: int,
+        note: str,
+        effective_at: dt.datetime | None = None,
+        version_tag: str | None = None,
+        grounds: str = "",
+    ) -> Draft:
+        """Hand a draft to another person, who deploys it or gives it back; nobody edits it meanwhile.
+
+        Args:
+            draft_id: Which.
+            revision: As the actor has seen it.
+            note: What changes, and why.
+            effective_at: From when it is to hold; None is at once.
+            version_tag: By which other diagrams may call the version that comes of it.
+            grounds: What allows that which the host lets pass only on grounds (`Ports.need_grounds`).
+
+        Raises:
+            DeploymentRejected: The gate would refuse it; all that it found is in it.
+            InvalidArgument: The note says nothing.
+        """
+        grounds = self._expect_proposable(self._rows.files(draft_id), grounds)
+        return self._hand_over(
+            draft_id, revision, note, effective_at=effective_at, version_tag=version_tag, grounds=grounds
+        )
+
+    def submit(
+        self,
+        files: Mapping[str, bytes],
+        *,
+        note: str,
+        effective_at: dt.datetime | None = None,
+        version_tag: str | None = None,
+        grounds: str = "",
+        idempotency_key: str | None = None,
+    ) -> Draft:
+        """Propose files that were drawn elsewhere, as a draft that nobody edits here first.
+
+        Raises:
+            DeploymentRejected: The gate would refuse them; all that it found is in it.
+            InvalidArgument: The note says nothing.
+        """
+
+        def act() -> Draft:
+            named = self._expect_proposable(files, grounds)  # before they are a draft: it refuses in its own words
+            draft = self._drafts.create(files)
+            return self._hand_over(
+                draft.id, draft.revision, note, effective_at=effective_at, version_tag=version_tag, grounds=named
+            )
+
+        hashes = {name: hashlib.sha256(content).hexdigest() for name, content in files.items()}
+        arguments = {"files": hashes, "note": note, "effective_at": effective_at, "version_tag": version_tag}
+        arguments |= {"grounds": grounds} if grounds else {}
+        return self._commands.once(Draft, "submit", arguments, act, idempotency_key)
+
+    def roll_back(self, definition_id: int, *, title: str, note: str, idempotency_key: str | None = None) -> Draft:
+        """Propose to put an earlier version in force again, byte by byte as it was.
+
+        Raises:
+            StateConflict: It does what the version in force does.
+            DeploymentRejected: The gate would refuse it by now.
+            InvalidArgument: The note says nothing.
+        """
+
+        def act() -> Draft:
+            check(self._tx, "roll_back")
+            definition = self._deployments.get(definition_id)
+            if self._deployments.latest(definition.key).bundle_hash == definition.bundle_hash:
+                raise StateConflict(
+                    "Expected an earlier version, but this one is in force.", definition_id=definition_id
+                )
+            files = self._deployments.files(definition_id)
+            self._expect_proposable(files)
+            draft = self._drafts.create(files, title=title, base_id=definition_id)
+            return self._hand_over(draft.id, draft.revision, note)
+
+        arguments = {"definition": definition_id, "note": note}
+        return self._commands.once(Draft, "roll_back", arguments, act, idempotency_key)
+
+    def goes_back_to(self, draft_id: int) -> ProcessDefinition | None:
+        """Return the earlier version that a proposal puts in force again as it was; None for any other draft."""
+        row = self._rows.read(draft_id)
+        if row.state != str(DraftState.PROPOSED) or row.base_id is None:
+            return None
+        base = self._deployments.get(row.base_id)
+        if self._deployments.latest(base.key).bundle_hash == base.bundle_hash:
+            return None
+        return base if self._rows.files(draft_id) == self._deployments.files(base.id) else None
+
+    def grounds(self, draft_id: int) -> str:
+        """Return what the latest proposal of a draft names as its grounds; empty where it needed none."""
+        return next(iter(self._noted(draft_id, GROUNDS_NAMED, since="proposed")), "")
+
+    def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
+        """Take a proposal back, or an approval before its day, to edit on."""
+        return self._rows.move(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
+
+    def give_back(self, draft_id: int, *, revision: int, note: str) -> Draft:
+        """Return a proposal to its author with the reason.
+
+        Raises:
+            InvalidArgument: The reason is empty.
+        """
+        if not note.strip():
+            raise InvalidArgument("Expected a reason, but it is empty.", field="note")
+        proposed = DraftState.PROPOSED
+        return self._rows.move(draft_id, revision, DraftState.EDITING, "returned", note=note, only_from=proposed)
+
+    def approve(
+        self, draft_id: int, *, revision: int, note: str = "", single: bool = False, confirmed: Collection[str] = ()
+    ) -> Draft:
+        """Approve a proposal: it is deployed at once, or on the day that it names.
+
+        Args:
+            draft_id: Which.
+            revision: As the actor has seen it.
+            note: What the actor says to it.
+            single: The installation has one administrator, who may approve alone; that is told in its history.
+            confirmed: The names of all for which the actor confirms the grounds of the proposal.
+
+        Raises:
+            NotAuthorized: The actor proposed or edited it, and is not the only administrator.
+            DeploymentRejected: The gate refuses it by now, or something that needs grounds is not confirmed.
+        """
+        tx = self._tx
+        check(tx, "deploy")
+        row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
+        alone = approves_alone(tx, *self._rows.authors(row), single=single)
+        kind = "approved_alone" if alone else "approved"
+        for name in self._expect_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
+            self._rows.tell(draft_id, GROUNDS_CONFIRMED, revision, name)
+        if row.effective_at is not None and row.effective_at > tx.now:
+            tx.will_be_due(row.effective_at)
+            return self._rows.move(
+                draft_id, revision, DraftState.APPROVED, kind, note=note, only_from=DraftState.PROPOSED
+            )
+        self._rows.tell(draft_id, kind, revision, note)
+        self._deploy(row)
+        return view(self._rows.read(draft_id))
+
+    def deploy_due(self) -> int:
+        """Deploy the approved draft whose day has come the longest ago; returns how many there were: 0 or 1.
+
+        One that the gate refuses by now goes back to its author with the reason.
+        """
+        tx = self._tx
+        statement = (
+            select(DraftRow.__table__)
+            .where(_APPROVED, _D.effective_at <= tx.now)
+            .order_by(_D.effective_at, _D.id)
+            .limit(1)
+            .with_for_update(skip_locked=True)
+        )
+        row = tx.connection.execute(statement).first()
+        if row is None:
+            return 0
+        try:
+            with tx.savepoint():
+                self._expect_confirmed(row.id, self._noted(row.id, GROUNDS_CONFIRMED, since="proposed"))
+                self._deploy(row)
+        except DeploymentRejected as rejected:
+            self._rows.change(row, state=str(DraftState.EDITING))
+            self._rows.tell(row.id, "refused", row.revision, rejected.message)
+        return 1
+
+    def _hand_over(
+        self,
+        draft_id: int,
+        revision: int,
+        note: str,
+        *,
+        effective_at: dt.datetime | None = None,
+        version_tag: str | None = None,
+        grounds: str = "",
+    ) -> Draft:
+        """Let a draft that the gate would pass wait for another person."""
+        if not note.strip():
+            raise InvalidArgument("Expected a note that says what changes and why, but it is empty.", field="note")
+        check(self._tx, "propose")
+        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        self._rows.change(
+            row,
+            state=str(DraftState.PROPOSED),
+            note=note.strip(),
+            effective_at=effective_at,
+            version_tag=version_tag,
+            proposed_by=self._tx.actor.id,
+        )
+        self._rows.tell(draft_id, "proposed", row.revision + 1, note.strip())
+        if grounds:
+            self._rows.tell(draft_id, GROUNDS_NAMED, row.revision + 1, grounds)
+        return view(self._rows.read(draft_id))
+
+    def _deploy(self, row: Row[Any]) -> None:
+        done = self._deployments.deploy(
+            self._rows.files(row.id), note=row.note, version_tag=row.version_tag, author=row.proposed_by
+        )
+        self._rows.change(row, state=str(DraftState.DEPLOYED), deployment_id=done.id)
+        self._rows.tell(row.id, "deployed" if done.created else "unchanged", row.revision)
+
+    def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
+        """Return the grounds where the files need any."""
+        named = grounds.strip()
+        return named if self._expect_passing(files, lambda _name: bool(named)) else ""
+
+    def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
+        """Return the names of what needs grounds in a draft, all of them confirmed."""
+        return self._expect_passing(self._rows.files(draft_id), lambda name: name in confirmed)
+
+    def _expect_passing(self, files: Mapping[str, bytes], has_grounds: Callable[[str], bool]) -> list[str]:
+        found = self._deployments.check_proposed(files)
+        refusing = [problem for problem in found if problem.severity is Severity.ERROR]
+        names = [problem.facts["name"] for problem in refusing if problem.rule in self._tx.ports.need_grounds]
+        if len(names) < len(refusing) or not all(map(has_grounds, names)):
+            raise DeploymentRejected(found)
+        return list(dict.fromkeys(names))
+
+    def _noted(self, draft_id: int, kind: str, *, since: str) -> list[str]:
+        """Return the notes of the lines of a kind in a draft's history, from the latest line of another kind on."""
+        latest = takewhile(lambda event: event.kind != since, reversed(self._drafts.events(draft_id)))
+        return [event.note for event in latest if event.kind == kind]
+
+
+class ApprovedDrafts:
+    """A duty of the engine: deploys approved drafts on the day from which they are to hold."""
+
+    def earliest(self, session: Session) -> dt.datetime | None:
+        """Return when one is to be deployed next."""
+        statement = select(_D.effective_at).where(_APPROVED).order_by(_D.effective_at).limit(1)
+        found: dt.datetime | None = session.connection().execute(statement).scalar()
+        return found
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Deploy the next one whose day has come."""
+        return uow.proposals.deploy_due()

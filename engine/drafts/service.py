@@ -1,0 +1,327 @@
+"""Drafts: files that are edited before anybody deploys them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+from sqlalchemy import select
+
+from engine.bpmn.hardened_xml import parse
+from engine.bpmn.limits import Limits
+from engine.bpmn.reader import read
+from engine.bpmn.rules import UnreadableXml
+from engine.bpmn.vocabulary import PROCESS
+from engine.decisions import Outcome, decide, read_decisions
+from engine.drafts.migration_preview import DraftMigration
+from engine.drafts.rows import EDITED, Changes, DraftRows, view
+from engine.drafts.undo import DraftPast
+from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
+from engine.execution.transaction import Transaction
+from engine.execution.working_days import lent_functions
+from engine.feel import FeelError
+from engine.problems import Problem
+from engine.services.authority import check
+from engine.services.bundles import Bundle, bundle_of
+from engine.services.deployments import Deployments
+from engine.services.pagination import bounded
+from engine.states import DraftState
+from engine.store import DraftEventRow, DraftRow
+from engine.validation import executable_processes, forms_inside, is_decision, is_resource
+from engine.views import Approval, Draft, DraftEvent
+
+_D: Final = DraftRow.__table__.c
+_E: Final = DraftEventRow.__table__.c
+MOST_FILES: Final = 200
+LONGEST_TITLE: Final = 200
+_APPROVALS: Final = ("approved", "approved_alone")
+
+
+class Drafts:
+    """Verbs and reads of drafts."""
+
+    def __init__(self, tx: Transaction, deployments: Deployments) -> None:
+        self._tx = tx
+        self._deployments = deployments
+        self._rows = DraftRows(tx)
+        self._past = DraftPast(tx)
+
+    def get(self, draft_id: int) -> Draft:
+        """Return a draft.
+
+        Raises:
+            DraftNotFound: There is none with this id.
+        """
+        return view(self._rows.read(draft_id))
+
+    def files(self, draft_id: int) -> dict[str, bytes]:
+        """Return the files of a draft by name.
+
+        Raises:
+            DraftNotFound: There is none with this id.
+        """
+        self._rows.read(draft_id)
+        return self._rows.files(draft_id)
+
+    def find(
+        self,
+        *,
+        states: Collection[DraftState] = (),
+        process_id: str | None = None,
+        limit: int = 100,
+        after: int | None = None,
+    ) -> list[Draft]:
+        """List drafts, newest first; `after` is the last id of the page before."""
+        statement = select(DraftRow.__table__).order_by(_D.id.desc()).limit(bounded(self._tx, limit))
+        if process_id is not None:
+            statement = statement.where(_D.process_id == process_id)
+        if states:
+            statement = statement.where(_D.state.in_([str(state) for state in states]))
+        if after is not None:
+            statement = statement.where(_D.id < after)
+        return [view(row) for row in self._tx.connection.execute(statement)]
+
+    def events(self, draft_id: int) -> list[DraftEvent]:
+        """Return what happened to a draft, the oldest first."""
+        statement = select(DraftEventRow.__table__).where(_E.draft_id == draft_id, _E.kind != EDITED).order_by(_E.id)
+        return [
+            DraftEvent(row.at, row.kind, row.actor, row.capacity, row.revision, row.note)
+            for row in self._tx.connection.execute(statement)
+        ]
+
+    def authors(self, draft_id: int) -> frozenset[str]:
+        """Return who cannot be the second person for a draft: all who have edited it, and who has proposed it."""
+        return self._rows.authors(self._rows.read(draft_id))
+
+    def editors(self, draft_id: int) -> frozenset[str]:
+        """Return who stays an author whoever changes the draft next: not one who has only begun it from a version."""
+        return self._rows.editors(draft_id)
+
+    def problems(self, draft_id: int) -> list[Problem]:
+        """Ask the gate about a draft as its approval does: every problem at once, warnings included."""
+        return self._deployments.check_proposed(self.files(draft_id))
+
+    def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
+        """Return the processes that a draft would put in force; a diagram that cannot be read is left out.
+
+        With `instead` as if these files were in it, in the place of its own.
+        """
+        files = {**self._rows.files(draft_id), **(instead or {})}
+        found: list[Bundle] = []
+        for name in diagrams_of(files):
+            try:
+                definitions = read(files[name], name, self._limits())
+            except UnreadableXml:
+                continue
+            beside = {**files, **forms_inside([definitions])}
+            found += [bundle_of(name, process, beside) for process in executable_processes(definitions)]
+        return found
+
+    def migrations(self, draft_id: int) -> list[DraftMigration]:
+        """Return for each process of a draft what tries out whether running instances could go over to it."""
+        bundles = self.bundles(draft_id)
+        together = frozenset(bundle.process.id for bundle in bundles)
+        return [DraftMigration(self._tx, bundle, together) for bundle in bundles]
+
+    def decide(self, draft_id: int, decision_id: str, variables: Mapping[str, object]) -> Outcome | None:
+        """Make a decision of a draft as a process would; None where there is none that can be read.
+
+        Raises:
+            ExpressionError: An expression in it passes a limit, or an `assert` does not hold.
+        """
+        tx = self._tx
+        tables = {name: content for name, content in self._rows.files(draft_id).items() if is_decision(name)}
+        files = read_decisions(tables, self._limits()).files.values()
+        element = next((found for file in files if (found := file.decidable(decision_id))), None)
+        if element is None:
+            return None
+        lent = lent_functions(tx.ports, lambda: tx.session)
+        try:
+            return decide(element, files, variables, now=tx.now, zone=tx.config.zone, functions=lent)
+        except FeelError as error:
+            raise ExpressionError(f"Expected a decision within the limits, but {decision_id!r}: {error}") from error
+
+    def called(self, draft_id: int) -> list[dict[str, bytes]]:
+        """Return the files of the deployed processes that a draft calls, each after those that it calls itself."""
+        return self._deployments.called_from([bundle.process for bundle in self.bundles(draft_id)])
+
+    def approvals(self, deployment_ids: Collection[int]) -> dict[int, Approval]:
+        """Return by deployment which draft it came of and who approved that; what came by command has none."""
+        statement = (
+            select(_D.deployment_id, _D.id, _E.actor, _E.kind)
+            .join(DraftEventRow.__table__, _E.draft_id == _D.id)
+            .where(_D.deployment_id.in_(deployment_ids), _E.kind.in_(_APPROVALS))
+            .order_by(_E.id)  # the last counts: an approval may have been taken back before its day
+        )
+        return {
+            row.deployment_id: Approval(row.id, row.actor, row.kind == "approved_alone")
+            for row in self._tx.connection.execute(statement)
+        }
+
+    def create(
+        self,
+        files: Mapping[str, bytes],
+        *,
+        title: str | None = None,
+        base_id: int | None = None,
+        authors: Collection[str] | None = None,
+    ) -> Draft:
+        """Begin a draft of these files; without a title it is called as its process.
+
+        Whoever brings the files is their author, unless `authors` says whose work they are.
+
+        Raises:
+            InvalidArgument: There is neither diagram nor decision among them, or the title is empty or too long.
+            LimitExceeded: There are too many files, or one is too large.
+            NotAuthorized: The actor may not edit processes.
+        """
+        tx = self._tx
+        check(tx, "draft")
+        self._check_files(files)
+        process_id, name = self._process_of(files)
+        draft_id = self._rows.add(
+            title=_title(
+                title if title is not None else (name.strip() or process_id or next(iter(files)))[:LONGEST_TITLE]
+            ),
+            process_id=process_id,
+            base_id=base_id,
+            revision=1,
+            state=str(DraftState.EDITING),
+            created_at=tx.now,
+            created_by=tx.actor.id,
+            changed_at=tx.now,
+            changed_by=tx.actor.id,
+            note="",
+        )
+        self._rows.put_files(draft_id, files, 1)
+        self._rows.edited(draft_id, 1, [tx.actor.id] if authors is None else authors)
+        self._rows.tell(draft_id, "created", 1)
+        return self.get(draft_id)
+
+    def begin_from(self, definition_id: int, *, title: str) -> Draft:
+        """Begin a draft of the files of a version; a diagram without a layout gets one.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+        """
+        definition = self._deployments.get(definition_id)
+        files = {**self._deployments.files(definition_id), definition.file: self._deployments.drawing(definition_id)}
+        return self.create(files, title=title, base_id=definition_id, authors=())
+
+    def save(
+        self,
+        draft_id: int,
+        changes: Changes,
+        *,
+        revision: int,
+        title: str | None = None,
+        undoable: bool = False,
+        goes_on: bool = False,
+    ) -> Draft:
+        """Write changed files into a draft in which these are still as they were when it was opened.
+
+        Args:
+            draft_id: Which.
+            changes: Files by name; None takes one out.
+            revision: The one that was opened.
+            title: A new one.
+            undoable: It can be taken back by `undo`.
+            goes_on: It is taken back together with the change before it, if that was of the same files.
+
+        Raises:
+            DraftChanged: Somebody has saved one of them meanwhile; nothing was written.
+            DraftNotEditable: It is proposed, deployed or discarded.
+        """
+        check(self._tx, "draft")
+        row = self._rows.claim(draft_id, revision, DraftState.EDITING, files=changes)
+        before = self._rows.files(draft_id)
+        files = {name: content for name, content in {**before, **changes}.items() if content is not None}
+        self._check_files(files)
+        if undoable and not (goes_on and self._past.go_on(draft_id, changes, before, files)):
+            self._past.keep(draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files)
+        self._rows.put_files(draft_id, changes, row.revision + 1)
+        self._rows.change(
+            row,
+            title=_title(title) if title is not None else row.title,
+            process_id=self._process_of(files)[0] or row.process_id,
+            changed_at=self._tx.now,
+            changed_by=self._tx.actor.id,
+        )
+        return self.get(draft_id)
+
+    def can_undo(self, draft_id: int) -> bool:
+        """Tell whether the latest change of a draft can be undone."""
+        return self._past.latest(draft_id, self._rows.files(draft_id)) is not None
+
+    def undo(self, draft_id: int, *, revision: int) -> Draft:
+        """Bring the files of a draft back to what they were before its latest undoable change.
+
+        Raises:
+            DraftChanged: Somebody has saved it meanwhile; nothing was written.
+            DraftNotEditable: It is proposed, deployed or discarded.
+            StateConflict: There is no such change, or the draft was changed in another way since.
+        """
+        check(self._tx, "draft")
+        row = self._rows.claim(draft_id, revision, DraftState.EDITING)
+        found = self._past.latest(draft_id, self._rows.files(draft_id))
+        if found is None:
+            raise StateConflict("Expected a change that can be undone, but there is none, or others came after it.")
+        made, before = found
+        self._rows.put_files(draft_id, before, row.revision + 1)
+        self._past.forget(draft_id, made)
+        process_id = self._process_of(self._rows.files(draft_id))[0] or row.process_id
+        self._rows.change(row, process_id=process_id, changed_at=self._tx.now, changed_by=self._tx.actor.id)
+        return self.get(draft_id)
+
+    def remark(self, draft_id: int, kind: str, note: str) -> None:
+        """Write a line of the host's own into the history of a draft: what it did with what it keeps beside it."""
+        check(self._tx, "draft")
+        self._rows.tell(draft_id, kind, self._rows.read(draft_id).revision, note)
+
+    def discard(self, draft_id: int, *, revision: int) -> Draft:
+        """Lay a draft aside; it can be taken up again."""
+        return self._rows.move(draft_id, revision, DraftState.DISCARDED, "discarded")
+
+    def restore(self, draft_id: int, *, revision: int) -> Draft:
+        """Take up a draft that was laid aside."""
+        return self._rows.move(draft_id, revision, DraftState.EDITING, "restored", only_from=DraftState.DISCARDED)
+
+    def _check_files(self, files: Mapping[str, bytes]) -> None:
+        largest = self._tx.config.max_file_bytes
+        if len(files) > MOST_FILES:
+            raise LimitExceeded(f"Expected at most {MOST_FILES} files, but there are {len(files)}.")
+        if too_large := [name for name, content in files.items() if len(content) > largest]:
+            raise LimitExceeded(f"Expected files of at most {largest} bytes, but {too_large[0]!r} is larger.")
+        if not diagrams_of(files) and not any(is_decision(name) for name in files):
+            raise InvalidArgument("Expected a diagram or decisions among the files, but there are none.", field="files")
+
+    def _process_of(self, files: Mapping[str, bytes]) -> tuple[str, str]:
+        """Return id and name of the first process of the diagrams, without asking whether the rest of it is right."""
+        limits = self._limits()
+        for name in diagrams_of(files):
+            try:
+                root = parse(files[name], name, limits)
+            except UnreadableXml:
+                continue
+            processes = root.findall(PROCESS)
+            executable = [process for process in processes if process.get("isExecutable") == "true"]
+            if processes:
+                first = (executable or processes)[0]
+                return first.get("id") or "", first.get("name") or ""
+        return "", ""
+
+    def _limits(self) -> Limits:
+        config = self._tx.config
+        return Limits(max_bytes=config.max_file_bytes, max_elements=config.max_elements, max_depth=config.max_depth)
+
+
+def diagrams_of(files: Mapping[str, bytes]) -> Sequence[str]:
+    """Return the names of the files that are diagrams."""
+    return [name for name in sorted(files) if not is_resource(name)]
+
+
+def _title(text: str) -> str:
+    title = " ".join(text.split())
+    if not title or len(title) > LONGEST_TITLE:
+        raise InvalidArgument(f"Expected a title of 1 to {LONGEST_TITLE} letters, but got {len(title)}.", field="title")
+    return title

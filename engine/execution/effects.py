@@ -1,0 +1,185 @@
+"""What the interpreter did in one step, turned into rows, lines of history and events of one instance."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from engine import codec, events
+from engine.execution import correlation
+from engine.execution.close_waits import close_run, close_waits
+from engine.execution.due_dates import due_moments, spelled_due_date
+from engine.execution.event_fields import run_facts
+from engine.execution.incidents import open_incident, resolve_settled
+from engine.execution.jobs import insert_immediate
+from engine.execution.open_waits import correlation_pair, open_waits
+from engine.execution.run import Run
+from engine.execution.transaction import Transaction
+from engine.interpreter import contract
+from engine.states import InstanceState, JobKind
+
+VisibleVariables = Callable[[str, str], Mapping[str, object]]
+_PATH: Final = frozenset({contract.ElementEntered, contract.ElementLeft, contract.FlowTaken, contract.VariableChanged})
+
+
+class Sync:
+    """One step's effects; `prepare` may still refuse, `write` then writes them all."""
+
+    def __init__(self, tx: Transaction, run: Run, effects: Sequence[contract.Effect]) -> None:
+        self._tx = tx
+        self._run = run
+        self._effects = effects
+        self._acts = [effect for effect in effects if type(effect) not in _PATH]  # few, where a path may be long
+        self._opened: dict[str, contract.Wait] = {}
+        self._closed: dict[str, contract.WaitClosed] = {}
+        self._ended: contract.InstanceEnded | None = None
+        self._due: dict[str, tuple[dt.datetime | None, dt.datetime | None]] = {}
+
+    def prepare(self, visible: VisibleVariables) -> None:
+        """Sort the effects and work out due dates; writes nothing, so that a failure costs nothing.
+
+        Raises:
+            StepFailed: A due date cannot be understood.
+        """
+        for effect in self._acts:
+            if isinstance(effect, contract.WaitOpened):
+                self._opened[effect.wait.id] = effect.wait
+            elif isinstance(effect, contract.WaitClosed):
+                if self._opened.pop(effect.wait_id, None) is None:
+                    self._closed[effect.wait_id] = effect
+            elif isinstance(effect, contract.InstanceEnded):
+                self._ended = effect
+        for wait in list(self._opened.values()):
+            if wait.kind is not contract.WaitKind.USER_TASK:
+                continue
+            if wait.resumed is not None and wait.resumed.moments is not None:
+                self._run.handed_on.add(wait.resumed.task)
+            if not (wait.due_date is None and wait.follow_up_date is None and wait.resumed is None):
+                seen = visible(wait.id, wait.part)
+                spelled = replace(wait, due_date=spelled_due_date(self._tx, wait, seen, self._tx.now))
+                self._due[wait.id] = due_moments(self._tx, spelled, seen, self._tx.now)
+                self._opened[wait.id] = spelled
+
+    @property
+    def ended(self) -> bool:
+        """Whether the instance is over with this step."""
+        return self._ended is not None
+
+    def write(self, *, submitted: Mapping[str, object], handled: frozenset[str], was_all: bool = False) -> None:
+        """Write it all.
+
+        Args:
+            submitted: Variables that the command's own line of history holds already.
+            handled: Waits whose rows the command itself has closed.
+            was_all: Whether the run had nothing but the one token that was acted on.
+        """
+        tx, run = self._tx, self._run
+        thrown = [effect for effect in self._acts if isinstance(effect, contract.MessageThrown)]
+        pairs: list[tuple[str, str | None]] = [(message.name, message.correlation_key) for message in thrown]
+        pairs += [pair for wait in self._opened.values() if (pair := correlation_pair(wait))]
+        if pairs:
+            correlation.lock_correlation(tx, pairs)  # before any row, so that locks have one order
+        self._record(submitted)
+        close_waits(tx, run, self._closed.values(), handled=handled)
+        open_waits(tx, run, self._opened.values(), self._due)
+        self._throw(thrown)
+        if self._ended is not None:
+            self._end(self._ended, waits_for_nothing=was_all and self._closed.keys() == handled)
+        else:
+            resolve_settled(tx, run)
+        if run.parent_id is not None:
+            self._tell_parent()
+
+    def _record(self, submitted: Mapping[str, object]) -> None:
+        run, tells = self._run, bool(self._tx.ports.listeners) and self._tx.config.path_events
+        changed: list[list[object]] = []
+        flows: list[str] = []
+        for effect in self._effects:
+            if isinstance(effect, contract.ElementEntered):
+                run.record_entry(effect.element_id, flows)
+                flows = []
+                if tells:
+                    facts = run_facts(self._tx, run)
+                    self._tx.emit(events.ElementEntered(**facts, element_id=effect.element_id))
+            elif isinstance(effect, contract.FlowTaken):
+                flows.append(effect.flow_id)
+            elif isinstance(effect, contract.VariableChanged):
+                if effect.name not in submitted or submitted[effect.name] != effect.value:
+                    changed.append([effect.scope_element_id, effect.name, effect.value])
+            elif isinstance(effect, contract.ElementLeft):
+                if effect.cancelled:
+                    run.record("element_cancelled", effect.element_id)
+            else:
+                self._record_rare(effect)
+        if changed:
+            run.record("variables_changed", None, {"changes": changed})
+
+    def _record_rare(self, effect: contract.Effect) -> None:
+        run = self._run
+        if isinstance(effect, contract.MessageThrown):
+            run.record("message_thrown", effect.element_id, {"name": effect.name, "key": effect.correlation_key})
+        elif isinstance(effect, contract.SignalThrown):
+            run.record("signal_thrown", effect.element_id, {"name": effect.name})
+        elif isinstance(effect, contract.DecisionMade):
+            run.record("decision_made", effect.element_id, effect.details)
+        elif isinstance(effect, contract.ErrorUncaught):
+            run.record("error_uncaught", effect.element_id, {"code": effect.code, "message": effect.message})
+        elif isinstance(effect, contract.EscalationUncaught):
+            run.record("escalation_uncaught", effect.element_id, {"code": effect.code})
+
+    def _throw(self, thrown: Sequence[contract.MessageThrown]) -> None:
+        for message in thrown:
+            correlation.publish(
+                self._tx, message.name, message.correlation_key, message.variables, time_to_live=message.time_to_live
+            )
+        for effect in self._acts:
+            if isinstance(effect, contract.SignalThrown):
+                correlation.broadcast(self._tx, effect.name, effect.variables, besides=self._run.id)
+            elif isinstance(effect, contract.ErrorUncaught):
+                self._mark(effect)
+
+    def _mark(self, error: contract.ErrorUncaught) -> None:
+        """The run goes on, or ends, without this token; administrators must know."""
+        self._run.end_reason = f"error:{error.code}"
+        message = f"Expected an event that catches the error {error.code!r}, but there is none. {error.message}"
+        open_incident(
+            self._tx,
+            self._run,
+            job_id=None,
+            element_id=error.element_id,
+            code="error_uncaught",
+            message=message.strip(),
+        )
+
+    def _tell_parent(self) -> None:
+        """Tell the caller of escalations and of the end, all at once: in any other order one would be lost."""
+        run, told = self._run, list[dict[str, object]]()
+        for effect in self._acts:
+            if isinstance(effect, contract.EscalationUncaught):
+                told.append({"variables": effect.outputs, "escalation": effect.code, "handed": effect.variables})
+        if (ended := self._ended) is not None:
+            told.append({"variables": ended.variables})
+            if ended.kind is contract.EndKind.ERROR:
+                told[-1] |= {"error": ended.error_code, "message": ended.error_message, "handed": ended.error_variables}
+        if not told:
+            return
+        insert_immediate(
+            self._tx,
+            JobKind.CHILD_DONE,
+            instance_id=run.parent_id,
+            wait_id=run.parent_wait_id,
+            part=run.parent_part,
+            element_id=run.parent_element_id,
+            payload={"child": run.id, "told": told},
+        )
+
+    def _end(self, ended: contract.InstanceEnded, *, waits_for_nothing: bool) -> None:
+        run = self._run
+        failed = ended.kind is contract.EndKind.ERROR
+        reason = f"error:{ended.error_code}" if failed else run.end_reason
+        if reason is None and ended.kind is contract.EndKind.TERMINATED:
+            reason = "terminated"
+        run.variables = codec.dumps(ended.variables).decode()
+        close_run(self._tx, run, InstanceState.COMPLETED, reason, waits_for_nothing=waits_for_nothing)

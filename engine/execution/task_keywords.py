@@ -1,0 +1,15 @@
+"""Words by which a task is found beside its name, such as the number of the letter that it has sent."""
+
+from __future__ import annotations
+
+from sqlalchemy import func, update
+from sqlalchemy.orm import Session
+
+from engine.search_text import fold
+from engine.store import TaskRow
+
+
+def find_task_by(session: Session, task_id: str, text: str) -> None:
+    """Let searches find a task by a text too; for handlers and listeners, in whose transaction it is written."""
+    words = func.coalesce(TaskRow.words + " ", "") + fold(text)
+    session.connection().execute(update(TaskRow).where(TaskRow.id == int(task_id)).values(words=words))

@@ -1,0 +1,1 @@
+"""Running instances go over to another version: `plan` → `preview` (`state`: `tokens`, `waits`) → `apply`."""

@@ -1,0 +1,241 @@
+"""Migrations of any number of instances in one act: asked for once, carried out one by one by a worker."""
+
+from __future__ import annotations
+
+import datetime as dt
+import logging
+from collections.abc import Collection, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import Row, Select, func, insert, literal, select, update
+from sqlalchemy.exc import DBAPIError
+
+from engine import codec
+from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict
+from engine.execution.transaction import Transaction
+from engine.migration.plan import MigrationItem, MigrationPlan, Obstacle, ObstacleCode, TimeChoice
+from engine.migration.service import Migrations
+from engine.ports import Actor
+from engine.services.authority import check
+from engine.services.idempotency import Commands
+from engine.services.ids import number
+from engine.services.pagination import bounded
+from engine.states import InstanceState, MigrationState
+from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
+from engine.store.migration_batch import UNFINISHED, WAITING
+from engine.views import MigrationBatch
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine.unit_of_work import UnitOfWork
+
+log = logging.getLogger(__name__)
+
+_B: Final = MigrationBatchRow.__table__.c
+_M: Final = MigrationItemRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+_GOING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+_NEXT: Final = select(MigrationBatchRow.__table__).where(UNFINISHED).order_by(_B.id).limit(1)
+
+
+class MigrationBatches:
+    """Verbs and reads of migrations in batches."""
+
+    def __init__(self, tx: Transaction, commands: Commands, migrations: Migrations) -> None:
+        self._tx = tx
+        self._commands = commands
+        self._migrations = migrations
+
+    def begin(
+        self,
+        plan: MigrationPlan,
+        *,
+        only: Collection[str] | None = None,
+        without: Collection[str] = (),
+        reason: str = "",
+        idempotency_key: str | None = None,
+    ) -> MigrationBatch:
+        """Ask for the migration of instances that run by the version which a plan leaves.
+
+        Args:
+            plan: By which they go over.
+            only: Which of them; None are all.
+            without: Which of them not.
+            reason: Why; it stands in the history of each.
+            idempotency_key: Makes a repetition harmless.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+            InvalidArgument: They are not two versions of one process.
+            StateConflict: None of them runs by that version any more.
+            NotAuthorized: The actor may not.
+        """
+        check(self._tx, "migrate")
+        self._migrations.check(plan)
+        runs = select(_I.id).where(_I.definition_id == plan.source, _I.state.in_(_GOING))
+        if only is not None:
+            runs = runs.where(_I.id.in_([number(run, InstanceNotFound) for run in only]))
+        if without:
+            runs = runs.where(_I.id.not_in([number(run, InstanceNotFound) for run in without]))
+        arguments = {"plan": plan.id, "only": only and sorted(only), "without": sorted(without), "reason": reason}
+        return self._commands.once(
+            MigrationBatch, "migrate_many", arguments, lambda: self._begin(plan, runs, reason), idempotency_key
+        )
+
+    def undo(self, batch_id: int, *, reason: str = "") -> MigrationBatch:
+        """Ask for all instances that a batch has moved to be brought back; those that have moved on since stay.
+
+        Raises:
+            NotFound: There is no such batch.
+            StateConflict: It has moved none, or is such a way back itself.
+            NotAuthorized: The actor may not.
+        """
+        check(self._tx, "migrate")
+        row = self._row(batch_id)
+        if row.undoes is not None:
+            raise StateConflict("Expected a batch that moves instances on, but this one brings them back.")
+        moved = select(_M.instance_id).where(_M.batch_id == batch_id, _M.state == str(MigrationState.MOVED))
+        return self._begin(_plan(row), moved, reason, undoes=batch_id)
+
+    def run_next(self) -> int:
+        """Carry out the next migration that is asked for; returns how much was done: 0 when there is nothing to do."""
+        tx = self._tx
+        batch = tx.connection.execute(_NEXT).first()
+        if batch is None:
+            return 0
+        waiting = select(_M.instance_id).where(_M.batch_id == batch.id, WAITING).order_by(_M.instance_id).limit(1)
+        run = tx.connection.execute(waiting.with_for_update(skip_locked=True)).scalar()
+        if run is None:
+            if tx.connection.execute(waiting).first() is not None:
+                return 0  # others have the last ones in hand
+            ended = update(MigrationBatchRow).where(_B.id == batch.id, UNFINISHED).values(ended_at=tx.now)
+            return tx.connection.execute(ended).rowcount
+        with tx.acting(Actor(batch.asked_by, batch.capacity)):
+            state, obstacles = self._carry_out(batch, str(run))
+        found = codec.dumps([[str(one.code), one.element_id, one.to, one.message] for one in obstacles]).decode()
+        done = update(MigrationItemRow).where(_M.batch_id == batch.id, _M.instance_id == run)
+        tx.connection.execute(done.values(state=str(state), obstacles=found if obstacles else None))
+        return 1
+
+    # -- reads ------------------------------------------------------------------------------------------------------
+
+    def get(self, batch_id: int) -> MigrationBatch:
+        """Return a batch.
+
+        Raises:
+            NotFound: There is none with this id.
+        """
+        return _view(self._row(batch_id))
+
+    def find(self, definition_id: int, *, limit: int = 20) -> list[MigrationBatch]:
+        """List the batches that move instances away from a version, or back to it, newest first."""
+        statement = select(MigrationBatchRow.__table__).where(_B.source_id == definition_id).order_by(_B.id.desc())
+        return [_view(row) for row in self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))]
+
+    def count(self, batch_id: int) -> Mapping[MigrationState, int]:
+        """Count the instances of a batch by what has become of them."""
+        statement = select(_M.state, func.count().label("items")).where(_M.batch_id == batch_id).group_by(_M.state)
+        return {MigrationState(row.state): row.items for row in self._tx.connection.execute(statement)}
+
+    def items(
+        self, batch_id: int, *, state: MigrationState | None = None, limit: int = 100, after: str | None = None
+    ) -> list[MigrationItem]:
+        """List what has become of each instance; `after` is the last id of the page before."""
+        statement = select(MigrationItemRow.__table__).where(_M.batch_id == batch_id).order_by(_M.instance_id)
+        if state is not None:
+            statement = statement.where(_M.state == str(state))
+        if after is not None:
+            statement = statement.where(_M.instance_id > number(after, InstanceNotFound))
+        rows = self._tx.connection.execute(statement.limit(bounded(self._tx, limit)))
+        return [
+            MigrationItem(str(row.instance_id), MigrationState(row.state), _obstacles(row.obstacles)) for row in rows
+        ]
+
+    # -- inside -----------------------------------------------------------------------------------------------------
+
+    def _begin(
+        self, plan: MigrationPlan, runs: Select[tuple[int]], reason: str, *, undoes: int | None = None
+    ) -> MigrationBatch:
+        tx = self._tx
+        values: dict[str, Any] = {
+            "source_id": plan.source,
+            "target_id": plan.target,
+            "undoes": undoes,
+            "plan": codec.dumps({"elements": dict(plan.elements), "times": dict(plan.times)}).decode(),
+            "reason": reason,
+            "asked_by": tx.actor.id,
+            "capacity": tx.actor.capacity,
+            "asked_at": tx.now,
+        }
+        batch_id: int = tx.connection.execute(insert(MigrationBatchRow).returning(_B.id), values).scalar_one()
+        chosen = runs.subquery().c[0]
+        rows = select(literal(batch_id), chosen, literal(str(MigrationState.WAITING)))
+        tx.connection.execute(insert(MigrationItemRow).from_select(["batch_id", "instance_id", "state"], rows))
+        if not self.count(batch_id):
+            raise StateConflict("Expected at least one instance that can be moved, but there is none.")
+        tx.will_be_due(tx.now)
+        return self.get(batch_id)
+
+    def _carry_out(self, batch: Row[Any], run: str) -> tuple[MigrationState, Sequence[Obstacle]]:
+        """Do what is asked for one instance; whatever keeps it from that concerns no other one."""
+        try:
+            with self._tx.savepoint():
+                if batch.undoes is not None:
+                    self._migrations.undo(run, reason=batch.reason)
+                    return MigrationState.BACK, ()
+                verdict = self._migrations.migrate(_plan(batch), run, reason=batch.reason)
+                return (MigrationState.MOVED if verdict.moves else MigrationState.STAYS), verdict.obstacles
+        except (ConcurrentUpdate, DBAPIError):
+            raise  # the same again may succeed
+        except StateConflict:
+            return MigrationState.STAYS, ()
+        except Exception as error:  # whatever the host does wrong, the others must move
+            self._tx.forget_events()
+            if not isinstance(error, EngineError):
+                log.warning("migration_failed", extra={"instance": run}, exc_info=error)
+            code = error.code if isinstance(error, EngineError) else type(error).__name__
+            return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=code),)
+
+    def _row(self, batch_id: int) -> Row[Any]:
+        row = self._tx.connection.execute(select(MigrationBatchRow.__table__).where(_B.id == batch_id)).first()
+        if row is None:
+            raise NotFound(f"Expected a batch of migrations, but there is none with the id {batch_id}.")
+        return row
+
+
+def _plan(row: Row[Any]) -> MigrationPlan:
+    kept = codec.loads(row.plan)
+    times = {name: TimeChoice(choice) for name, choice in kept["times"].items()}
+    return MigrationPlan(row.source_id, row.target_id, kept["elements"], times)
+
+
+def _obstacles(text: str | None) -> tuple[Obstacle, ...]:
+    return tuple(Obstacle(ObstacleCode(code), *rest) for code, *rest in codec.loads(text)) if text else ()
+
+
+def _view(row: Row[Any]) -> MigrationBatch:
+    return MigrationBatch(
+        id=row.id,
+        source=row.source_id,
+        target=row.target_id,
+        undoes=row.undoes,
+        reason=row.reason,
+        asked_by=row.asked_by,
+        asked_at=row.asked_at,
+        ended_at=row.ended_at,
+    )
+
+
+class BatchedMigrations:
+    """A duty of the engine: carries out the migrations that were asked for in batches."""
+
+    def earliest(self, session: Session) -> dt.datetime | None:
+        """Return since when one is asked for."""
+        statement = select(_B.asked_at).where(UNFINISHED).order_by(_B.id).limit(1)
+        found: dt.datetime | None = session.connection().execute(statement).scalar()
+        return found
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Carry out the next one."""
+        return uow.migration_batches.run_next()

@@ -1,0 +1,181 @@
+"""Migrations: running instances go over to another version of their process by a plan, one at a time, and back."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any, Final
+
+from sqlalchemy import bindparam, select, update
+
+from engine.bpmn.model import Process
+from engine.errors import InstanceNotFound, InvalidArgument
+from engine.execution.reserved import led_past
+from engine.execution.rows import Columns, instance_view
+from engine.execution.run import lock_run
+from engine.execution.transaction import Transaction
+from engine.migration import mapping
+from engine.migration.apply import carry_out, undo
+from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode
+from engine.migration.preview import Foreseen, foresee
+from engine.migration.rows import last_move
+from engine.services.authority import check
+from engine.services.ids import number
+from engine.services.starting import find_called, find_version
+from engine.states import InstanceState, MigrationState
+from engine.store import InstanceRow, MigrationBatchRow, MigrationItemRow
+from engine.views import Instance
+
+_I: Final = InstanceRow.__table__.c
+_B: Final = MigrationBatchRow.__table__.c
+_M: Final = MigrationItemRow.__table__.c
+_FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
+_GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+
+
+class Migrations:
+    """Verbs and reads of migrations."""
+
+    def __init__(self, tx: Transaction) -> None:
+        self._tx = tx
+
+    def propose(self, source: int, target: int) -> MigrationPlan:
+        """Return a plan from one version to another, by their definition ids; no time in it is decided.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+            InvalidArgument: They are not two versions of one process.
+        """
+        old, new = self._versions(source, target)
+        return MigrationPlan(source, target, mapping.propose(old, new))
+
+    def between(self, process_id: str, source: int, target: int) -> MigrationPlan:
+        """Return a plan as `propose` does, for versions by their numbers.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+            InvalidArgument: They are one version.
+        """
+        return self.propose(*(find_version(self._tx, process_id, version=version) for version in (source, target)))
+
+    def check(self, plan: MigrationPlan) -> tuple[Obstacle, ...]:
+        """Return what is wrong with a plan, whatever runs by it.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+            InvalidArgument: They are not two versions of one process.
+        """
+        old, new = self._versions(plan.source, plan.target)
+        return mapping.check(old, new, plan.elements)
+
+    def try_out(self, plan: MigrationPlan, instance_id: str) -> MigrationVerdict:
+        """Return what a plan would do to an instance, or why it cannot; nothing is changed.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+        """
+        return self._foresee(plan, self._row(number(instance_id, InstanceNotFound)))[0]
+
+    def migrate(self, plan: MigrationPlan, instance_id: str, *, reason: str = "") -> MigrationVerdict:
+        """Let an instance go on in another version; where something is in the way, nothing changes.
+
+        The same plan again changes nothing and has the same answer.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            NotAuthorized: The actor may not.
+        """
+        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        row = self._row(run.id)
+        check(self._tx, "migrate", self._view(row))
+        verdict, found = self._foresee(plan, row)
+        if verdict.moves and found is not None:
+            carry_out(run, plan, found, reason=reason)
+            run.save()
+            self._tx.dispatch()
+        return verdict
+
+    def undo(self, instance_id: str, *, reason: str = "") -> Instance:
+        """Bring an instance back to the version, and to all that it was, before its last migration.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            StateConflict: It has moved on since, or never migrated.
+            NotAuthorized: The actor may not.
+        """
+        run = lock_run(self._tx, number(instance_id, InstanceNotFound))
+        before = self._row(run.id)
+        check(self._tx, "migrate", self._view(before))
+        undo(run, reason=reason)
+        run.save()
+        self._tell_batches(run.id, left=before["definition_id"])
+        self._tx.dispatch()
+        return self._view(self._row(run.id))
+
+    def _tell_batches(self, run: int, *, left: int) -> None:
+        """Let the batches that had moved an instance to the version which it has left say that it is back."""
+        went = select(_B.id).where(
+            _B.source_id == self._row(run)["definition_id"], _B.target_id == left, _B.undoes.is_(None)
+        )
+        moved = (_M.batch_id.in_(went), _M.instance_id == run, _M.state == str(MigrationState.MOVED))
+        self._tx.connection.execute(update(MigrationItemRow).where(*moved).values(state=str(MigrationState.BACK)))
+
+    def _foresee(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, Foreseen | None]:
+        """Return the verdict, and what would be written unless it is done already or cannot be."""
+
+        def refused(*obstacles: Obstacle) -> tuple[MigrationVerdict, None]:
+            return MigrationVerdict(str(row["id"]), plan.id, obstacles), None
+
+        if row["state"] not in _GOING:
+            return refused(Obstacle(ObstacleCode.NOT_RUNNING))
+        if row["definition_id"] != plan.source:
+            last = last_move(self._tx, row["id"]) if row["definition_id"] == plan.target else None
+            if last is not None and last["plan"] == plan.id:
+                steps = tuple((old, new) for old, new in last["steps"])
+                return MigrationVerdict(str(row["id"]), plan.id, steps=steps), None
+            return refused(Obstacle(ObstacleCode.OTHER_VERSION))
+        if wrong := self.check(plan):
+            return refused(*wrong)
+        found = foresee(self._tx, row, plan)
+        if found.verdict.moves:
+            passed = led_past(self._tx, row["id"], plan, self._versions(plan.source, plan.target), found.verdict.steps)
+            if wrong := (*passed, *self._other_calls(plan, found)):
+                return refused(*wrong)
+        return found.verdict, found
+
+    def _other_calls(self, plan: MigrationPlan, found: Foreseen) -> Collection[Obstacle]:
+        """Find calls that are bound to the deployment of the caller: the new version would have called another one."""
+        process = self._tx.models.get(self._tx.connection, plan.target).process
+        below = {child["parent_wait_id"]: child["definition_id"] for child in found.beside.children}
+        obstacles = []
+        for wait, was, now in found.calls:
+            call = process.elements[now].call
+            if call is None or call.binding != "deployment" or wait not in below:
+                continue
+            child = self._tx.models.get(self._tx.connection, below[wait]).definition
+            if self._called_from(plan.target, child.key) != child.id:
+                obstacles.append(Obstacle(ObstacleCode.CALL_CHANGED, was, now))
+        return obstacles
+
+    def _called_from(self, caller: int, process_id: str) -> int:
+        """Return the version that a call bound to the deployment of its caller calls."""
+        return find_called(self._tx, caller, {"process_id": process_id, "binding": "deployment"})
+
+    def _versions(self, source: int, target: int) -> tuple[Process, Process]:
+        old, new = (self._tx.models.get(self._tx.connection, version) for version in (source, target))
+        if old.definition.key != new.definition.key or source == target:
+            raise InvalidArgument(
+                f"Expected two versions of one process, but got {old.definition.key!r} {old.definition.version} and "
+                f"{new.definition.key!r} {new.definition.version}.",
+                source=source,
+                target=target,
+            )
+        return old.process, new.process
+
+    def _row(self, key: int) -> Columns:
+        row: Any = self._tx.connection.execute(_FIND, {"key": key}).mappings().first()
+        if row is None:
+            raise InstanceNotFound(instance_id=str(key))
+        return dict(row)
+
+    def _view(self, row: Columns) -> Instance:
+        return instance_view(row, self._tx.models.get(self._tx.connection, row["definition_id"]).definition)

@@ -1,0 +1,69 @@
+"""The door for migrations: a run in memory goes over to another version of its process, or the reasons why it cannot.
+
+Nothing is written, so that a dry run and the migration itself are the same up to here.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+
+from engine.interpreter.contract import Effect, ProcessState, StateChange, StepContext, Wait
+from engine.interpreter.process import LoadedProcess
+from engine.interpreter.scheduler import RunningInstance
+from engine.interpreter.state_codec import load_head, write_parts
+from engine.interpreter.state_parts import Parts
+from engine.migration.plan import Obstacle, TimeChoice
+from engine.migration.route import Route
+from engine.migration.tokens import Reseating
+from engine.migration.waits import Kept, Settling
+
+__all__ = ["Kept", "Migrated", "Route", "migrate"]
+
+
+@dataclass(frozen=True, slots=True)
+class Migrated:
+    """What a migration comes to; where there are obstacles, nothing else counts."""
+
+    obstacles: Sequence[Obstacle]
+    steps: tuple[tuple[str, str], ...] = ()  # where the run stands, and where it will
+    passed_over: tuple[str, ...] = ()
+    process: LoadedProcess | None = None  # in its new version
+    effects: Sequence[Effect] = ()  # waits that end and begin, variables that get a first value
+    change: StateChange | None = None
+    kept: Sequence[Kept] = ()
+    begun: Mapping[str, tuple[TimeChoice, dt.datetime]] = field(default_factory=dict)  # new timers by wait
+    counted: Mapping[str, Wait] = field(default_factory=dict)  # tasks as the old version counts them, by wait
+    has_to_look: bool = False  # a condition may hold already: the run has to be taken up
+
+
+def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated:
+    """Take a run from its stored state to another version; the parts of all its tokens are read for it."""
+    parts = Parts(state)
+    old = RunningInstance(route.source, context, parts)
+    load_head(old)
+    seats = Reseating(old, route)
+    if not seats.look():
+        return Migrated(seats.obstacles, tuple(seats.steps))
+    seats.move()
+    write_parts(old)
+    new = RunningInstance(route.target, context, parts)
+    load_head(new)
+    settled = Settling(new, route, seats.before)
+    if not settled.settle():
+        return Migrated(settled.obstacles, tuple(seats.steps))
+    process = LoadedProcess(new)
+    effects = [*old.effects, *process.drain()]
+    return Migrated(
+        (),
+        tuple(seats.steps),
+        tuple(seats.passed_over),
+        process,
+        effects,
+        process.change(),
+        settled.kept,
+        settled.begun,
+        seats.counted,
+        new.to_look,
+    )

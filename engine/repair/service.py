@@ -1,0 +1,147 @@
+"""Repairs: an administrator puts a running instance right, one step or several in one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final
+
+from sqlalchemy import bindparam, select
+
+from engine.errors import IncidentNotFound, InstanceNotFound, RepairRefused, StateConflict
+from engine.execution import stepper
+from engine.execution.jobs import offer_failed_work
+from engine.execution.reserved import in_the_way
+from engine.execution.rows import instance_view
+from engine.execution.run import Run, lock_run
+from engine.execution.transaction import Transaction
+from engine.migration.plan import Obstacle, ObstacleCode
+from engine.migration.rows import Beside
+from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
+from engine.repair.plan import RepairAct, RepairPlan, RepairStep, RepairVerdict
+from engine.repair.skipped_steps import LeavingOut
+from engine.services.authority import approves_alone, check
+from engine.services.checked_variables import checked_variables
+from engine.services.ids import number
+from engine.services.incidents import Incidents
+from engine.services.instances import Instances
+from engine.services.task_lists import TaskLists
+from engine.states import InstanceState
+from engine.store import InstanceRow
+from engine.views import Instance
+
+_I: Final = InstanceRow.__table__.c
+_FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
+
+
+class Repairs:
+    """Verbs of repairs."""
+
+    def __init__(self, tx: Transaction, instances: Instances, incidents: Incidents) -> None:
+        self._tx = tx
+        self._instances = instances
+        self._incidents = incidents
+        self._tasks = TaskLists(tx)
+
+    def expect_may(self, act: str, instance_id: str) -> Instance:
+        """Return a run for whose repair the actor may ask (`ask`), or answer somebody who has (`approve`, `withdraw`).
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            NotAuthorized: The actor may not.
+        """
+        found = self._instances.get(instance_id)
+        check(self._tx, act, found)
+        return found
+
+    def approve(self, plan: RepairPlan, *, reason: str, asked_by: str, single: bool = False) -> RepairVerdict:
+        """Carry out what another person has asked for: the history names both.
+
+        Args:
+            plan: What was asked for.
+            reason: Why, in the words of who asked.
+            asked_by: Who that was.
+            single: The installation has one administrator, who may approve alone; that is told in the history.
+
+        Raises:
+            NotAuthorized: The actor has asked for it, and is not the only administrator; or may not approve.
+            RepairRefused: Something is in the way, by now.
+        """
+        alone = approves_alone(self._tx, asked_by, single=single)
+        self._tx.approves = True
+        try:
+            return self._carry_out(plan, reason, {"asked_by": asked_by, **({"alone": True} if alone else {})})
+        finally:
+            self._tx.approves = False
+
+    def carry_out(self, plan: RepairPlan, *, reason: str) -> RepairVerdict:
+        """Repair a run; in `ProcessEngine.trying` that tells what would come of it.
+
+        Tasks that end are withdrawn with the reason; where a token is put, all begins as if it had arrived there.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            RepairRefused: Something is in the way; the transaction has to be given up, as an exception does.
+            InvalidVariables: A variable cannot be stored exactly.
+            NotAuthorized: The actor may not.
+        """
+        return self._carry_out(plan, reason, {})
+
+    def _carry_out(self, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
+        steps = tuple(replace(step, variables=checked_variables(self._tx, step.variables)) for step in plan.steps)
+        run = lock_run(self._tx, number(plan.instance_id, InstanceNotFound))
+        row: Any = self._tx.connection.execute(_FIND, {"key": run.id}).mappings().one()
+        for act in dict.fromkeys(step.act.asked_as for step in steps):
+            check(self._tx, act, instance_view(row, run.deployed.definition))
+        self._expect_repairable(run, plan)
+        if obstacles := tuple(dict.fromkeys(in_the_way(run, steps))):
+            raise RepairRefused(RepairVerdict(str(run.id), run.revision, obstacles, state=run.state))
+        if any(step.act is RepairAct.END for step in steps):
+            return self._end(run, plan, reason, approval)
+        revision = run.revision
+        why = LeavingOut(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
+        steps = tuple(
+            replace(one, variables=checked_variables(self._tx, one.variables)) for one in map(why.tell, steps)
+        )
+        for step in steps:
+            if step.act is RepairAct.RETRY:
+                self._retry(run, step)
+        if any(step.act is RepairAct.SET for step in steps):
+            offer_failed_work(run)
+        verdict = carry_out(run, plan, steps, reason, revision=revision, **approval)
+        self._tx.dispatch()
+        return verdict
+
+    def _expect_repairable(self, run: Run, plan: RepairPlan) -> None:
+        if run.state is InstanceState.SUSPENDED:
+            raise _refused(run, ObstacleCode.SUSPENDED)
+        if run.state is not InstanceState.ACTIVE:
+            raise _refused(run, ObstacleCode.NOT_RUNNING)
+        if plan.revision not in (None, run.revision):
+            raise _refused(run, ObstacleCode.MOVED_ON)
+
+    def _end(self, run: Run, plan: RepairPlan, reason: str, approval: Mapping[str, object]) -> RepairVerdict:
+        if len(plan.steps) > 1:
+            raise _refused(run, ObstacleCode.NOT_ALONE)
+        if run.parent_id is not None:
+            raise _refused(run, ObstacleCode.IS_CALLED)
+        revision, before = run.revision, Beside.read(self._tx, run.id)
+        items = items_at({token.id: token for token in stepper.tokens(self._tx, run.id)})
+        if approval:
+            run.record(REPAIRED, None, {"steps": [{"act": "end"}], "reason": reason, **approval}, by=self._tx.actor)
+        self._instances.cancel(plan.instance_id, reason=reason)
+        ended = tuple(only_in(run, before, Beside.read(self._tx, run.id), items))
+        return RepairVerdict(plan.instance_id, revision, ended=ended, state=run.state)
+
+    def _retry(self, run: Run, step: RepairStep) -> None:
+        try:
+            if self._incidents.get(step.incident).instance_id == str(run.id):
+                self._incidents.retry(step.incident)
+                return
+        except (IncidentNotFound, StateConflict) as error:
+            raise _refused(run, ObstacleCode.NOTHING_TO_RETRY, error.message) from error
+        raise _refused(run, ObstacleCode.NOTHING_TO_RETRY)
+
+
+def _refused(run: Run, code: ObstacleCode, message: str = "") -> RepairRefused:
+    return RepairRefused(RepairVerdict(str(run.id), run.revision, (Obstacle(code, message=message),), state=run.state))

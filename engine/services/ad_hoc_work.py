@@ -1,0 +1,154 @@
+"""What may be begun inside ad-hoc sub-processes: a person chooses, when and how often they find it right."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import and_, or_, select
+
+from engine.bpmn.model import ElementKind
+from engine.errors import InstanceNotFound
+from engine.execution import stepper
+from engine.execution.run import lock_run
+from engine.execution.transaction import Transaction
+from engine.services.authority import check_choice
+from engine.services.idempotency import Commands
+from engine.services.ids import number
+from engine.services.instances import Instances
+from engine.services.pagination import bounded
+from engine.states import InstanceState
+from engine.store import DefinitionRow, HistoryRow, InstanceRow
+from engine.store.prepared import Prepared
+from engine.views import AdHocChoice, Instance
+
+if TYPE_CHECKING:
+    from engine.bpmn.model import Process
+    from engine.interpreter.process import LoadedProcess
+
+_D: Final = DefinitionRow.__table__.c
+_H: Final = HistoryRow.__table__.c
+_I: Final = InstanceRow.__table__.c
+_ACTIVE: Final = _I.state == str(InstanceState.ACTIVE)
+_IN_USE: Final = Prepared(select(_D.id).where(select(_I.id).where(_I.definition_id == _D.id, _ACTIVE).exists()))
+
+
+class OptionalWork:
+    """The verbs and the read of ad-hoc sub-processes."""
+
+    def __init__(self, tx: Transaction, commands: Commands, instances: Instances) -> None:
+        self._tx = tx
+        self._commands = commands
+        self._instances = instances
+
+    def choices(self, instance_id: str) -> list[AdHocChoice]:
+        """Return the ad-hoc sub-processes that run, with what may be begun in each now.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+        """
+        found = self._instances.get(instance_id)
+        if found.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
+            return []
+        elements = self._tx.models.get(self._tx.connection, found.definition_id).process.elements
+        return [
+            AdHocChoice(
+                id=token,
+                element_id=element_id,
+                name=elements[element_id].name or element_id,
+                elements={key: elements[key].name or key for key in choices},
+                may_conclude=may_conclude,
+            )
+            for token, element_id, choices, may_conclude in stepper.choices(self._tx, int(found.id))
+        ]
+
+    def reached(
+        self, wanted: Callable[[Process, str], bool], *, limit: int = 100, after: int | None = None
+    ) -> list[str]:
+        """List the active runs that have come to an ad-hoc sub-process, newest first; `choices` says what still runs.
+
+        Args:
+            wanted: Tells by the diagram and its id there whether a sub-process is of interest.
+            limit: How many at most.
+            after: The last id of the page before.
+        """
+        tx, of_versions = self._tx, []
+        for version in _IN_USE.rows(tx.connection, {}):
+            process = tx.models.get(tx.connection, version["id"]).process
+            kinds = {key: process.elements[key].kind for key in process.children if key in process.elements}
+            places = [key for key in kinds if kinds[key] is ElementKind.AD_HOC_SUB_PROCESS and wanted(process, key)]
+            if places:
+                came = select(_H.seq).where(_H.instance_id == _I.id, _H.element_id.in_(places))
+                of_versions.append(and_(_I.definition_id == version["id"], _ACTIVE, came.exists()))
+        if not of_versions:
+            return []
+        runs = select(_I.id).where(or_(*of_versions), *([] if after is None else [_I.id < after]))
+        return [str(run) for run in tx.connection.scalars(runs.order_by(_I.id.desc()).limit(bounded(tx, limit)))]
+
+    def activate(
+        self, instance_id: str, ad_hoc: str, elements: Sequence[str], *, idempotency_key: str | None = None
+    ) -> Instance:
+        """Begin elements inside an ad-hoc sub-process, named by its id in the diagram or of its choice.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            InstanceNotActive: It is not active.
+            InvalidArgument: It is none of what may be chosen.
+            StateConflict: No such sub-process runs, or several do; or nothing may be begun in it now.
+            NotAuthorized: The actor may not.
+            IdempotencyMismatch: The key was used for another command.
+        """
+        arguments = {"instance": instance_id, "ad_hoc": ad_hoc, "elements": list(elements)}
+        chosen: dict[str, object] = {"elements": list(elements)}
+        return self._act(
+            ("activate", "elements_chosen"),
+            arguments,
+            chosen,
+            lambda process: process.activate(ad_hoc, elements),
+            idempotency_key,
+        )
+
+    def conclude(self, instance_id: str, ad_hoc: str, *, idempotency_key: str | None = None) -> Instance:
+        """End an ad-hoc sub-process because somebody says that it is done; it is named as in `activate`.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+            InstanceNotActive: It is not active.
+            StateConflict: No such sub-process runs, or several do; or a condition ends it.
+            NotAuthorized: The actor may not.
+            IdempotencyMismatch: The key was used for another command.
+        """
+        arguments = {"instance": instance_id, "ad_hoc": ad_hoc}
+        return self._act(
+            ("conclude", "optional_work_done"),
+            arguments,
+            {},
+            lambda process: process.conclude(ad_hoc),
+            idempotency_key,
+        )
+
+    def _act(
+        self,
+        named: tuple[str, str],
+        arguments: Mapping[str, object],
+        details: Mapping[str, object],
+        act: Callable[[LoadedProcess], None],
+        idempotency_key: str | None,
+    ) -> Instance:
+        """Do one act in an ad-hoc sub-process; `named` are the command and its line in the history."""
+        command, kind = named
+        instance_id, ad_hoc = str(arguments["instance"]), str(arguments["ad_hoc"])
+        run_id = number(instance_id, InstanceNotFound)
+        element_id = next((one.element_id for one in self.choices(instance_id) if one.id == ad_hoc), ad_hoc)
+        check_choice(self._tx, self._instances.get(instance_id), element_id)
+
+        def advance() -> Instance:
+            run = lock_run(self._tx, run_id)
+            run.ensure_active()
+            run.record(kind, element_id, dict(details), by=self._tx.actor)
+            stepper.advance(run, act)
+            run.save()
+            self._tx.dispatch()
+            return self._instances.get(instance_id)
+
+        return self._commands.once(Instance, command, arguments, advance, idempotency_key)

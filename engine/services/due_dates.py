@@ -1,0 +1,97 @@
+"""Moves the due moments of open tasks, one or hundreds at once, each with its timers, line of history and event."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from sqlalchemy import bindparam, select, update
+
+from engine.errors import ConcurrentUpdate
+from engine.events import TaskDueChanged
+from engine.execution.candidates import move_candidates
+from engine.execution.event_fields import run_facts, task_facts
+from engine.execution.open_waits import stands_for_due
+from engine.execution.run import Run, lock_runs, save_runs
+from engine.execution.transaction import Transaction
+from engine.states import JobKind, JobState
+from engine.store import JobRow, TaskRow
+from engine.store.job import OPEN as OPEN_JOB
+from engine.store.prepared import Prepared
+from engine.store.task import NEVER
+from engine.store.task import OPEN as OPEN_TASK
+
+_T: Final = TaskRow.__table__.c
+_J: Final = JobRow.__table__.c
+_TASKS: Final = select(TaskRow.__table__).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK).order_by(_T.id)
+_OWNERS: Final = select(_T.instance_id).where(_T.id.in_(bindparam("keys", expanding=True)), OPEN_TASK)
+# What was read must still be so: on PostgreSQL the row may have been read before its instance was locked.
+_CHANGE: Final = Prepared(
+    update(TaskRow)
+    .where(_T.id == bindparam("key"), OPEN_TASK, _T.assignee.is_not_distinct_from(bindparam("seen_assignee")))
+    .values(due_at=bindparam("new_due"))
+)
+_MOVE_TIMER: Final = Prepared(
+    update(JobRow)
+    .where(OPEN_JOB, _J.instance_id == bindparam("run"), _J.element_id == bindparam("event"))
+    .where(_J.part == bindparam("of"), _J.kind == str(JobKind.TIMER), _J.state == str(JobState.WAITING))
+    .where(_J.due_at == bindparam("seen_due"))
+    .values(due_at=bindparam("new_due"))
+)
+_MOVE_NAMED: Final = Prepared(
+    update(JobRow)
+    .where(OPEN_JOB, _J.instance_id == bindparam("run"), _J.element_id == bindparam("event"))
+    .where(_J.kind == str(JobKind.TIMER))
+    .values(due_at=bindparam("at"))
+)
+
+
+@dataclass(frozen=True, slots=True)
+class DueMove:
+    """An open task, as read under the lock of its run, and its new due moment."""
+
+    run: Run
+    row: Mapping[str, Any]
+    due_at: dt.datetime | None
+
+
+def lock_tasks(tx: Transaction, keys: Iterable[int]) -> list[tuple[Run, dict[str, Any]]]:
+    """Lock the runs of tasks, in the order of their numbers, and return those that are open."""
+    wanted = {"keys": list(keys)}
+    runs = lock_runs(tx, _OWNERS, wanted)
+    rows = tx.connection.execute(_TASKS, wanted).mappings()
+    return [(runs[row["instance_id"]], dict(row)) for row in rows if row["instance_id"] in runs]
+
+
+def move_due(tx: Transaction, moves: Sequence[DueMove], *, reason: str, order_ref: str) -> list[dict[str, Any]]:
+    """Give tasks their new due moments and return their rows; a few statements for all of them."""
+    changed = [{**move.row, "due_at": move.due_at} for move in moves]
+    for move, row in zip(moves, changed, strict=True):
+        parameters = {"key": row["id"], "seen_assignee": row["assignee"], "new_due": row["due_at"]}
+        _CHANGE.put(tx.connection, parameters, otherwise=lambda key=row["id"]: ConcurrentUpdate(task_id=str(key)))  # type: ignore[misc]
+        _move_timers(tx, move)
+        details = {"task": str(row["id"]), "due_at": row["due_at"], "previous": move.row["due_at"], "reason": reason}
+        details |= {"order_ref": order_ref} if order_ref else {}
+        move.run.record("task_due_changed", row["element_id"], details, by=tx.actor)
+        facts = {**run_facts(tx, move.run), **task_facts(row)}
+        tx.emit(TaskDueChanged(**facts, previous_due_at=move.row["due_at"], reason=reason, order_ref=order_ref))
+    move_candidates(tx, *((move.row, row) for move, row in zip(moves, changed, strict=True)))
+    save_runs(tx, {move.run.id: move.run for move in moves}.values())
+    tx.dispatch()
+    return changed
+
+
+def _move_timers(tx: Transaction, move: DueMove) -> None:
+    """Let timers at the task's boundary follow: those that fire at its due moment, and those that stand for it."""
+    elements = move.run.deployed.process.elements
+    previous = move.row["due_at"]
+    for event in elements[move.row["element_id"]].boundary:
+        timer = {"run": move.run.id, "event": event}
+        if stands_for_due(elements[event]):  # without a due moment it waits
+            _MOVE_NAMED.put(tx.connection, {**timer, "at": move.due_at or NEVER})
+        elif move.due_at is not None and previous is not None:
+            of_task = {"of": move.row["part"], "seen_due": previous, "new_due": move.due_at}
+            _MOVE_TIMER.put(tx.connection, {**timer, **of_task})
+        tx.will_be_due(move.due_at or NEVER)

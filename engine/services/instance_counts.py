@@ -1,0 +1,112 @@
+"""Where the runs of a version stand: counted by element for its diagram, and the very runs behind each number."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from sqlalchemy import (
+    CompoundSelect,
+    Integer,
+    Select,
+    bindparam,
+    case,
+    cast,
+    distinct,
+    func,
+    literal,
+    select,
+    union_all,
+)
+
+from engine.bpmn.model import ElementKind
+from engine.errors import InstanceNotFound
+from engine.execution.rows import instance_view
+from engine.execution.transaction import Transaction
+from engine.services.ids import number
+from engine.services.pagination import bounded
+from engine.states import InstanceState
+from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
+from engine.store.incident import OPEN as OPEN_INCIDENT
+from engine.store.job import OPEN as OPEN_JOB
+from engine.store.task import OPEN as OPEN_TASK
+from engine.views import Instance, StepCount
+
+_I: Final = InstanceRow.__table__.c
+_BELOW: Final = InstanceRow.__table__.alias("below")
+_T: Final = TaskRow.__table__.c
+_J: Final = JobRow.__table__.c
+_S: Final = SubscriptionRow.__table__.c
+_N: Final = IncidentRow.__table__.c
+_GOING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+_LISTEN: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
+
+
+class Standings:
+    """Reads of where runs stand: what waits for people, time, messages or others, and what is stuck."""
+
+    def __init__(self, tx: Transaction) -> None:
+        self._tx = tx
+
+    def count(self, definition_id: int) -> dict[str, StepCount]:
+        """Count the runs of a version that go on, by the element at which each stands; a run may stand at several.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+        """
+        places = self._places(definition_id).subquery()
+        runs, late, stuck = places.c.run, places.c.late, places.c.stuck
+        statement = select(
+            places.c.element_id,
+            func.count(distinct(runs)).label("runs"),
+            func.count(distinct(case((late == 1, runs)))).label("late"),
+            func.count(distinct(case((stuck == 1, runs)))).label("stuck"),
+        ).group_by(places.c.element_id)
+        rows = self._tx.connection.execute(statement)
+        return {row.element_id: StepCount(row.runs, row.late, row.stuck) for row in rows}
+
+    def runs(
+        self,
+        definition_id: int,
+        element_id: str,
+        *,
+        late: bool = False,
+        stuck: bool = False,
+        limit: int = 100,
+        after: str | None = None,
+    ) -> list[Instance]:
+        """List the runs that `count` counts at an element, newest first; `after` is the last id of the page before.
+
+        Raises:
+            ProcessNotFound: There is no such version.
+        """
+        places = self._places(definition_id).subquery()
+        here = select(places.c.run).where(places.c.element_id == element_id)
+        for wanted, column in ((late, places.c.late), (stuck, places.c.stuck)):
+            if wanted:
+                here = here.where(column == 1)
+        statement = select(InstanceRow.__table__).where(_I.id.in_(here))
+        if after is not None:
+            statement = statement.where(_I.id < number(after, InstanceNotFound))
+        rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded(self._tx, limit)))
+        definition = self._tx.models.get(self._tx.connection, definition_id).definition
+        return [instance_view(row, definition) for row in rows.mappings()]
+
+    def _places(self, definition_id: int) -> CompoundSelect[Any]:
+        """Return a row for each thing for which a run waits; what only listens beside a step is no place."""
+        elements = self._tx.models.get(self._tx.connection, definition_id).process.elements.values()
+        listening = [element.id for element in elements if element.kind in _LISTEN]
+        runs = select(_I.id).where(_I.definition_id == definition_id, _I.state.in_(_GOING))
+
+        def found(run: Any, element: Any, *, late: Any = 0, stuck: int = 0) -> Select[Any]:
+            marks = (cast(late, Integer).label("late"), cast(literal(stuck), Integer).label("stuck"))
+            return select(run.label("run"), element.label("element_id"), *marks).where(run.in_(runs))
+
+        is_late = case((_T.due_at < bindparam("now", self._tx.now, type_=_T.due_at.type), 1), else_=0)
+        below = _BELOW.c
+        return union_all(
+            found(_T.instance_id, _T.element_id, late=is_late).where(OPEN_TASK),
+            found(_J.instance_id, _J.element_id).where(OPEN_JOB, _J.element_id.not_in(listening)),
+            found(_S.instance_id, _S.element_id).where(_S.element_id.not_in(listening)),
+            found(below.parent_id, below.parent_element_id).where(below.state.in_(_GOING)),
+            found(_N.instance_id, _N.element_id, stuck=1).where(OPEN_INCIDENT, _N.element_id.is_not(None)),
+        )

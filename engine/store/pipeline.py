@@ -1,0 +1,190 @@
+"""Several statements in one journey to PostgreSQL, given to its client library as they are.
+
+The driver's cursors look at each statement anew and send each by itself, which costs more than the server needs to do
+it. Here a statement is prepared once for a connection, values go as text (bytes as bytes) and get their types from
+where they stand, and all of a journey leaves in one piece.
+"""
+
+from __future__ import annotations
+
+import select
+from collections import OrderedDict
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any, Final, NoReturn
+
+from psycopg import BaseConnection, DataError, OperationalError
+from psycopg.adapt import PyFormat, Transformer
+from psycopg.errors import error_from_result
+from psycopg.pq import ConnStatus, ExecStatus, Format
+from psycopg.pq.abc import PGresult
+
+from engine.store.outages import ServerSilent
+
+_MOST_PREPARED: Final = 400
+_GOOD: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
+_NOT_ONE: Final = "22012"  # division by zero: see `_of_one_row`
+
+Row = tuple[Any, ...]
+
+
+@dataclass(frozen=True, slots=True)
+class Statement:
+    """What is sent: its text with values as `$1`, and those; `otherwise` makes the error unless it changes one row."""
+
+    sql: str
+    values: Sequence[Any] = ()
+    otherwise: Callable[[], Exception] | None = None
+
+
+class Answer:
+    """What the server said to one statement, as a cursor would show it."""
+
+    __slots__ = ("_rows", "rowcount")
+
+    def __init__(self, rowcount: int, rows: list[Row]) -> None:
+        self.rowcount = rowcount
+        self._rows = rows
+
+    def fetchone(self) -> Row | None:
+        """Return the first row."""
+        return self._rows[0] if self._rows else None
+
+    def fetchall(self) -> list[Row]:
+        """Return all rows."""
+        return self._rows
+
+
+class Journeys:
+    """The journeys of one connection, and what it has prepared on the server."""
+
+    def __init__(self, connection: BaseConnection[Any]) -> None:
+        self.prepares = False
+        self.patience: float | None = None  # seconds without a word of the server
+        self._pgconn = connection.pgconn
+        self._transformer = Transformer(connection)
+        self._names: OrderedDict[str, bytes] = OrderedDict()
+        self._named = 0
+
+    def make(self, statements: Sequence[Statement]) -> list[Answer]:
+        """Send statements and return all their answers; those after one that fails are not done.
+
+        Raises:
+            psycopg.Error: The server refused one, or the connection is gone.
+        """
+        if self._pgconn.status != ConnStatus.OK:
+            raise OperationalError("Expected an open connection, but it is closed.")
+        written = [[self._written(value) for value in each.values] for each in statements]
+        self._pgconn.enter_pipeline_mode()
+        try:
+            places, preparing = self._send(statements, written)
+            results = self._receive()
+        except BaseException:
+            self._pgconn.finish()  # nobody knows what is still under way
+            raise
+        self._pgconn.exit_pipeline_mode()
+        failed = next((at for at, result in enumerate(results) if result.status not in _GOOD), len(results))
+        for at, sql in preparing:
+            if at >= failed:
+                del self._names[sql]
+        if failed < len(results):
+            blamed = next(each for each, at in zip(statements, places, strict=True) if at >= failed)
+            _raise(results[failed], blamed)
+        return [self._read(results[at]) for at in places]
+
+    def _send(
+        self, statements: Sequence[Statement], written: Sequence[list[bytes | None]]
+    ) -> tuple[list[int], list[tuple[int, str]]]:
+        """Send it all; return which results answer the statements, and which tell of one that is being prepared."""
+        pgconn, names = self._pgconn, self._names
+        places: list[int] = []
+        preparing: list[tuple[int, str]] = []
+        count = 0
+        for each, values in zip(statements, written, strict=True):
+            sql = each.sql if each.otherwise is None else _of_one_row(each.sql)
+            formats = [Format.BINARY if type(value) is bytes else Format.TEXT for value in each.values]
+            if not (self.prepares and values):
+                pgconn.send_query_params(sql.encode(), values, None, formats)
+            else:
+                name = names.get(sql)
+                if name is None:
+                    self._named += 1
+                    name = names[sql] = b"journey_%d" % self._named
+                    pgconn.send_prepare(name, sql.encode())
+                    preparing.append((count, sql))
+                    count += 1
+                else:
+                    names.move_to_end(sql)
+                pgconn.send_query_prepared(name, values, formats)
+            places.append(count)
+            count += 1
+        while len(names) > _MOST_PREPARED:
+            _sql, name = names.popitem(last=False)
+            pgconn.send_query_params(b"DEALLOCATE " + name, None)
+        pgconn.pipeline_sync()
+        return places, preparing
+
+    def _receive(self) -> list[PGresult]:
+        """Return a result for all that was sent."""
+        pgconn = self._pgconn
+        poller = select.poll()
+        poller.register(pgconn.socket, select.POLLIN | select.POLLOUT)
+        while pgconn.flush():
+            if any(ready & ~select.POLLOUT for _socket, ready in self._poll(poller)):
+                pgconn.consume_input()
+        poller.modify(pgconn.socket, select.POLLIN)
+        results: list[PGresult] = []
+        while True:
+            while pgconn.is_busy():
+                self._poll(poller)
+                pgconn.consume_input()
+            result = pgconn.get_result()
+            if result is None:  # between two statements
+                if pgconn.status != ConnStatus.OK:
+                    raise OperationalError("Expected an answer, but the connection is gone.")
+            elif result.status == ExecStatus.PIPELINE_SYNC:
+                return results
+            else:
+                results.append(result)
+                if pgconn.status != ConnStatus.OK:
+                    raise error_from_result(result)
+
+    def _poll(self, poller: select.poll) -> list[tuple[int, int]]:
+        """Wait until something can be sent or read."""
+        ready = poller.poll(None if self.patience is None else self.patience * 1000)
+        if not ready:
+            raise ServerSilent(f"Expected an answer within {self.patience} s, but there was none.")
+        return ready
+
+    def _read(self, result: PGresult) -> Answer:
+        if result.status != ExecStatus.TUPLES_OK:
+            return Answer(result.command_tuples or 0, [])
+        self._transformer.set_pgresult(result)
+        return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple))
+
+    def _written(self, value: Any) -> bytes | None:
+        """Return a value as it is sent."""
+        kind = type(value)
+        if value is None or kind is bytes:
+            return value  # type: ignore[no-any-return]
+        if isinstance(value, str):
+            text = value.encode()
+            if b"\0" in text:
+                raise DataError("PostgreSQL text fields cannot contain NUL (0x00) bytes")
+            return text
+        if kind is int:
+            return b"%d" % value
+        (other,) = self._transformer.dump_sequence([value], [PyFormat.TEXT])
+        return None if other is None else bytes(other)
+
+
+def _of_one_row(sql: str) -> str:
+    """Return a change that the server refuses unless it changes a row: a COMMIT behind it is void, too."""
+    return f"WITH changed AS ({sql} RETURNING 1) SELECT 1 / count(*) FROM changed"  # noqa: S608 (compiled before)
+
+
+def _raise(result: PGresult, statement: Statement) -> NoReturn:
+    error = error_from_result(result)
+    if statement.otherwise is not None and error.sqlstate == _NOT_ONE:
+        raise statement.otherwise()
+    raise error
