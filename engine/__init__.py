@@ -47,7 +47,6 @@ from engine.errors import (
     NotAuthorized,
     NotFound,
     ProcessNotFound,
-    RepairRefused,
     StateConflict,
     StateUnreadable,
     TaskAlreadyClaimed,
@@ -92,7 +91,7 @@ from engine.ports import (
     WorkingCalendar,
 )
 from engine.problems import Problem, Rule, Severity
-from engine.repair.plan import RepairAct, RepairPlan, RepairStep, RepairVerdict, Waiting
+from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from engine.search_text import fold, mended, sought_words
 from engine.states import DraftState, IncidentState, InstanceState, JobKind, JobState, MigrationState, TaskState
 from engine.store.base import Base, UtcDateTime
@@ -144,11 +143,10 @@ if TYPE_CHECKING:
         read_decisions,
         written_decisions,
     )
-    from engine.drafts.proposals import ApprovedDrafts
     from engine.execution.calendar import IsoCalendar
+    from engine.execution.host_session import attest
     from engine.execution.subjects import describe_subjects
     from engine.execution.task_keywords import find_task_by
-    from engine.execution.transaction import attest
     from engine.feel import (
         ADD_WORKING_DAYS,
         FEEL_FUNCTIONS,
@@ -159,8 +157,8 @@ if TYPE_CHECKING:
         compile_unary_tests,
     )
     from engine.job_executor import Worker
-    from engine.migration.batches import BatchedMigrations
     from engine.process_engine import ProcessEngine
+    from engine.process_engine.duties import ApprovedDrafts, BatchedMigrations
     from engine.rehearsal import Rehearsal
     from engine.services.bundles import Bundle, BundleFile, form_ids
     from engine.services.history_search import HistoryFilter
@@ -181,8 +179,8 @@ _LATE = {
     "touched_parts": "engine.bpmn.merging",
     "Way": "engine.bpmn.steps",
     "Rehearsal": "engine.rehearsal",
-    "ApprovedDrafts": "engine.drafts.proposals",
-    "BatchedMigrations": "engine.migration.batches",
+    "ApprovedDrafts": "engine.process_engine.duties",
+    "BatchedMigrations": "engine.process_engine.duties",
     "AnchorSeries": "engine.audit.anchor_series",
     "GATE_RULES": "engine.validation",
     "GateResult": "engine.validation",
@@ -222,7 +220,7 @@ _LATE = {
     "UnitOfWork": "engine.unit_of_work",
     "Worker": "engine.job_executor",
     "Withheld": "engine.services.inbox",
-    "attest": "engine.execution.transaction",
+    "attest": "engine.execution.host_session",
     "find_task_by": "engine.execution.task_keywords",
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",

@@ -11,7 +11,6 @@ from typing import TYPE_CHECKING, ClassVar
 
 if TYPE_CHECKING:
     from engine.problems import Problem
-    from engine.repair.plan import RepairVerdict
 
 
 class EngineError(Exception):
@@ -190,14 +189,3 @@ class DeploymentRejected(EngineError):
         self.problems = tuple(problems)
         listing = "; ".join(f"{p.file}:{p.element_id or '-'}: {p.rule}: {p.message}" for p in problems[:10])
         super().__init__(f"Expected files that the engine executes exactly, but found {len(self.problems)}: {listing}")
-
-
-class RepairRefused(EngineError):
-    """Expected a repair after which the run is sound, but something is in the way; nothing was changed."""
-
-    code = "repair_refused"
-
-    def __init__(self, verdict: RepairVerdict) -> None:
-        self.verdict = verdict
-        found = "; ".join(f"{one.element_id or '-'}: {one.code} {one.message}".strip() for one in verdict.obstacles)
-        super().__init__(f"Expected a repair after which the run is sound, but found: {found}")

@@ -19,8 +19,7 @@ from engine.feel.environment import Closure, Scope
 from engine.feel.expression import vocabulary_of
 from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Node
-from engine.feel.types import FeelType
-from engine.feel.values import Kind, Value
+from engine.feel.values import FeelType, Kind, Value
 
 _RESULT: Final = "result of the boxed context"  # no name of FEEL looks so: a context without a name for its result
 _FEEL: Final = "FEEL"

@@ -6,8 +6,7 @@ from collections.abc import Callable, Mapping
 from typing import Final
 
 from engine.feel.moments import read_date, read_date_time, read_duration, read_time
-from engine.feel.types import FeelType
-from engine.feel.values import Kind, Value, YearsMonthsDuration
+from engine.feel.values import FeelType, Kind, Value, YearsMonthsDuration
 
 
 def _months(text: str) -> Value:

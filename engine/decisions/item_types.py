@@ -17,8 +17,8 @@ from engine.feel.errors import FeelError
 from engine.feel.expression import vocabulary_of
 from engine.feel.parser import parse_type
 from engine.feel.tree import Node
-from engine.feel.types import SIMPLE, FeelType
-from engine.feel.values import Kind, Value, kind_of
+from engine.feel.types import SIMPLE
+from engine.feel.values import FeelType, Kind, Value, kind_of
 
 # As other tools and older files name the types.
 _OTHER_NAMES: Final = {

@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from engine.feel.environment import Closure, Run
-from engine.feel.types import SIMPLE, FeelType
-from engine.feel.values import Value
+from engine.feel.types import SIMPLE
+from engine.feel.values import FeelType, Value
 
 Holds = Callable[[Value, Run], bool]
 

@@ -6,26 +6,22 @@ import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from itertools import chain, repeat
-from typing import TYPE_CHECKING, Final, cast
+from typing import Final, Protocol, cast
 
 from lxml import etree
 
 from engine.decisions import rules
 from engine.decisions.hit_policies import AGGREGATIONS, LISTING, ORDERED, HitPolicy, Policy, Rank, rank_by
-from engine.decisions.item_types import allowed
+from engine.decisions.item_types import ItemTypes, allowed
 from engine.decisions.model import Holds
-from engine.decisions.parse_context import identified
+from engine.decisions.parse_context import Sheet, identified
 from engine.decisions.trace import DecisionRun, MatchedRule, TableRecord, shown
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure, Scope
 from engine.feel.signatures import coerce_to_type
 from engine.feel.tree import Foreign, Literal, Name, Node, Tests
-from engine.feel.types import FeelType
-from engine.feel.values import Kind, Value
-
-if TYPE_CHECKING:
-    from engine.decisions.boxed import Boxed
+from engine.feel.values import FeelType, Kind, Value
 
 _ANYTHING: Final = frozenset({"", "-"})
 _CAMUNDA_NAME: Final = "{http://camunda.org/schema/1.0/dmn}inputVariable"
@@ -78,29 +74,45 @@ class _Table:
         return (*(column.node for column in self.columns), *cells, *defaults)
 
 
-def read_table(xml: etree._Element, boxed: Boxed) -> Node:
+class CellReader(Protocol):
+    """What a table asks of whoever reads the expressions of its decision."""
+
+    owner: str
+    types: ItemTypes
+    sheet: Sheet
+    texts: list[tuple[str, FeelType]]
+
+    def expression(self, text: str, xml: etree._Element, place: str) -> Node:
+        """Read a text as FEEL."""
+
+    def tests(self, text: str, xml: etree._Element, place: str) -> Node:
+        """Read a text as unary tests."""
+
+
+def read_table(xml: etree._Element, reader: CellReader) -> Node:
     """Read a `decisionTable`."""
     written = list(children(xml, "output"))
     called = [column.get(_CAMUNDA_NAME) or "cellInput" for column in children(xml, "input")]
     table = _Table(
         element_id=identified(xml) or "",
-        name=boxed.owner,
-        policy=_policy(xml, boxed, written),
-        columns=tuple(_column(column, boxed) for column in children(xml, "input")),
-        outputs=(outputs := _outputs(xml, written, boxed)),
+        name=reader.owner,
+        policy=_policy(xml, reader, written),
+        columns=tuple(_column(column, reader) for column in children(xml, "input")),
+        outputs=(outputs := _outputs(xml, written, reader)),
         rules=tuple(
-            _rule(rule, place, boxed, called, len(outputs)) for place, rule in enumerate(children(xml, "rule"), start=1)
+            _rule(rule, place, reader, called, len(outputs))
+            for place, rule in enumerate(children(xml, "rule"), start=1)
         ),
     )
-    table = _ranked(table, xml, boxed)
-    _check_texts(table, xml, boxed)
+    table = _ranked(table, xml, reader)
+    _check_texts(table, xml, reader)
     return Foreign(table.parts(), lambda build: _closure(table, build))
 
 
 # -- reading ----------------------------------------------------------------------------------------------------------
 
 
-def _policy(xml: etree._Element, boxed: Boxed, outputs: Sequence[etree._Element]) -> Policy:
+def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._Element]) -> Policy:
     written, aggregation = (xml.get("hitPolicy") or "UNIQUE").strip(), (xml.get("aggregation") or "").strip() or None
     known = written in HitPolicy.__members__.values()
     hit = HitPolicy(written) if known else HitPolicy.UNIQUE
@@ -109,42 +121,42 @@ def _policy(xml: etree._Element, boxed: Boxed, outputs: Sequence[etree._Element]
         aggregation = None
     if not known or (aggregation is not None and (aggregation not in AGGREGATIONS or len(outputs) > 1)):
         told = f"{written} {aggregation}" if aggregation else written
-        boxed.sheet.report(rules.DECISION_HIT_POLICY, xml, policy=told, outputs=len(outputs))
+        reader.sheet.report(rules.DECISION_HIT_POLICY, xml, policy=told, outputs=len(outputs))
         aggregation = None
     return Policy(hit, aggregation)
 
 
-def _column(xml: etree._Element, boxed: Boxed) -> _Column:
+def _column(xml: etree._Element, reader: CellReader) -> _Column:
     asked = child(xml, "inputExpression")
     text = text_of(asked)
     if asked is None or not text:
-        boxed.sheet.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
+        reader.sheet.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
         return _Column("", Literal(None), FeelType("Any"), None)
-    node = boxed.expression(text, asked, "an input of the table")
-    kind = boxed.types.type_of(asked.get("typeRef"), asked)
+    node = reader.expression(text, asked, "an input of the table")
+    kind = reader.types.type_of(asked.get("typeRef"), asked)
     if isinstance(node, Name):
-        boxed.texts.append((node.name, kind.feel))
-    test = _values(xml, "inputValues", boxed)
+        reader.texts.append((node.name, kind.feel))
+    test = _values(xml, "inputValues", reader)
     return _Column(xml.get("label") or text, node, kind.feel, None if test is None else allowed(compile_tree(test)))
 
 
-def _outputs(table: etree._Element, written: Sequence[etree._Element], boxed: Boxed) -> tuple[_Output, ...]:
+def _outputs(table: etree._Element, written: Sequence[etree._Element], reader: CellReader) -> tuple[_Output, ...]:
     if not written:
-        boxed.sheet.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
+        reader.sheet.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
     names = [xml.get("name") or "" for xml in written]
     found = []
     for place, (xml, name) in enumerate(zip(written, names, strict=True), start=1):
         if len(written) > 1 and (not name or names.count(name) > 1):
-            boxed.sheet.report(rules.DECISION_OUTPUT_NAME, xml, output=place, name=name)
-        test = _values(xml, "outputValues", boxed)
+            reader.sheet.report(rules.DECISION_OUTPUT_NAME, xml, output=place, name=name)
+        test = _values(xml, "outputValues", reader)
         default, text = child(xml, "defaultOutputEntry"), text_of(child(xml, "defaultOutputEntry"))
         found.append(
             _Output(
                 name=name,
-                type=_each(boxed.types.type_of(xml.get("typeRef"), xml).feel, table),
+                type=_each(reader.types.type_of(xml.get("typeRef"), xml).feel, table),
                 holds=None if test is None else allowed(compile_tree(test)),
                 rank=_rank(test),
-                default=boxed.expression(text, default, "a default output") if default is not None and text else None,
+                default=reader.expression(text, default, "a default output") if default is not None and text else None,
             )
         )
     return tuple(found)
@@ -156,12 +168,12 @@ def _each(kind: FeelType, table: etree._Element) -> FeelType:
     return kind.inner[0] if lists else kind
 
 
-def _values(xml: etree._Element, tag: str, boxed: Boxed) -> Node | None:
+def _values(xml: etree._Element, tag: str, reader: CellReader) -> Node | None:
     found = child(xml, tag)
     text = text_of(found)
     if found is None or text in _ANYTHING:
         return None
-    return boxed.tests(text, found, "the allowed values of a column")
+    return reader.tests(text, found, "the allowed values of a column")
 
 
 def _rank(tests: Node | None) -> Rank | None:
@@ -170,37 +182,37 @@ def _rank(tests: Node | None) -> Rank | None:
     return rank_by([compile_tree(Tests((test,), negated=False)) for test in tests.tests])
 
 
-def _ranked(table: _Table, xml: etree._Element, boxed: Boxed) -> _Table:
+def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
     """Give the hit policy the orders that it asks for: of the output values, else of the types' allowed values."""
     if table.policy.hit not in ORDERED:
         return table
     result = None if len(table.outputs) > 1 or (owner := xml.getparent()) is None else child(owner, "variable")
     whole = None if result is None else result.get("typeRef")
     ranks = [
-        output.rank or _rank(boxed.types.allowed_values(written.get("typeRef") or xml.get("typeRef") or whole))
+        output.rank or _rank(reader.types.allowed_values(written.get("typeRef") or xml.get("typeRef") or whole))
         for output, written in zip(table.outputs, children(xml, "output"), strict=True)
     ]
     if not any(ranks):
-        boxed.sheet.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
+        reader.sheet.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
     policy = Policy(table.policy.hit, None, tuple(ranks))
     return _Table(table.element_id, table.name, policy, table.columns, table.outputs, table.rules)
 
 
-def _rule(xml: etree._Element, place: int, boxed: Boxed, called: Sequence[str], outputs: int) -> _Rule:
+def _rule(xml: etree._Element, place: int, reader: CellReader, called: Sequence[str], outputs: int) -> _Rule:
     conditions, results = list(children(xml, "inputEntry")), list(children(xml, "outputEntry"))
     for kind, expected, entries in (("input", len(called), conditions), ("output", outputs, results)):
         if len(entries) != expected:
             facts = {"kind": kind, "expected": expected, "rule": place, "size": len(entries)}
-            boxed.sheet.report(rules.DECISION_ENTRIES, xml, **facts)
+            reader.sheet.report(rules.DECISION_ENTRIES, xml, **facts)
     return _Rule(
         id=xml.get("id"),
         tests=tuple(
-            None if (text := text_of(entry)) in _ANYTHING else boxed.tests(_asking(text, name), entry, f"rule {place}")
+            None if (text := text_of(entry)) in _ANYTHING else reader.tests(_asking(text, name), entry, f"rule {place}")
             for entry, name in zip(conditions, chain(called, repeat("")), strict=False)
         ),
         written=tuple(text_of(entry) for entry in conditions),
         outputs=tuple(
-            boxed.expression(text, entry, f"rule {place}")
+            reader.expression(text, entry, f"rule {place}")
             if (text := text_of(entry)) not in _ANYTHING
             else Literal(None)
             for entry in results
@@ -217,7 +229,7 @@ def _asking(cell: str, name: str) -> str:
     return re.sub(texts_or_name, lambda found: found[1] or "?", cell)
 
 
-def _check_texts(table: _Table, xml: etree._Element, boxed: Boxed) -> None:
+def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None:
     """Report texts in columns of numbers, dates or truth values: such a cell never matches, or gives nothing."""
     types = [*(column.type for column in table.columns), *(output.type for output in table.outputs)]
     for place, (rule, written) in enumerate(zip(table.rules, children(xml, "rule"), strict=True), start=1):
@@ -226,7 +238,7 @@ def _check_texts(table: _Table, xml: etree._Element, boxed: Boxed) -> None:
             values = cell.tests if isinstance(cell, Tests) else (cell,)
             texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
             if texts and kind.name in _WITHOUT_TEXTS:
-                boxed.sheet.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
+                reader.sheet.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
 
 
 # -- evaluation -------------------------------------------------------------------------------------------------------

@@ -26,8 +26,6 @@ if TYPE_CHECKING:
     from sqlalchemy import Row
     from sqlalchemy.orm import Session
 
-    from engine.unit_of_work import UnitOfWork
-
 _D: Final = DraftRow.__table__.c
 _APPROVED: Final = _D.state == str(DraftState.APPROVED)
 GROUNDS_NAMED: Final = "grounds_named"
@@ -270,15 +268,8 @@ class Proposals:
         return [event.note for event in latest if event.kind == kind]
 
 
-class ApprovedDrafts:
-    """A duty of the engine: deploys approved drafts on the day from which they are to hold."""
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when one is to be deployed next."""
-        statement = select(_D.effective_at).where(_APPROVED).order_by(_D.effective_at).limit(1)
-        found: dt.datetime | None = session.connection().execute(statement).scalar()
-        return found
-
-    def run(self, uow: UnitOfWork) -> int:
-        """Deploy the next one whose day has come."""
-        return uow.proposals.deploy_due()
+def earliest_approved(session: Session) -> dt.datetime | None:
+    """Return when an approved draft is to be deployed next."""
+    statement = select(_D.effective_at).where(_APPROVED).order_by(_D.effective_at).limit(1)
+    found: dt.datetime | None = session.connection().execute(statement).scalar()
+    return found

@@ -13,8 +13,7 @@ from engine.execution.candidates import drop_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.incidents import resolve_settled
 from engine.execution.jobs import close_jobs, insert_immediate
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import CloseReason, WaitClosed, WaitKind
 from engine.states import InstanceState, JobKind, JobState, TaskState
 from engine.store import InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow

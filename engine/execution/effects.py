@@ -15,8 +15,7 @@ from engine.execution.event_fields import run_facts
 from engine.execution.incidents import open_incident, resolve_settled
 from engine.execution.jobs import insert_immediate
 from engine.execution.open_waits import correlation_pair, open_waits
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.interpreter import contract
 from engine.states import InstanceState, JobKind
 

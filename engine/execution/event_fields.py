@@ -6,8 +6,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from engine.execution.rows import read_names
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.ports import Actor
 
 

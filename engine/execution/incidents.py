@@ -7,8 +7,7 @@ from typing import Final
 from sqlalchemy import bindparam, insert, select, update
 
 from engine.events import IncidentCreated, IncidentResolved
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.states import IncidentState, JobState
 from engine.store import IncidentRow, JobRow
 from engine.store.incident import OPEN

@@ -10,8 +10,7 @@ from sqlalchemy import bindparam, insert, select, update
 
 from engine import codec
 from engine.execution.incidents import resolve_settled
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 from engine.store.job import OPEN

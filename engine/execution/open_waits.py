@@ -13,9 +13,8 @@ from engine.execution.candidates import add_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.jobs import insert_immediate, insert_jobs, job_values
 from engine.execution.rows import write_names
-from engine.execution.run import Run
 from engine.execution.task_ids import insert_tasks
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import Wait, WaitKind
 from engine.search_text import own_words
 from engine.states import JobKind, TaskState

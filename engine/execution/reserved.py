@@ -9,8 +9,7 @@ from engine.bpmn.bypassed_steps import Ways
 from engine.bpmn.model import ElementKind, Process
 from engine.errors import DecidedByOthers
 from engine.execution import stepper
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.migration import mapping
 from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
 from engine.migration.rows import entered

@@ -20,8 +20,7 @@ from engine.execution.decisions import DecisionCalls
 from engine.execution.effects import Sync
 from engine.execution.handlers import HandlerCalls
 from engine.execution.jobs import continue_later, continue_parked, settle_continuation, settle_parked
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.execution.working_days import lent_functions
 from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
 from engine.interpreter.process import LoadedProcess

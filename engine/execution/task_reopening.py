@@ -23,12 +23,12 @@ from engine.execution.candidates import add_candidates
 from engine.execution.close_waits import close_waits
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.incidents import resolve_settled
+from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
-from engine.execution.run import Run, lock_run
+from engine.execution.run import lock_run
 from engine.execution.stepper import save_state
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind
-from engine.migration.rows import Beside
 from engine.ports import SYSTEM, HandlerContext
 from engine.states import InstanceState, JobKind, JobState
 from engine.store import HistoryRow, InstanceRow, JobRow, StatePartRow, TaskRow
@@ -83,7 +83,7 @@ class Followed:
 class _Stood:
     """A run before a step, and how much the transaction had heard and worked by then."""
 
-    rows: Beside
+    rows: OpenRows
     parts: Mapping[str, bytes]
     heard: int
     worked: int
@@ -91,7 +91,7 @@ class _Stood:
     @classmethod
     def read(cls, run: Run) -> _Stood:
         tx = run.tx
-        return cls(Beside.read(tx, run.id), _parts(tx, run.id), len(tx.happened), len(tx.worked))
+        return cls(OpenRows.read(tx, run.id), _parts(tx, run.id), len(tx.happened), len(tx.worked))
 
 
 @contextmanager
@@ -128,7 +128,7 @@ def _tells_of(called: Run, job: Columns) -> bool:
 
 def _done_since(run: Run, stood: _Stood) -> dict[str, Any] | None:
     """Return what a step has done to the rows of a run and by its handlers; None where that cannot be taken back."""
-    then, now, work = stood.rows, Beside.read(run.tx, run.id), run.tx.worked[stood.worked :]
+    then, now, work = stood.rows, OpenRows.read(run.tx, run.id), run.tx.worked[stood.worked :]
     if not _can_go_back(run, then, now, stood.heard, [kind for kind, _ in work]):
         return None
     return {
@@ -218,7 +218,7 @@ def _bring_back(run: Run, kept: Mapping[str, Any], state: StateChange, task_id: 
     _tell(run, kept["tasks"], task_id, reason)
 
 
-def _can_go_back(run: Run, stood: Beside, now: Beside, heard: int, work: Iterable[str]) -> bool:
+def _can_go_back(run: Run, stood: OpenRows, now: OpenRows, heard: int, work: Iterable[str]) -> bool:
     """Tell whether all that a step has done is in this run, or can be taken back by the host."""
     tx = run.tx
     told = any(
@@ -235,7 +235,7 @@ def _gone(stood: Sequence[Columns], now: Sequence[Columns]) -> list[dict[str, An
     return [dict(row) for row in stood if row["id"] not in left]
 
 
-def _waits(stood: Beside, now: Beside) -> Iterator[tuple[str, str]]:
+def _waits(stood: OpenRows, now: OpenRows) -> Iterator[tuple[str, str]]:
     """Yield what waits since the step: its id and kind."""
     yield from ((row["wait_id"], str(WaitKind.USER_TASK)) for row in _gone(now.tasks, stood.tasks))
     yield from ((row["wait_id"], str(row["kind"])) for row in _gone(now.subscriptions, stood.subscriptions))

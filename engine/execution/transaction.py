@@ -1,114 +1,36 @@
-"""What one command works in: the connection of its one transaction, who acts, when, and what is left to do after it."""
+"""What one command works in: its one transaction, with who acts and when, and the runs that it has locked."""
 
 from __future__ import annotations
 
 import copy
 import datetime as dt
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
-from dataclasses import dataclass
+from functools import cache, lru_cache
 from itertools import groupby
-from typing import TYPE_CHECKING, Any, Final
+from typing import Final
 
-from sqlalchemy import insert
+from sqlalchemy import Connection, bindparam, insert, update
 from sqlalchemy.orm import Session
-from typing_extensions import override
 
 from engine import codec
+from engine.audit.trail import Line, digest
 from engine.config import EngineConfig
-from engine.errors import InvalidArgument
+from engine.errors import ConcurrentUpdate, InstanceNotActive
 from engine.events import Event, InstanceEvent, TaskEvent
-from engine.ports import Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
-from engine.store import OutboxRow
+from engine.execution.host_session import HostSession, Place
+from engine.execution.model_cache import Deployed, ModelCache
+from engine.execution.rows import Columns
+from engine.ports import SYSTEM, Actor, AsksOfTasks, FinishedTask, HandlerContext, HearsMany, Ports, TaskHandler
+from engine.states import InstanceState
+from engine.store import HistoryRow, InstanceRow, OutboxRow
 from engine.store.prepared import Prepared
 
-if TYPE_CHECKING:
-    from sqlalchemy import Connection
-
-    from engine.execution.model_cache import ModelCache
-    from engine.execution.run import Run
-
+_I: Final = InstanceRow.__table__.c
 _PUT: Final = Prepared(insert(OutboxRow))
-
-
-@dataclass(frozen=True, slots=True)
-class _Place:
-    """The run, and the step of it, for which the host is at work."""
-
-    instance_id: int
-    element_id: str | None
-
-
-@dataclass(frozen=True, slots=True)
-class _Attested:
-    """A line of the host's that waits for its place in a chain."""
-
-    place: _Place
-    kind: str
-    details: Mapping[str, object]
-    by: Actor
-
-
-def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Actor) -> None:
-    """Add a line to the history of the run for which a handler or listener is at work; it is undone with their rows.
-
-    Outside of these there is no such run, and no line: `History.attest` names one.
-    """
-    if isinstance(session, _HostSession) and session.place is not None:
-        session.attested += (_Attested(session.place, kind, details, by),)
-
-
-class _HostSession(Session):
-    """The host's session in a transaction that is not its own, made only as far as it is used.
-
-    Most listeners send statements straight to the connection. These need nothing of what a session keeps, whose making
-    and ending costs more than they do: it is made with the first object that is read or written.
-    """
-
-    is_lent = False  # to a handler, whose rollback would take along the act that led to it
-    place: _Place | None = None
-    attested: tuple[_Attested, ...] = ()
-
-    def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:
-        self._joined = connection
-        self._now = now
-
-    def __getattr__(self, name: str) -> Any:
-        """Make the session: something that only a whole one has is asked for."""
-        if self.is_made or name.startswith("__"):
-            raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
-        super().__init__(
-            bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False, info={"now": self._now}
-        )
-        return getattr(self, name)
-
-    @property
-    def is_made(self) -> bool:
-        """Whether anybody has used more than the connection."""
-        return "identity_map" in self.__dict__
-
-    @override
-    def connection(self, *arguments: Any, **options: Any) -> Connection:
-        return super().connection(*arguments, **options) if arguments or options else self._joined
-
-    @override
-    def flush(self, objects: Sequence[Any] | None = None) -> None:
-        if self.is_made:
-            super().flush(objects)
-
-    @override
-    def commit(self) -> None:
-        """Only flush: a step that fails is undone to its savepoint, which a commit would give up."""
-        self.flush()
-
-    @override
-    def rollback(self) -> None:
-        if self.is_lent:
-            raise InvalidArgument(
-                "Expected a handler to leave the transaction to the engine, but it rolls back; raise instead, or use"
-                " `session.begin_nested()`."
-            )
-        super().rollback()
+_HISTORY: Final = Prepared(insert(HistoryRow))
+_SAVED: Final = ("state", "ended_at", "end_reason", "incidents", "variables", "root_id")
+_ALWAYS: Final = ("lock_version", "history_count", "history_head")
 
 
 class Transaction:
@@ -142,16 +64,16 @@ class Transaction:
         self.worked: list[tuple[str, HandlerContext]] = []  # what handlers did, were told and answered
         self.finished: FinishedTask | None = None  # from which a run goes on just now
         self._events: list[Event] = []
-        self._session: _HostSession | None = None
+        self._session: HostSession | None = None
 
     @property
     def session(self) -> Session:
         """A session of the host for its own rows, in this transaction; made when first asked for."""
         return self._host_session()
 
-    def _host_session(self) -> _HostSession:
+    def _host_session(self) -> HostSession:
         if self._session is None:
-            self._session = _HostSession(self.connection, self.now)
+            self._session = HostSession(self.connection, self.now)
         return self._session
 
     @property
@@ -165,7 +87,7 @@ class Transaction:
         session = self._session
         assert session is not None  # the context has it
         session.is_lent = True
-        session.place = _Place(int(context.instance_id), context.element_id)
+        session.place = Place(int(context.instance_id), context.element_id)
         try:
             return handler(context)
         finally:
@@ -236,7 +158,7 @@ class Transaction:
             for event in events:
                 if isinstance(event, InstanceEvent):
                     step = event.element_id if isinstance(event, TaskEvent) else None
-                    session.place = _Place(int(event.instance_id), step)
+                    session.place = Place(int(event.instance_id), step)
                 try:
                     listener(session, event, self.now)
                 finally:
@@ -264,3 +186,161 @@ class Transaction:
         except BaseException:
             session.attested = attested
             raise
+
+
+class Run:
+    """One locked instance; every change of it is saved once, with its lines of history."""
+
+    def __init__(self, tx: Transaction, row: Columns) -> None:
+        self.tx = tx
+        self.id: int = row["id"]
+        self.definition_id: int = row["definition_id"]
+        self.business_key: str | None = row["business_key"]
+        self.state = InstanceState(row["state"])
+        self.started_at: dt.datetime = row["started_at"]
+        self.started_by: str = row["started_by"]
+        self.ended_at: dt.datetime | None = row["ended_at"]
+        self.parent_id: int | None = row["parent_id"]
+        self.parent_wait_id: str | None = row["parent_wait_id"]
+        self.parent_part: str | None = row["parent_part"]
+        self.parent_element_id: str | None = row["parent_element_id"]
+        self.root_id: int | None = row["root_id"]
+        self.message_name: str | None = row["message_name"]
+        self.message_key: str | None = row["message_key"]
+        self.end_reason: str | None = row["end_reason"]
+        self.incidents: int = row["incidents"]
+        self.variables: str | None = row["variables"]
+        self._stored: Columns = row
+        self._lock_version: int = row["lock_version"]
+        self._count: int = row["history_count"]
+        self._head: bytes = row["history_head"]
+        self.ends_because = ""  # why the present command withdraws tasks, where it says so
+        self.handed_on: set[str] = set()  # tasks whose due dates go on with others that this command opens
+        self.head: bytes | None = None  # of its state, where a command has read it with its own row
+        self._lines: list[dict[str, object]] = []
+        self._deployed: Deployed | None = None
+
+    @property
+    def revision(self) -> int:
+        """The number of its latest line of history: it has moved on when this has."""
+        return self._count
+
+    @property
+    def deployed(self) -> Deployed:
+        """The version that this instance runs."""
+        if self._deployed is None:
+            self._deployed = self.tx.models.get(self.tx.connection, self.definition_id)
+        return self._deployed
+
+    def go_to(self, definition_id: int) -> None:
+        """Go on as a run of another version."""
+        self.definition_id = definition_id
+        self._deployed = None
+
+    def ensure_active(self) -> None:
+        """Refuse to go on with a run that has ended or is suspended.
+
+        Raises:
+            InstanceNotActive: It is not active; the facts say which state it is in.
+        """
+        if self.state is not InstanceState.ACTIVE:
+            raise InstanceNotActive(
+                f"Expected a running process instance, but {self.id} is {self.state}.",
+                instance_id=str(self.id),
+                state=str(self.state),
+            )
+
+    def record(
+        self,
+        kind: str,
+        element_id: str | None = None,
+        details: Mapping[str, object] | None = None,
+        *,
+        by: Actor = SYSTEM,
+    ) -> None:
+        """Add a line of history; it is chained and written by `save`."""
+        self._add(kind, element_id, codec.dumps_canonical(details).decode() if details else "{}", by)
+
+    def record_entry(self, element_id: str, flows: Iterable[str]) -> None:
+        """Add the line of an element that was entered, with the flows that led there."""
+        self._add("element_entered", element_id, _way(tuple(flows)), SYSTEM)
+
+    def _add(self, kind: str, element_id: str | None, text: str, by: Actor) -> None:
+        self._count += 1
+        line = Line(self.id, self._count, self.tx.now, by.id, by.capacity, kind, element_id, text)
+        self._head = digest(self._head, line)
+        self._lines.append(
+            {
+                "instance_id": self.id,
+                "seq": self._count,
+                "at": line.at,
+                "actor": line.actor,
+                "capacity": line.capacity,
+                "kind": kind,
+                "element_id": element_id,
+                "details": text,
+                "hash": self._head,
+            }
+        )
+
+    def save(self) -> None:
+        """Write the row and its new lines of history.
+
+        Raises:
+            ConcurrentUpdate: Another command changed the instance since it was read.
+        """
+        _HISTORY.put(self.tx.connection, *self.take_lines())
+        self.save_row()
+
+    def take_lines(self) -> list[dict[str, object]]:
+        """Return the new lines of history, to be written by whoever takes them."""
+        lines, self._lines = self._lines, []
+        return lines
+
+    def save_row(self) -> None:
+        """Write the row alone, and of it what is another: each column that is written is a page more with its index."""
+        stored = self._stored
+        changed = {name: value for name in _SAVED if (value := getattr(self, name)) != stored[name]}
+        if stored.get("anchored"):
+            changed["anchored"] = False
+        values = {
+            "key": self.id,
+            "seen": self._lock_version,
+            "new_lock_version": self._lock_version + 1,
+            "new_history_count": self._count,
+            "new_history_head": self._head,
+        }
+        for name, value in changed.items():
+            values[f"new_{name}"] = value
+        _update_of(tuple(changed)).put(
+            self.tx.connection, values, otherwise=lambda: ConcurrentUpdate(instance_id=str(self.id))
+        )
+        self._lock_version += 1
+        if changed:
+            self._stored = {**stored, **changed}
+
+
+def save_runs(tx: Transaction, runs: Collection[Run]) -> None:
+    """Write the rows of several instances and their new lines of history.
+
+    Raises:
+        ConcurrentUpdate: Another command changed one of them since it was read.
+    """
+    _HISTORY.put(tx.connection, *(line for run in runs for line in run.take_lines()))
+    for run in runs:
+        run.save_row()
+
+
+@cache
+def _update_of(names: tuple[str, ...]) -> Prepared:
+    """Return the statement that writes these columns beside those that every change moves."""
+    return Prepared(
+        update(InstanceRow)
+        .where(_I.id == bindparam("key"), _I.lock_version == bindparam("seen"))
+        .values({name: bindparam(f"new_{name}") for name in (*names, *_ALWAYS)})
+    )
+
+
+@lru_cache(maxsize=4096)  # the ways through the diagrams in use
+def _way(flows: tuple[str, ...]) -> str:
+    return codec.dumps_canonical({"flows": flows}).decode() if flows else "{}"

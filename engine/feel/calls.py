@@ -13,8 +13,7 @@ from engine.feel.invocation import invoke, invoke_by_name
 from engine.feel.signatures import coerce_to_type
 from engine.feel.static_types import type_of_function
 from engine.feel.tree import Node, weight
-from engine.feel.types import FeelType
-from engine.feel.values import Function, Kind, Value, kind_of
+from engine.feel.values import FeelType, Function, Kind, Value, kind_of
 
 Build = Callable[[Node], Closure]
 

@@ -17,8 +17,7 @@ from engine.feel.names import Candidate, Spelling, candidates, is_special, known
 from engine.feel.parser import NOTHING, Vocabulary, parse, parse_tests
 from engine.feel.tokens import Token, tokenize
 from engine.feel.tree import Call, Context, For, ListOf, Name, Node, parts_of
-from engine.feel.types import FeelType
-from engine.feel.values import Range, Value
+from engine.feel.values import FeelType, Range, Value
 
 Known = frozenset[tuple[Spelling, str]]
 Parse = Callable[[str, Sequence[Token], Vocabulary], Node]

@@ -25,7 +25,7 @@ from engine.feel.tree import (
     Tests,
     UnaryRange,
 )
-from engine.feel.types import FeelType
+from engine.feel.values import FeelType
 
 _OR, _AND, _COMPARE, _ADD, _MULTIPLY, _POWER, _INSTANCE = range(1, 8)
 _SIGN_LEVELS: Final = {

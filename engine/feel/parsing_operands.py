@@ -29,7 +29,7 @@ from engine.feel.tree import (
     Quantified,
     RangeOf,
 )
-from engine.feel.types import FeelType
+from engine.feel.values import FeelType
 
 T = TypeVar("T")
 

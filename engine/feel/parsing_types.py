@@ -7,7 +7,8 @@ from typing import Final
 
 from engine.feel.cursor import SPOKEN, Cursor
 from engine.feel.tokens import KEYWORDS, Kind
-from engine.feel.types import SIMPLE, FeelType
+from engine.feel.types import SIMPLE
+from engine.feel.values import FeelType
 
 _GENERIC: Final = ("list", "range", "context", "function")
 

@@ -16,8 +16,8 @@ from engine.feel.environment import Run
 from engine.feel.limits import TEXT_A_STEP
 from engine.feel.numeric import ERRORS
 from engine.feel.temporal import as_date_time
-from engine.feel.types import FeelType, conforms
-from engine.feel.values import Function, Kind, Value, kind_of
+from engine.feel.types import conforms
+from engine.feel.values import FeelType, Function, Kind, Value, kind_of
 
 F = TypeVar("F", bound=Callable[..., Value])
 

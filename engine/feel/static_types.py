@@ -6,8 +6,8 @@ from typing import Final
 
 from engine.feel import tree
 from engine.feel.tree import Node
-from engine.feel.types import SIMPLE, UNKNOWN, FeelType
-from engine.feel.values import Kind, kind_of
+from engine.feel.types import SIMPLE, UNKNOWN
+from engine.feel.values import FeelType, Kind, kind_of
 
 _TRUTHS: Final = (
     tree.Comparison | tree.Conjunction | tree.Disjunction | tree.Between | tree.In | tree.InstanceOf | tree.Quantified

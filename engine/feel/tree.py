@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from engine.feel.environment import Closure
-from engine.feel.types import FeelType
+from engine.feel.values import FeelType
 
 
 @dataclass(frozen=True, slots=True)

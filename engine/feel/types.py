@@ -3,20 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
 from typing import Final
 
-from engine.feel.values import Kind, Value, kind_of
-
-
-@dataclass(frozen=True, slots=True)
-class FeelType:
-    """A type: its name, what is within it, and for a context the types of members; an unknown name fits nothing."""
-
-    name: str
-    inner: tuple[FeelType, ...] = ()
-    members: tuple[tuple[str, FeelType], ...] = ()
-
+from engine.feel.values import FeelType, Kind, Value, kind_of
 
 UNKNOWN: Final = FeelType("unknown")
 """What an expression gives whose type only its values tell."""

@@ -7,16 +7,22 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
-from typing import TYPE_CHECKING, Any, Final
+from typing import Any, Final
 
 from typing_extensions import override
 
 from engine.feel.far_dates import FarDate, FarMoment
 
-if TYPE_CHECKING:
-    from engine.feel.types import FeelType
-
 Value = Any
+
+
+@dataclass(frozen=True, slots=True)
+class FeelType:
+    """A type: its name, what is within it, and for a context the types of members; an unknown name fits nothing."""
+
+    name: str
+    inner: tuple[FeelType, ...] = ()
+    members: tuple[tuple[str, FeelType], ...] = ()
 
 
 class Kind(StrEnum):

@@ -21,13 +21,14 @@ from engine.execution.close_waits import close_waits
 from engine.execution.effects import Sync
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.jobs import continue_later, hold_jobs, settle_continuation
+from engine.execution.open_rows import open_tasks
 from engine.execution.rows import read_names
-from engine.execution.run import Run
 from engine.execution.stepper import save_state
+from engine.execution.transaction import Run
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan
 from engine.migration.preview import Foreseen, TaskChange
-from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, open_tasks, take_back
+from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, take_back
 from engine.states import InstanceState, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
 

@@ -28,8 +28,6 @@ from engine.views import MigrationBatch
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-    from engine.unit_of_work import UnitOfWork
-
 log = logging.getLogger(__name__)
 
 _B: Final = MigrationBatchRow.__table__.c
@@ -227,15 +225,8 @@ def _view(row: Row[Any]) -> MigrationBatch:
     )
 
 
-class BatchedMigrations:
-    """A duty of the engine: carries out the migrations that were asked for in batches."""
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return since when one is asked for."""
-        statement = select(_B.asked_at).where(UNFINISHED).order_by(_B.id).limit(1)
-        found: dt.datetime | None = session.connection().execute(statement).scalar()
-        return found
-
-    def run(self, uow: UnitOfWork) -> int:
-        """Carry out the next one."""
-        return uow.migration_batches.run_next()
+def earliest_asked(session: Session) -> dt.datetime | None:
+    """Return since when a batch is asked for that is not finished."""
+    statement = select(_B.asked_at).where(UNFINISHED).order_by(_B.id).limit(1)
+    found: dt.datetime | None = session.connection().execute(statement).scalar()
+    return found

@@ -10,13 +10,14 @@ from typing import Any, Final
 from engine.bpmn.model import Element, Process, UserTaskSettings
 from engine.execution.due_dates import due_moments, spelled_due_date
 from engine.execution.handlers import HandlerCalls
+from engine.execution.open_rows import OpenRows
 from engine.execution.open_waits import DEFAULT_PRIORITY, stands_for_due
 from engine.execution.rows import Columns, write_names
 from engine.execution.stepper import context_of, load_state, note_loads
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import Effect, StepFailed, Wait, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode, TimeChoice, TimeMove
-from engine.migration.rows import Beside, entered
+from engine.migration.rows import entered
 from engine.migration.state import Kept, Migrated, Route, migrate
 from engine.search_text import own_words
 from engine.states import JobKind, TaskState
@@ -41,7 +42,7 @@ class Foreseen:
     """Everything that a migration would write; nothing of it counts where the verdict has obstacles."""
 
     verdict: MigrationVerdict
-    beside: Beside
+    beside: OpenRows
     migrated: Migrated
     parts: Mapping[str, bytes] = field(default_factory=dict)  # of the state, as they were read
     effects: list[Effect] = field(default_factory=list)
@@ -56,7 +57,7 @@ class Foreseen:
 
 def foresee(tx: Transaction, run: Columns, plan: MigrationPlan) -> Foreseen:
     """Work a migration out for a run that goes on in the version that the plan leaves; nothing is written."""
-    beside = Beside.read(tx, run["id"])
+    beside = OpenRows.read(tx, run["id"])
     if not beside.at_rest:
         return _refused(run, plan, beside, Migrated([Obstacle(ObstacleCode.NOT_AT_REST)]))
     state = load_state(tx, run["id"], _HEAD)
@@ -69,7 +70,7 @@ def foresee(tx: Transaction, run: Columns, plan: MigrationPlan) -> Foreseen:
     return _Foreseeing(tx, plan, route, found).work_out()
 
 
-def _route(tx: Transaction, run: Columns, plan: MigrationPlan, beside: Beside) -> Route:
+def _route(tx: Transaction, run: Columns, plan: MigrationPlan, beside: OpenRows) -> Route:
     source, target = (tx.models.get(tx.connection, version) for version in (plan.source, plan.target))
     dated = {task["element_id"] for task in beside.tasks if task["due_at"] is not None}
     return Route(
@@ -94,7 +95,7 @@ def _following(process: Process, dated: set[str]) -> Iterator[str]:
                 yield element.id
 
 
-def _refused(run: Columns, plan: MigrationPlan, beside: Beside, migrated: Migrated) -> Foreseen:
+def _refused(run: Columns, plan: MigrationPlan, beside: OpenRows, migrated: Migrated) -> Foreseen:
     return Foreseen(_verdict(run, plan, migrated), beside, migrated)
 
 

@@ -1,4 +1,4 @@
-"""Runs the host's own duties beside the engine's jobs; one that fails is logged and stands in nobody's way."""
+"""Duties beside the jobs, the host's and the engine's own; one that fails is logged and stands in nobody's way."""
 
 from __future__ import annotations
 
@@ -6,6 +6,10 @@ import datetime as dt
 import logging
 from collections.abc import Callable, Sequence
 
+from sqlalchemy.orm import Session
+
+from engine.drafts.proposals import earliest_approved
+from engine.migration.batches import earliest_asked
 from engine.ports import AsksWhen, Duty
 from engine.unit_of_work import UnitOfWork
 
@@ -85,3 +89,27 @@ class Duties:
 
     def _name(self, number: int) -> str:
         return type(self._duties[number]).__name__
+
+
+class BatchedMigrations:
+    """A duty of the engine: carries out the migrations that were asked for in batches."""
+
+    def earliest(self, session: Session) -> dt.datetime | None:
+        """Return since when one is asked for."""
+        return earliest_asked(session)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Carry out the next one."""
+        return uow.migration_batches.run_next()
+
+
+class ApprovedDrafts:
+    """A duty of the engine: deploys approved drafts on the day from which they are to hold."""
+
+    def earliest(self, session: Session) -> dt.datetime | None:
+        """Return when one is to be deployed next."""
+        return earliest_approved(session)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Deploy the next one whose day has come."""
+        return uow.proposals.deploy_due()

@@ -5,10 +5,9 @@ from __future__ import annotations
 from abc import abstractmethod
 from contextlib import AbstractContextManager
 
-from engine.errors import RepairRefused
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
-from engine.repair.plan import RepairPlan, RepairVerdict
+from engine.repair.plan import RepairPlan, RepairRefused, RepairVerdict
 from engine.unit_of_work import UnitOfWork
 
 

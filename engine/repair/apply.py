@@ -9,18 +9,18 @@ from typing import Any, Final
 from sqlalchemy import bindparam, func, select
 
 from engine.bpmn.model import Element, Process
-from engine.errors import RepairRefused
 from engine.events import InstanceRepaired
 from engine.execution import stepper
 from engine.execution.event_fields import run_facts
+from engine.execution.open_rows import OpenRows
 from engine.execution.open_waits import stands_for_due
 from engine.execution.rows import Columns, task_view
-from engine.execution.run import Run
 from engine.execution.stepper import LoadedProcess, StepFailed
+from engine.execution.transaction import Run
 from engine.interpreter.contract import WaitKind
 from engine.migration.plan import Obstacle, ObstacleCode, TimeMove
-from engine.migration.rows import Beside, entered
-from engine.repair.plan import RepairPlan, RepairStep, RepairVerdict, Waiting
+from engine.migration.rows import entered
+from engine.repair.plan import RepairPlan, RepairRefused, RepairStep, RepairVerdict, Waiting
 from engine.repair.process import Earlier, Refused, RepairedProcess, Times
 from engine.states import InstanceState, JobKind, TaskState
 from engine.store import HistoryRow, TaskRow
@@ -64,7 +64,7 @@ def carry_out(
     Raises:
         RepairRefused: Something is in the way; what was written until then has to be taken back.
     """
-    tx, before = run.tx, Beside.read(run.tx, run.id)
+    tx, before = run.tx, OpenRows.read(run.tx, run.id)
     tokens = {token.id: token for token in stepper.tokens(tx, run.id)}
     visited = entered(tx, run.id)
     times = Times(tuple(_earlier(run, before, visited)), plan.times)
@@ -84,7 +84,7 @@ def carry_out(
     except StepFailed as failure:
         obstacle = Obstacle(ObstacleCode.EXPRESSION_FAILED, failure.element_id, message=failure.message)
         raise RepairRefused(RepairVerdict(str(run.id), revision, (obstacle,))) from failure
-    after, found = Beside.read(tx, run.id), repaired[-1]
+    after, found = OpenRows.read(tx, run.id), repaired[-1]
     ended = [*only_in(run, before, after, items_at(tokens)), *_children_left(run, before, found, items_at(tokens))]
     opened = list(only_in(run, after, before, found.items_of))
     moved = tuple(_times(found, after))
@@ -104,7 +104,7 @@ def carry_out(
 # -- times that ran before -------------------------------------------------------------------------------------------
 
 
-def _earlier(run: Run, beside: Beside, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
+def _earlier(run: Run, beside: OpenRows, visited: Mapping[str, dt.datetime]) -> Iterator[Earlier]:
     """Yield the times of a run, the latest first: of its tasks, of timers that run, and of those that are over."""
     process = run.deployed.process
     tasks = run.tx.connection.execute(_TASKS, {"run": run.id}).mappings().all()
@@ -158,7 +158,7 @@ def items_at(tokens: Mapping[str, Token]) -> Items:
     return lambda token: tokens[token].items if token in tokens else ()
 
 
-def only_in(run: Run, these: Beside, others: Beside, items: Items) -> Iterator[Waiting]:
+def only_in(run: Run, these: OpenRows, others: OpenRows, items: Items) -> Iterator[Waiting]:
     """Yield what a run waits for in one of two states and not in the other; `items` knows the tokens of the first."""
 
     def missing(name: str) -> Iterator[Columns]:
@@ -180,7 +180,7 @@ def _items(row: Columns, items: Items) -> tuple[str, ...]:
     return items((row["wait_id"] or "").partition(":")[0])
 
 
-def _children_left(run: Run, before: Beside, process: RepairedProcess, items: Items) -> Iterator[Waiting]:
+def _children_left(run: Run, before: OpenRows, process: RepairedProcess, items: Items) -> Iterator[Waiting]:
     """Yield the called processes for which nobody waits any more: they are called off after the commit."""
     for child in before.children:
         if run.state is not InstanceState.ACTIVE or not process.is_waiting(child["parent_wait_id"]):
@@ -188,7 +188,7 @@ def _children_left(run: Run, before: Beside, process: RepairedProcess, items: It
             yield Waiting(str(WaitKind.CHILD), child["parent_element_id"], items=own)
 
 
-def _times(process: RepairedProcess, after: Beside) -> Iterator[TimeMove]:
+def _times(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
     """Yield what became of the times that began anew."""
     due = {row["wait_id"]: row["due_at"] for row in (*after.jobs, *after.tasks) if row["wait_id"] is not None}
     for wait, choice, earlier in process.instance.decided:

@@ -9,6 +9,7 @@ from enum import StrEnum
 from typing import Final
 
 from engine import codec
+from engine.errors import EngineError
 from engine.migration.plan import Obstacle, TimeChoice, TimeMove
 from engine.states import InstanceState
 from engine.views import Task
@@ -109,3 +110,14 @@ class RepairVerdict:
     def possible(self) -> bool:
         """Whether it can be done, or has been."""
         return not self.obstacles
+
+
+class RepairRefused(EngineError):
+    """Expected a repair after which the run is sound, but something is in the way; nothing was changed."""
+
+    code = "repair_refused"
+
+    def __init__(self, verdict: RepairVerdict) -> None:
+        self.verdict = verdict
+        found = "; ".join(f"{one.element_id or '-'}: {one.code} {one.message}".strip() for one in verdict.obstacles)
+        super().__init__(f"Expected a repair after which the run is sound, but found: {found}")

@@ -8,17 +8,17 @@ from typing import Any, Final
 
 from sqlalchemy import bindparam, select
 
-from engine.errors import IncidentNotFound, InstanceNotFound, RepairRefused, StateConflict
+from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
 from engine.execution import stepper
 from engine.execution.jobs import offer_failed_work
+from engine.execution.open_rows import OpenRows
 from engine.execution.reserved import in_the_way
 from engine.execution.rows import instance_view
-from engine.execution.run import Run, lock_run
-from engine.execution.transaction import Transaction
+from engine.execution.run import lock_run
+from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
-from engine.migration.rows import Beside
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
-from engine.repair.plan import RepairAct, RepairPlan, RepairStep, RepairVerdict
+from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
 from engine.repair.skipped_steps import LeavingOut
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables
@@ -125,12 +125,12 @@ class Repairs:
             raise _refused(run, ObstacleCode.NOT_ALONE)
         if run.parent_id is not None:
             raise _refused(run, ObstacleCode.IS_CALLED)
-        revision, before = run.revision, Beside.read(self._tx, run.id)
+        revision, before = run.revision, OpenRows.read(self._tx, run.id)
         items = items_at({token.id: token for token in stepper.tokens(self._tx, run.id)})
         if approval:
             run.record(REPAIRED, None, {"steps": [{"act": "end"}], "reason": reason, **approval}, by=self._tx.actor)
         self._instances.cancel(plan.instance_id, reason=reason)
-        ended = tuple(only_in(run, before, Beside.read(self._tx, run.id), items))
+        ended = tuple(only_in(run, before, OpenRows.read(self._tx, run.id), items))
         return RepairVerdict(plan.instance_id, revision, ended=ended, state=run.state)
 
     def _retry(self, run: Run, step: RepairStep) -> None:

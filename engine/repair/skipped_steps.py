@@ -10,7 +10,7 @@ from sqlalchemy import bindparam, select
 
 from engine.bpmn.bypassed_steps import Ways
 from engine.execution import stepper
-from engine.execution.run import Run
+from engine.execution.transaction import Run
 from engine.migration.rows import entered
 from engine.ports import SYSTEM, LeftOut
 from engine.repair.plan import RepairAct, RepairStep

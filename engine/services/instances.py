@@ -16,9 +16,9 @@ from engine.execution.event_fields import run_facts
 from engine.execution.jobs import hold_jobs
 from engine.execution.reserved import expect_free
 from engine.execution.rows import instance_view
-from engine.execution.run import Run, lock_run
+from engine.execution.run import lock_run
 from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check, check_start
 from engine.services.checked_variables import checked_variables
 from engine.services.idempotency import Commands

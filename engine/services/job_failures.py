@@ -14,9 +14,8 @@ from engine.events import JobFailed
 from engine.execution.handlers import failure_words
 from engine.execution.incidents import open_incident, resolve_of_job
 from engine.execution.retry import decide
-from engine.execution.run import Run
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.states import JobKind, JobState
 from engine.store import JobRow
 

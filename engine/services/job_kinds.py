@@ -13,10 +13,9 @@ from engine.bpmn.starts import awaited_by
 from engine.execution import correlation, stepper
 from engine.execution.close_waits import close_run
 from engine.execution.rows import Columns
-from engine.execution.run import Run
 from engine.execution.start_events import next_start_timer
 from engine.execution.stepper import LoadedProcess, StepFailed
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.services.parallel_starts import Arrival, gather, part_of
 from engine.services.starting import find_called, start_run
 from engine.states import InstanceState, JobKind

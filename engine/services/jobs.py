@@ -14,9 +14,9 @@ from engine.execution import stepper
 from engine.execution.external_work import as_they_are
 from engine.execution.jobs import read_payload, take_job
 from engine.execution.rows import Columns, job_view
-from engine.execution.run import Run, lock_run, lock_run_or_skip
+from engine.execution.run import lock_run, lock_run_or_skip
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check
 from engine.services.checked_variables import checked_variables
 from engine.services.ids import number

@@ -13,8 +13,7 @@ from engine.errors import DecidedByOthers, InvalidArgument
 from engine.events import SignalBroadcast
 from engine.execution import correlation
 from engine.execution.conditional_starts import starts_that_hold
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.ports import SYSTEM
 from engine.search_text import storable
 from engine.services.authority import check

@@ -15,8 +15,7 @@ from engine.bpmn.model import Element, EventDefinition, EventKind
 from engine.bpmn.starts import awaited_by
 from engine.execution import correlation
 from engine.execution.jobs import insert_jobs, job_values, read_payload
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.services.starting import start_run
 from engine.states import JobKind, JobState
 from engine.store import JobRow

@@ -12,9 +12,9 @@ from engine.errors import InvalidArgument, ProcessNotFound
 from engine.events import InstanceStarted
 from engine.execution import stepper
 from engine.execution.event_fields import run_facts
-from engine.execution.run import Run, insert_run
+from engine.execution.run import insert_run
 from engine.execution.subjects import note_subject
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.search_text import storable
 from engine.store import DefinitionRow
 

@@ -10,8 +10,7 @@ from sqlalchemy import update
 from engine.errors import NotAuthorized
 from engine.events import TaskRenamed
 from engine.execution.event_fields import run_facts, task_facts
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.ports import SYSTEM
 from engine.search_text import own_words
 from engine.store import TaskRow

@@ -7,9 +7,9 @@ from contextlib import contextmanager
 
 from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
 from engine.execution import task_reopening
-from engine.execution.run import Run, lock_run
+from engine.execution.run import lock_run
 from engine.execution.stepper import StepFailed
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.ports import Actor
 from engine.services.authority import check_task
 from engine.services.ids import number

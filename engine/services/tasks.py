@@ -31,10 +31,10 @@ from engine.execution import stepper
 from engine.execution.candidates import drop_candidates, move_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.rows import read_names, task_view, write_names
-from engine.execution.run import Run, RunOf
+from engine.execution.run import RunOf
 from engine.execution.stepper import StepFailed
 from engine.execution.task_ids import one_ahead
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.ports import SYSTEM, Actor, FinishedTask
 from engine.services.authority import ask_ahead, check_task
 from engine.services.checked_variables import checked_variables

@@ -1,9 +1,9 @@
 """What can be searched by words: the subjects that business keys name, and the names of user tasks.
 
 Titles repeat without end: thousands of tasks bear the name of one element and are about one subject. So each name and
-each subject stands here once, folded (`engine.search_text`), and a search asks a few rows instead of every task; a task that
-opens or ends writes nothing here. Where the database can, words have an index of their parts of three letters, which
-the migration makes beside the models: FTS5 on SQLite (`bpm_subject_words`), pg_trgm on PostgreSQL.
+each subject stands here once, folded (`engine.search_text`), and a search asks a few rows instead of every task; a task
+that opens or ends writes nothing here. Where the database can, words have an index of their parts of three letters,
+which the migration makes beside the models: FTS5 on SQLite (`bpm_subject_words`), pg_trgm on PostgreSQL.
 """
 
 from __future__ import annotations

@@ -18,8 +18,7 @@ from engine import (
     JobNotLocked,
     ProcessEngine,
 )
-from engine.execution.run import Run
-from engine.execution.transaction import Transaction
+from engine.execution.transaction import Run, Transaction
 from engine.services import jobs
 from tests.support.bpmn import process
 from tests.support.driver import Driver

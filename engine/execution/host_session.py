@@ -1,0 +1,95 @@
+"""The session that handlers and listeners of the host get, and the lines of history that they attest through it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from sqlalchemy import Connection
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine.errors import InvalidArgument
+from engine.ports import Actor
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """The run, and the step of it, for which the host is at work."""
+
+    instance_id: int
+    element_id: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class _Attested:
+    """A line of the host's that waits for its place in a chain."""
+
+    place: Place
+    kind: str
+    details: Mapping[str, object]
+    by: Actor
+
+
+def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Actor) -> None:
+    """Add a line to the history of the run for which a handler or listener is at work; it is undone with their rows.
+
+    Outside of these there is no such run, and no line: `History.attest` names one.
+    """
+    if isinstance(session, HostSession) and session.place is not None:
+        session.attested += (_Attested(session.place, kind, details, by),)
+
+
+class HostSession(Session):
+    """The host's session in a transaction that is not its own, made only as far as it is used.
+
+    Most listeners send statements straight to the connection. These need nothing of what a session keeps, whose making
+    and ending costs more than they do: it is made with the first object that is read or written.
+    """
+
+    is_lent = False  # to a handler, whose rollback would take along the act that led to it
+    place: Place | None = None
+    attested: tuple[_Attested, ...] = ()
+
+    def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:
+        self._joined = connection
+        self._now = now
+
+    def __getattr__(self, name: str) -> Any:
+        """Make the session: something that only a whole one has is asked for."""
+        if self.is_made or name.startswith("__"):
+            raise AttributeError(f"Expected an attribute of a session, but {name!r} is none.")
+        super().__init__(
+            bind=self._joined, join_transaction_mode="rollback_only", expire_on_commit=False, info={"now": self._now}
+        )
+        return getattr(self, name)
+
+    @property
+    def is_made(self) -> bool:
+        """Whether anybody has used more than the connection."""
+        return "identity_map" in self.__dict__
+
+    @override
+    def connection(self, *arguments: Any, **options: Any) -> Connection:
+        return super().connection(*arguments, **options) if arguments or options else self._joined
+
+    @override
+    def flush(self, objects: Sequence[Any] | None = None) -> None:
+        if self.is_made:
+            super().flush(objects)
+
+    @override
+    def commit(self) -> None:
+        """Only flush: a step that fails is undone to its savepoint, which a commit would give up."""
+        self.flush()
+
+    @override
+    def rollback(self) -> None:
+        if self.is_lent:
+            raise InvalidArgument(
+                "Expected a handler to leave the transaction to the engine, but it rolls back; raise instead, or use"
+                " `session.begin_nested()`."
+            )
+        super().rollback()
