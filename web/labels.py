@@ -12,8 +12,10 @@ from engine import SYSTEM
 from workflows.calendar import Unit
 from workflows.notifications import MessageKind
 from workflows.notifications.states import DeliveryState
+from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.cycle_dates import CycleDate
 from workflows.plans.queries.registers import DecisionView
+from workflows.plans.standing import Pending
 from workflows.plans.steps import CALENDAR_NAMES
 
 TASK_STATES: dict[str, LazyString] = {
@@ -80,6 +82,7 @@ DELIVERY_TROUBLES: dict[str, LazyString] = {
     "elsewhere": _l("Somebody else had the task before it was to leave."),
     "told_anew": _l("A newer message about the task has taken its place."),
     "read": _l("The person had seen it in the system before it was to leave."),
+    "withdrawn": _l("What it told of was taken back before it was to leave."),
     "settled": _l("Somebody had decided before it was to leave."),
 }
 """Why a message has not left or arrived, by the code that its delivery keeps."""
@@ -351,10 +354,15 @@ def word_of(body: str, outcome: str, word: str) -> str:
     return word or label(CABINET_OUTCOMES if body == "cabinet" else OUTCOMES, outcome)
 
 
-def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS) -> str:
-    """Return what a line of history tells; the system repairs a run by itself only for an act of a body."""
+def pending_words(pending: Pending) -> str:
+    """Return what a plan waits for."""
+    return pending.name or label(OWED_STEPS, pending.step)
+
+
+def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
+    """Return what a line of history tells; the system repairs a run only where a body recalls, or unites agendas."""
     if kind == "instance_repaired" and actor == SYSTEM.id:
-        return str(_("A decision was taken back to be decided again, or plans were put into one task"))
+        return label(HISTORY_KINDS, UNITED) if reason == WHY_UNITED else str(_("A decision was taken back"))
     return label(kinds, kind)
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import Final
 
 from engine import HandlerContext, Inverse
-from workflows.plans import bundles, consultations, cycles, review
+from workflows.plans import answered, bundles, consultations, cycles, review
 from workflows.plans.models import Consultation
 from workflows.plans.values import mapping, number, text
 
@@ -28,7 +28,9 @@ def _drop_minutes(context: HandlerContext) -> None:
 
 
 def _drop_answers(context: HandlerContext) -> None:
-    for opinion in consultations.opinions_of(context.session, _consultation(context)):
+    consultation = _consultation(context)
+    answered.withdraw_answered(context.session, consultation, now=context.now)
+    for opinion in consultations.opinions_of(context.session, consultation):
         opinion.disposition, opinion.reason, opinion.answered_at, opinion.answered_by = None, "", None, None
 
 

@@ -87,7 +87,7 @@ class Officials:
         """Put what else waits for the same body into a task."""
         with self.story.engine.unit_of_work(self.story.actor(task)) as uow:
             others = [one.id for one in agendas.beside(uow, task)]
-            return agendas.unite(uow, task.id, others, why="ประชุมครั้งเดียวกัน")[0] if others else task
+            return agendas.unite(uow, task.id, others)[0] if others else task
 
     def _answers(self, task: Task) -> dict[str, object]:
         """Return answers to any form of a cycle after its circular."""

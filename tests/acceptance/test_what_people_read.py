@@ -190,7 +190,9 @@ def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opin
 
     with story.engine.unit_of_work() as uow:
         uow.reopenings.reopen(task.id, reason="ตอบผิด")
-    story.do("answer", {"answers": [{**one, "disposition": "accepted"} for one in answers]}, unit="TH-52")
+    listed = story.browser(FARMS).get("/notifications").text
+    assert ("ถอนคำตอบ" in listed, "ตอบความเห็นของท่าน" in listed) == (True, False)
+    story.do("answer", {"answers": answers}, unit="TH-52")
 
-    ((corrected,),) = news(story, FARMS)
-    assert corrected.facts["answers"] == {"accepted": 2}
+    ((again,),) = news(story, FARMS)
+    assert (again.id != answered.id, again.facts["answers"]) == (True, {"declined": 2})

@@ -12,7 +12,7 @@ from engine import SYSTEM
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
-from workflows.plans.models import Document, Step
+from workflows.plans.models import CycleDue, Document, Step
 from workflows.plans.queries.remarks import observations, remarks_in
 from workflows.plans.standing import is_overdue
 
@@ -75,3 +75,25 @@ def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: Bodies) -
     assert [one.remark.text for one in plan.remarks] == POINTS
     listed = html.fromstring(bodies.page(region).text).xpath("//*[@data-recorded]//li[not(.//li)]")
     assert POINTS[1] in [one.text_content() for one in listed]
+
+
+def test_a_cluster_whose_intake_is_overdue_is_late_in_the_list_as_on_the_board(bodies: Bodies) -> None:
+    cycle = bodies.open_cycle("NU1", year=2569)
+    later = bodies.clock.now() + dt.timedelta(days=999)
+
+    def late(now: dt.datetime) -> bool:
+        with bodies.engine.reading() as read:
+            return read.session.scalar(select(Document.id).where(is_overdue(now), Document.unit == "NU1")) is not None
+
+    with bodies.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(Step).values(due=later))
+        dates = update(CycleDue).where(CycleDue.step == "cluster_inputs")
+        uow.session.execute(dates.values(due=uow.now + dt.timedelta(minutes=1)))
+    assert not late(bodies.clock.now())
+    bodies.pass_days(1)
+
+    for address in ("/plans?state=late", f"/cycles/{cycle}?state=late"):
+        assert f'href="/plans/{cycle}/NU1"' in bodies.browser(NESDC).get(address).text
+    with bodies.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(Document).values(inputs_closed_at=uow.now))
+    assert not late(bodies.clock.now())

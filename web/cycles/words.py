@@ -16,10 +16,9 @@ from web.formatting import came_late_words, short_date
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState
-from workflows.plans.steps import BOARD_STAGES
+from workflows.plans.steps import STAGE_NAMES
 
 NAMED = 3  # units in one line
-_STAGES = {stage.code: stage.name for stage in BOARD_STAGES}
 ICONS = {
     CellState.LATE: "exclamation-circle-fill",
     CellState.DUE_SOON: "clock",
@@ -80,8 +79,7 @@ def present_words(row: BoardRow) -> str:
     if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
         return labels.label(labels.PLAN_STANDINGS, row.plan_state)
     first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
-    owed = first.name or labels.label(labels.OWED_STEPS, first.step)
-    step = owed if first.step else _STAGES.get(first.stage, first.name)
+    step = labels.pending_words(first) if first.step else STAGE_NAMES.get(first.stage, first.name)
     return str(_("Waiting for: %(step)s", step=step))
 
 

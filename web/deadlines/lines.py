@@ -84,7 +84,8 @@ def _last_act(item: WorkItem, act: HistoryEntry | None, names: dict[str, str]) -
 
 
 def _act_words(act: HistoryEntry, names: dict[str, str]) -> str:
-    kind = str(_("a step was finished")) if act.kind == "task_completed" else labels.history_words(act.kind, act.actor)
+    said = labels.history_words(act.kind, act.actor, reason=act.details.get("reason"))
+    kind = str(_("a step was finished")) if act.kind == "task_completed" else said
     if act.actor not in names:
         return f"{short_date(act.at)} {kind}"
     return str(_("%(date)s %(act)s by %(person)s", date=short_date(act.at), act=kind, person=names[act.actor]))

@@ -22,6 +22,8 @@ _LOST: Final[Mapping[str, LazyString]] = {
 
 def say_answered(facts: Mapping[str, object], unit: str) -> str:
     """Return how the opinions of the reader's office were answered."""
+    if facts.get("withdrawn"):
+        return str(_("%(unit)s has taken back its answers to your opinions, and will answer anew.", unit=unit))
     counted = mapping(facts.get("answers"))
     answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))

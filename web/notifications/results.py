@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
@@ -30,6 +30,7 @@ _NEXT: dict[str, LazyString] = {
     Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
     Next.DECIDES_AGAIN: _l("The body will decide anew; until then the unit need not do anything."),
     Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
+    Next.CIRCULATE: _l("The national desk makes the resolution known by circular; then the unit announces the plan."),
     Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
     Next.FOLLOW: _l("Please let projects and budget requests follow it."),
     Next.KEEP: _l("Please go on with the plan in force."),
@@ -55,14 +56,25 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:
     """Return the result with what follows from it."""
-    count = number(facts, "remarks")
-    remarks = ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count or 0)
-    edition, back = number(facts, "edition"), day(facts, "fix_by")
+    edition = number(facts, "edition")
     said = [
         name_result(facts, unit, who=text(facts, "substitute")),
         _("(edition %(number)s)", number=edition) if edition else "",
         _NEXT[text(facts, "next")],
-        _("It is to be handed in again by %(date)s.", date=weekday_date(back)) if back else "",
-        remarks if count else "",
+        *_owed(facts),
     ]
     return " ".join(str(part) for part in said if part)
+
+
+def _owed(facts: Mapping[str, object]) -> Iterator[str]:
+    """Yield what the unit has to send or answer, and by when."""
+    count, last = number(facts, "remarks"), day(facts, "fix_by")
+    is_postponed = text(facts, "next") == Next.NEXT_MEETING
+    if last and not is_postponed:
+        yield _("It is to be handed in again by %(date)s.", date=weekday_date(last))
+    if count:
+        yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
+    if count and is_postponed and last:
+        yield _("The unit answers on the page of the plan by %(date)s.", date=weekday_date(last))
+    elif count and is_postponed:
+        yield _("The unit answers on the page of the plan before that meeting.")

@@ -32,6 +32,7 @@ from workflows.notifications import (
     page,
 )
 from workflows.organization.roles import ADMIN
+from workflows.plans.results import Next
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 PAGE = 30
@@ -118,6 +119,13 @@ def _own_message(read: Reading, message_id: int) -> Message | None:
     return found[0] if found and found[0].id == message_id else None
 
 
+def _tab_of(message: Message) -> str:
+    """Return the part of a plan's page that a message is about; empty where it is about the whole."""
+    if message.facts.get("next") == Next.NEXT_MEETING and message.facts.get("remarks"):
+        return "observations"
+    return "consultations" if message.kind is MessageKind.OPINION_ANSWERED else ""
+
+
 def _place_of(message: Message, *, whole: bool) -> str:
     """Return where a message leads, empty where it leads nowhere in the present capacity.
 
@@ -134,7 +142,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
         with reading() as read:
             subject = _subjects(read, [message]).get(_key(message))
         url = subject.url if subject is not None else ""
-        return f"{url}?tab=consultations" if url and message.kind is MessageKind.OPINION_ANSWERED else url
+        return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
     if whole and may_see:
         return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""

@@ -8,17 +8,15 @@ from dataclasses import dataclass
 
 from web.areas import areas_asked, cluster_name, is_within, region_name
 from web.composition import Reading, directory
-from web.plans.standing import name_of
+from web.labels import pending_words
 from web.sight import sight
 from web.task_forms.values import clean_text
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.states import DocumentState
-from workflows.plans.steps import BOARD_STAGES
+from workflows.plans.steps import STAGE_NAMES
 
 LATE = "late"
 """Beside the states of plans, what the filter may ask for."""
-
-_STAGES = {stage.code: stage.name for stage in BOARD_STAGES}
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,8 +108,8 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
         lines.append(
             Line(
                 row=row,
-                stage=_STAGES.get(waiting.stage, "") if waiting else "",
-                name=name_of(waiting) if waiting else "",
+                stage=STAGE_NAMES.get(waiting.stage, "") if waiting else "",
+                name=pending_words(waiting) if waiting else "",
                 whom=", ".join(titles[group] for group in waiting.groups) if waiting else "",
                 working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
             )

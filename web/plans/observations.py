@@ -38,9 +38,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     with reading() as read:
         document = _owned(read, key, observation_id)
         remark = read.session.get_one(Observation, observation_id)
-        known = {
-            str(number) for number in answerers_in(read.session, document).of(remark.document_id, remark.raised_on)
-        }
+        known = {str(number) for number in answerers_in(read.session, document).of(remark)}
         problems = _problems(closing, known)
         if problems:
             view = build_view(read, current_user, document)

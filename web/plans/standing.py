@@ -14,7 +14,7 @@ from web.formatting import bangkok_date, came_late_words, clock_time, long_date,
 from workflows.calendar import came_late
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
-from workflows.plans.standing import INTAKE, Pending
+from workflows.plans.standing import INTAKE
 from workflows.plans.states import Body, DocumentState
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
@@ -66,11 +66,6 @@ def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
     return pressing_first(_wait(same, onlooker) for same in together.values())
 
 
-def name_of(pending: Pending) -> str:
-    """Return what is waited for in words."""
-    return pending.name or str(labels.OWED_STEPS[pending.step])
-
-
 def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
     """Yield what a plan waits for by tasks that are not its own: a national body, the members that owe their input."""
     members = tuple(f"province_strategy@{row.province}" for row in page.inputs if row.received_at is None)
@@ -79,7 +74,7 @@ def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
         if pending.step and groups:
             yield Wait(
                 stage=pending.stage,
-                name=name_of(pending),
+                name=labels.pending_words(pending),
                 groups=groups,
                 whom=tuple(onlooker.title_of(group) for group in groups),
                 holder="",

@@ -102,7 +102,7 @@ def run_history(
 
 
 def _line(entry: HistoryEntry, known: _Known) -> RunLine:
-    text = labels.history_words(entry.kind, entry.actor, KINDS)
+    text = labels.history_words(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
     about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):

@@ -6,18 +6,23 @@ from collections.abc import Sequence
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_babel import ngettext
 from flask_login import current_user
+from sqlalchemy import select
 
 from engine import Task, TaskFilter
 from web import labels
 from web.composition import Reading, directory
 from web.holders import NAMED, holders_of, with_the_rest
 from workflows.plans.documents import find_document
+from workflows.plans.models import Document
 from workflows.plans.showing import Shown
 from workflows.plans.standing import REVIEW, pending_of
+from workflows.plans.states import DocumentState
 from workflows.plans.steps import CALENDAR_NAMES
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
+_MENDING: Final = "draft"  # the stage in which a unit corrects its plan, or answers a rejection
 
 
 def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
@@ -26,6 +31,7 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     steps = (_next_body(read, task) if decided else "") or _next_tasks(read, task)
+    steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
     if outcome := _outcome(read, task):
         told = _(
             "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
@@ -52,6 +58,21 @@ def _next_tasks(read: Reading, task: Task) -> str:
     holders = holders_of(read, following, reader=current_user)
     named = [f"{other.name} ({holders[other.id]})" for other in following]
     return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
+
+
+def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:
+    """Return the tasks of the units to which a national body has sent plans back: they are none of its own run."""
+    others = [one.plan_key for one in decided if one.plan_key != task.business_key]
+    back = select(Document).where(Document.plan_key.in_(others), Document.state == DocumentState.RETURNED)
+    plans = read.session.scalars(back.order_by(Document.unit)).all() if others else []
+    if not plans:
+        return []
+    waits = pending_of(read.session, plans).values()
+    mending = [one for of_plan in waits for one in of_plan if one.stage == _MENDING]
+    titles = directory().group_titles(read.session, {group for one in mending[:NAMED] for group in one.groups})
+    named = [f"{one.name} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
+    more = len(mending) - NAMED
+    return [*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named
 
 
 def _next_body(read: Reading, task: Task) -> str:

@@ -43,6 +43,7 @@ from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.recalls import can_recall, recall
 from workflows.plans.recorded import recorded_in
+from workflows.plans.states import Outcome
 from workflows.plans.values import text
 
 _LONGEST_ID: Final = 18
@@ -127,7 +128,7 @@ def _find(read: Reading, task: Task) -> Correction | None:
     words[decision.outcome] = labels.decision_word(view)
     is_open = found.is_open and named == str(decision.id)
     why = reason_field(_("Why it is taken back"), hint=_("The unit and the other bodies read this."))
-    fields = _fields(words, asked, are_many=len(recorded) > 1, body=decision.body)
+    fields = _fields(words, asked, are_many=len(recorded) > 1, decision=decision)
     plans = [one.document.plan_key for one in recorded if one.document]
     return Correction(
         title=found.document.title if found.document else task.name,
@@ -151,15 +152,18 @@ def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, s
 
 
 def _fields(
-    words: Mapping[str, str], asked: Mapping[str, Field], *, are_many: bool, body: str
+    words: Mapping[str, str], asked: Mapping[str, Field], *, are_many: bool, decision: Decision
 ) -> list[dict[str, object]]:
     for_all = _("Another number or date holds for all plans of this meeting.") if are_many else ""
     area = {"type": "textarea"}
     own = {
         "meeting_no": _meeting_number(asked.get("meeting_no"), hint=for_all),
-        "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(body)),
+        "meeting_date": date_field("meeting_date", _("Day of the resolution"), within=_limits(decision.body)),
         OBSERVATIONS: text_field(OBSERVATIONS, _("Observations, one a line"), longest=20_000, required=False) | area,
     }
+    if decision.outcome == Outcome.DEFER:
+        within = {"earliest": years_away(-5), "latest": years_away(1)}
+        own["fix_by"] = date_field("fix_by", _("Remarks are to be answered by"), required=False, within=within)
     return [
         choice_field("decision", _("Outcome decided"), values=choices(list(words.items()))),
         *(field for key, field in own.items() if key in asked),
@@ -197,7 +201,7 @@ def _page(
         return render_template("tasks/correction.html", task=task, found=None, kept=kept)
     was = found.standing
     known = {"decision": was.outcome, "comment": was.comment, OBSERVATIONS: "\n".join(was.remarks)}
-    known_meeting = {"meeting_no": was.meeting_no, "meeting_date": was.meeting_date}
+    known_meeting = {"meeting_no": was.meeting_no, "meeting_date": was.meeting_date, "fix_by": was.fix_by}
     return render_template(
         "tasks/correction.html",
         task=task,

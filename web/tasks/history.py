@@ -16,7 +16,7 @@ from web import labels
 from web.composition import Reading, directory
 from web.holders import NAMED, told_positions
 from workflows.organization.directory import split_capacity
-from workflows.plans.agendas import UNITED
+from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.models import Document
 from workflows.plans.movers import REVIEW
 from workflows.plans.values import mapping, text
@@ -83,7 +83,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
             ", ".join(told_positions(positions, titles)),
         ]
         is_recall = _is_by_a_body(entry)
-        act = _("A decision was taken back") if is_recall else labels.history_words(entry.kind, entry.actor)
+        act = labels.history_words(entry.kind, entry.actor)
         who = [known.at(entry.actor, entry.at), capacities[entry.capacity]]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind == "task_cancelled" or (entry.kind == "instance_repaired" and entry.actor != SYSTEM.id)
@@ -120,14 +120,8 @@ def _is_by_a_body(entry: HistoryEntry) -> bool:
 
 
 def _without_means_of_uniting(entries: Sequence[HistoryEntry]) -> list[HistoryEntry]:
-    """Leave out the moves by which plans came into one task, up to its being taken: their own line tells of that."""
-    kept, is_uniting = [], False
-    for entry in reversed(entries):
-        if entry.actor != SYSTEM.id:
-            is_uniting = entry.kind == UNITED
-        if not (is_uniting and _is_by_a_body(entry)):
-            kept.append(entry)
-    return kept[::-1]
+    """Leave out the moves by which plans came into one task: their own line tells of that."""
+    return [one for one in entries if not (_is_by_a_body(one) and one.details.get("reason") == WHY_UNITED)]
 
 
 def _united(read: Reading, entry: HistoryEntry) -> str:

@@ -20,7 +20,7 @@ from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
 from workflows.plans.doubles import NamedTwice
 from workflows.plans.enclosures import Demand, EnclosuresMissing
-from workflows.plans.errors import PlanNotFound
+from workflows.plans.errors import EditionCannotAnswer, PlanNotFound
 from workflows.plans.showing import Difference, ShownChanged
 from workflows.plans.values import as_day
 
@@ -55,7 +55,9 @@ def _field_of(refused: DomainError, form: BoundForm) -> Control | None:
     if isinstance(refused, EnclosuresMissing) and Demand.REQUIRED not in refused.missing.values():
         keys = _ABOUT["reason_required"]
     named = next((one for key in keys for one in asked if one.field.key == key), None)
-    is_about_files = isinstance(refused, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound)
+    is_about_files = isinstance(
+        refused, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
+    )
     return named or (edition_choice(form) if is_about_files else None) or form.outcome_control
 
 
@@ -86,6 +88,10 @@ def _told_plainly(refused: DomainError) -> list[str]:
         ),
         "input_too_late": _(
             "The cluster has signed: this input cannot go into this edition. Keep it for the next one."
+        ),
+        "edition_cannot_answer": _(
+            "This edition was sent back or is older than a remark, so it cannot answer it. "
+            "Send a later edition, or carry the remark on with a reason."
         ),
         "reason_required": _("This outcome needs its reason."),
         "calendar_refused": _("Every step needs its date. Fill in those that are missing."),

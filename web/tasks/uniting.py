@@ -33,8 +33,7 @@ def unite(task_id: str) -> tuple[str, int] | Response:
     try:
         with unit_of_work() as uow:
             visible_task(uow, current_user, task_id)
-            why = _("Its plans were put into one task with others that wait at the same step.")
-            united, parts = agendas.unite(uow, task_id, others, why=why)
+            united, parts = agendas.unite(uow, task_id, others)
             _move_drafts(uow, parts, united)
     except (AgendasChanged, NotAuthorized, RepairRefused, StateConflict):
         changed = _("Nothing was put together: a task has ended, a colleague has it, or the review is paused.")

@@ -14,7 +14,8 @@ from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.states import DeliveryState
 
 MUTED: Final = "muted"
-"""The reason that stands in the delivery log."""
+WITHDRAWN: Final = "withdrawn"
+"""The reasons that stand in the delivery log."""
 
 _D: Final = Delivery.__table__.c
 _N: Final = Notification.__table__.c
@@ -47,6 +48,18 @@ def take_back(session: Session, found: Select[int], *, reason: str, now: dt.date
     messages = session.scalars(found).all()
     if messages:
         _keep_back(session, messages, _D.notification_id.in_(messages), reason=reason, now=now)
+
+
+def withdraw(session: Session, people: Collection[str], key: str, *, now: dt.datetime) -> None:
+    """Take back what is true no more: it does not leave, its facts say `withdrawn`, and its key can be told again."""
+    found = select(_N.id, _N.facts).where(_N.person_id.in_(people), _N.key == key)
+    told = session.execute(found).all()
+    take_back(session, found.with_only_columns(_N.id), reason=WITHDRAWN, now=now)
+    for message, facts in told:
+        marked = json.dumps({**json.loads(facts), "reason": "", WITHDRAWN: True}, ensure_ascii=False)
+        session.connection().execute(
+            update(Notification).where(_N.id == message).values(key=f"{key}:{WITHDRAWN}:{message}", facts=marked)
+        )
 
 
 def _keep_back(

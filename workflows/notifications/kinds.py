@@ -37,7 +37,7 @@ class MessageKind(StrEnum):
     `edition`, `fix_by` (a day, or null) and, where somebody decided by an order, `by` whom in which `capacity`.
 
     `opinion_answered` has `business_key`, `group`, `answers` (how many of each disposition) and, where it is one
-    opinion, the `reason` of its answer.
+    opinion, the `reason` of its answer; `withdrawn` once the answers were taken back.
 
     `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
     are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.

@@ -22,6 +22,8 @@ if TYPE_CHECKING:
 
 UNITED: Final = "agendas_united"
 """The kind of the line in the history of a review."""
+WHY_UNITED: Final = "แผนของงานนี้รวมไว้ในงานเดียวกับแผนอื่นที่รออยู่ในขั้นตอนเดียวกันแล้ว"
+"""The reason of the moves by which that is done; history tells them from a recall by it."""
 REGIONAL: Final = "regional_review"  # it ends by its own condition when no plan is left
 CIRCULAR: Final = "circulate"
 _WHEN_EMPTY: Final = {
@@ -53,7 +55,7 @@ def beside(read: UnitOfWork, task: Task) -> list[Task]:
     return [read.tasks.get(one) for one in sorted(others, key=int)] if others and go_their_own_way(read, task) else []
 
 
-def unite(uow: UnitOfWork, task_id: str, others: Collection[str], *, why: str) -> tuple[Task, list[Task]]:
+def unite(uow: UnitOfWork, task_id: str, others: Collection[str]) -> tuple[Task, list[Task]]:
     """Let the plans of several tasks of a body stand in one, which the actor has; they go on in the oldest bundle.
 
     Returns:
@@ -85,8 +87,8 @@ def unite(uow: UnitOfWork, task_id: str, others: Collection[str], *, why: str) -
     with uow.as_system():
         for part in parts:
             if part is not kept:
-                _leave(uow, part, [], why)
-        united = _open_anew(uow, kept, parts, plans, why)
+                _leave(uow, part, [], WHY_UNITED)
+        united = _open_anew(uow, kept, parts, plans)
     uow.tasks.claim(united.id)
     return uow.tasks.get(united.id), parts
 
@@ -119,7 +121,7 @@ def _leave(uow: UnitOfWork, task: Task, left: Sequence[object], why: str) -> Non
         uow.tasks.name_anew(task.id, {**task.variables, "plans": left, "settled": left, "region": region})
 
 
-def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequence[Document], why: str) -> Task:
+def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequence[Document]) -> Task:
     """Let a task begin again with all these plans, so that its name tells of them; it gains no time by that."""
     tokens = uow.instances.tokens(task.instance_id)
     place = next(place for place, token in enumerate(tokens) if token.task == task.id)
@@ -134,5 +136,6 @@ def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequen
         before = []  # the step before it reads the agenda from the bundle
     to = task.element_id if before else _WHEN_EMPTY[task.element_id][1]
     steps = (*before, RepairStep(RepairAct.REPEAT, (tokens[place].id,), to))
-    done = uow.repairs.carry_out(RepairPlan(task.instance_id, steps, {task.element_id: TimeChoice.KEEP}), reason=why)
+    repair = RepairPlan(task.instance_id, steps, {task.element_id: TimeChoice.KEEP})
+    done = uow.repairs.carry_out(repair, reason=WHY_UNITED)
     return next(one.task for one in done.opened if one.task is not None)

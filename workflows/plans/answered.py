@@ -3,12 +3,12 @@
 from __future__ import annotations
 
 import datetime as dt
-import hashlib
 from collections import Counter
 
 from sqlalchemy.orm import Session
 
 from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.keeping_back import withdraw
 from workflows.organization.directory import holders_of_any
 from workflows.organization.roles import group
 from workflows.plans.consultations import invitations_of, opinions_of
@@ -17,9 +17,7 @@ from workflows.plans.models import Consultation, Document, Opinion
 
 def tell_answered(session: Session, consultation: Consultation, document: Document, *, now: dt.datetime) -> None:
     """Tell each invited office with an inbox here in whose name opinions stand, given before or in the meeting."""
-    offices = {
-        row.name: group(row.role, row.unit) for row in invitations_of(session, consultation) if row.unit and row.role
-    }
+    offices = _offices(session, consultation)
     given: dict[str, list[Opinion]] = {}
     for opinion in opinions_of(session, consultation):
         if opinion.disposition is not None and opinion.speaker in offices:
@@ -28,7 +26,7 @@ def tell_answered(session: Session, consultation: Consultation, document: Docume
         holder.person: Notice(
             person_id=holder.person,
             kind=MessageKind.OPINION_ANSWERED,
-            key=f"answered:{consultation.id}:{_mark(given[holder.position])}",
+            key=_key(consultation),
             facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
             | _answers(given[holder.position]),
         )
@@ -37,10 +35,22 @@ def tell_answered(session: Session, consultation: Consultation, document: Docume
     notify(session, list(notices.values()), now=now)
 
 
-def _mark(opinions: list[Opinion]) -> str:
-    """Return what differs when answers were taken back and given otherwise: those are told anew."""
-    said = [(opinion.id, str(opinion.disposition), opinion.reason) for opinion in opinions]
-    return hashlib.sha256(repr(said).encode()).hexdigest()[:16]
+def withdraw_answered(session: Session, consultation: Consultation, *, now: dt.datetime) -> None:
+    """Withdraw what was told of answers that are taken back; those that are given then are told anew."""
+    offices = _offices(session, consultation).values()
+    people = {holder.person for holder in holders_of_any(session, offices, now)}
+    withdraw(session, people, _key(consultation), now=now)
+
+
+def _offices(session: Session, consultation: Consultation) -> dict[str, str]:
+    """Return the positions of the invited offices that have an inbox here, by the name of each."""
+    return {
+        row.name: group(row.role, row.unit) for row in invitations_of(session, consultation) if row.unit and row.role
+    }
+
+
+def _key(consultation: Consultation) -> str:
+    return f"answered:{consultation.id}"
 
 
 def _answers(opinions: list[Opinion]) -> dict[str, object]:

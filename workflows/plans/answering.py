@@ -7,9 +7,11 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.plans.answerers import answerers_in
 from workflows.plans.carrying import carry_on
 from workflows.plans.decisions import close_observation
 from workflows.plans.documents import find_document
+from workflows.plans.errors import EditionCannotAnswer
 from workflows.plans.models import Observation
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
 from workflows.plans.states import ObservationState
@@ -29,6 +31,7 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
     """Keep what a finished task says of remarks, with the edition that it sends on (a listener of the engine).
 
     Raises:
+        EditionCannotAnswer: One is answered by an edition that is not later than it, or was sent back.
         ProofRequired: One is answered, and it does not say where.
         ReasonRequired: One is carried on, and it does not say why.
     """
@@ -40,6 +43,7 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
     if document is None or edition is None:
         return
     by, due = engine.Actor(event.actor, event.capacity), remarks_to_answer(session, document.plan_key)
+    answerers = answerers_in(session, document)
     for row in (row for row in said if number(row, "id") in {one["id"] for one in due}):
         remark = session.get_one(Observation, number(row, "id"), with_for_update=True, populate_existing=True)
         if remark.state != ObservationState.OPEN:  # a colleague was faster: the first proof stands
@@ -47,5 +51,7 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
         words = text(row, "proof")
         if text(row, "how") == RemarkStanding.CARRIED:
             carry_on(session, remark, document, reason=words, actor=by, now=now)
+        elif edition not in answerers.of(remark):
+            raise EditionCannotAnswer
         else:
             close_observation(session, remark, proof=words, document=document, edition=edition, actor=by, now=now)

@@ -13,11 +13,11 @@ from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonR
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
 from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState, Outcome
 
-_COMES_AGAIN: Final = frozenset({Outcome.RETURN, Outcome.REJECT})
+_COMES_AGAIN: Final = frozenset({Outcome.RETURN, Outcome.REJECT, Outcome.DEFER})
 
 
 def due_year(cycle: Cycle, decision: Decision | None) -> int:
-    """Return the year of the edition in which a remark is due: the corrected one where a plan is sent back."""
+    """Return the year of the edition in which a remark is due: this one where the plan comes to the body again."""
     return cycle.fiscal_year if decision is not None and decision.outcome in _COMES_AGAIN else cycle.fiscal_year + 1
 
 

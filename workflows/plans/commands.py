@@ -283,7 +283,7 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
     if observation.state != ObservationState.OPEN:
         raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
     documents.get_edition(uow.session, document, edition)
-    if edition not in answerers_in(uow.session, document).of(observation.document_id, observation.raised_on):
+    if edition not in answerers_in(uow.session, document).of(observation):
         raise EditionCannotAnswer
     decisions.close_observation(
         uow.session,

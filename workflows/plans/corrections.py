@@ -59,6 +59,8 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
     meeting = {"meeting_no": text(said, "meeting_no"), "meeting_date": day(said, "meeting_date")}
     words = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
     changed = meeting | words | {"remarks": as_one_text(lines(said.get("observations")))}
+    if outcome is Outcome.DEFER and "fix_by" in said:  # that of a return is the due date of a task by now
+        changed |= {"fix_by": day(said, "fix_by")}
     if not _differs(recorded, changed):
         return False
     if _differs(recorded, meeting):
@@ -100,9 +102,9 @@ def open_after(session: Session, decision: Decision) -> Sequence[Step]:
 def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mapping[str, object], *, why: str) -> None:
     """Let a version that differs so stand for the last one, on the same edition and hash."""
     old = recorded.standing
+    fix_by = old.fix_by if changes.get("outcome", old.outcome) == old.outcome else None
     new = Decision(
-        **{name: getattr(old, name) for name in _SAME} | dict(changes),
-        fix_by=old.fix_by if changes.get("outcome", old.outcome) == old.outcome else None,
+        **{name: getattr(old, name) for name in _SAME} | {"fix_by": fix_by} | dict(changes),
         corrects=old.id,
         correction=why.strip(),
         actor=uow.actor.id,

@@ -87,7 +87,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         word=text(mapping(values.get("words")), outcome),
         remarks=as_one_text(remarks),
         task_id=text(values, "task_id") or None,
-        fix_by=day(values, "fix_by") if outcome is Outcome.RETURN else None,
+        fix_by=day(values, "fix_by") if outcome in {Outcome.RETURN, Outcome.DEFER} else None,
     )
     session.add(kept)
     if edition is not None:
@@ -103,7 +103,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
 
 
 def observe(session: Session, about: About, remark: str, *, decision: Decision | None, now: dt.datetime) -> Observation:
-    """Open an observation: owned by the drafters of the unit, due in the next revised edition."""
+    """Open an observation: owned by the drafters of the unit, due as `due_year` says."""
     document = about.document
     assert document is not None
     observation = Observation(

@@ -37,6 +37,12 @@ _DUE: Final = Prepared(
 )
 
 
+class _Spelled(str):
+    """A due date as `spell` has left it: no other day holds in its place."""
+
+    __slots__ = ()
+
+
 class CycleDueDates:
     """Answers `cycle:<step>`, and days before or after it, from the cycle's calendar as it stands; else another one."""
 
@@ -46,9 +52,10 @@ class CycleDueDates:
     def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
         """Return the due moment in UTC: when the day of the step is over in the unit.
 
-        The calendar of the cycle is not read again for a date that was spelled.
+        What was read for a date that was spelled is not read again.
         """
-        return self._resolve(session, self._bound(session, value, now, variables) or value, now, variables)
+        bound = None if isinstance(value, CountedDate | _Spelled) else self._bound(session, value, now, variables)
+        return self._resolve(session, bound or value, now, variables)
 
     def _bound(self, session: Session, value: object, now: dt.datetime, variables: Variables) -> str | None:
         """Return the day that holds in the place of a due date, where one does.
@@ -98,11 +105,11 @@ class CycleDueDates:
         if named is not None:
             day, period = _read(session, named, now, variables)
             if period is None:
-                return value
+                return _Spelled(value)
             return CountedDate(str(value), replace(period, whose=period.whose or text(variables, "unit")), day)
         if isinstance(self._otherwise, SpelledDueDates):
-            return self._otherwise.spell(session, value, now=now, variables=variables)
-        return value
+            value = self._otherwise.spell(session, value, now=now, variables=variables)
+        return _Spelled(value) if isinstance(value, str) else value
 
 
 def _read(session: Session, named: CycleDate, now: dt.datetime, variables: Variables) -> tuple[dt.date, Period | None]:

@@ -15,7 +15,7 @@ from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.directory import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
-from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
+from workflows.plans.states import NATIONAL, Body, DocumentState, Level, Outcome, Subject
 
 
 class Next(StrEnum):
@@ -29,12 +29,14 @@ class Next(StrEnum):
     NEXT_MEETING = "next_meeting"
     DECIDES_AGAIN = "decides_again"
     NEXT_BODY = "next_body"
+    CIRCULATE = "circulate"
     ANNOUNCE = "announce"
     FOLLOW = "follow"  # the announced plan
     KEEP = "keep"  # the plan in force
     NOTHING = "nothing"
 
 
+_DESK: Final = group("nesdc", "TH")
 _OF_A_UNIT: Final = {
     Level.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
     Level.CLUSTER: ("cluster_office", "cluster_committee", "cluster_head"),
@@ -65,7 +67,7 @@ _OPENS_A_TASK: Final[Mapping[Next, Mapping[str, str]]] = {
 
 
 def tell_decided(session: Session, document: Document, decision: Decision) -> None:
-    """Tell a unit what a body has decided on its plan."""
+    """Tell a unit what a body has decided on its plan; of a national body the national desk too."""
     then = _next(decision)
     remarks = session.scalar(
         select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
@@ -93,17 +95,22 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         by=decision.actor,
         now=decision.at,
         with_task=group(role, document.unit) if role else "",
+        at_once=group(_DRAFTERS[document.level], document.unit) if then is Next.NEXT_MEETING and remarks else "",
     )
+    if decision.body in NATIONAL and decision.subject == Subject.PLAN:
+        told = said | {"next": Next.CIRCULATE if then is Next.ANNOUNCE else then}
+        _tell(session, document, [_DESK], told, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
 
 
 def tell_ended(
     session: Session, document: Document, offices: Collection[str], *, reason: str, actor: Actor, now: dt.datetime
 ) -> None:
-    """Tell a unit, its offices, and its cluster or members, which plan holds from now on."""
+    """Tell a unit, its offices, its cluster or members, and the national desk, which plan holds from now on."""
     then = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
     groups = [*_of_unit(document.level, document.unit), *_beside(session, document), *offices]
     said = {"outcome": document.state, "reason": reason, "next": then}
     _tell(session, document, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
+    _tell(session, document, [_DESK], said | {"next": Next.NOTHING}, key=f"ended:{document.id}", by=actor.id, now=now)
 
 
 def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: dt.datetime) -> None:
@@ -144,17 +151,20 @@ def _tell(
     by: str,
     now: dt.datetime,
     with_task: str = "",
+    at_once: str = "",
 ) -> None:
     """Tell each who acts in one of these positions once; nobody of their own act."""
     holders = holders_of_any(session, groups, now)
     positions = {holder.person: holder.position for holder in holders}
     get_a_task = {holder.person for holder in holders if holder.position == with_task}
+    must_answer = {holder.person for holder in holders if holder.position == at_once}
     notices = [
         Notice(
             person_id=person,
             kind=MessageKind.PLAN_RESULT,
             key=f"result:{key}",
             facts={**said, "business_key": document.plan_key, "group": position, "as": "concerned"},
+            urgent=person in must_answer,
             with_task=person in get_a_task,
         )
         for person, position in sorted(positions.items())

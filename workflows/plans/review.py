@@ -119,7 +119,7 @@ def record_screening(
     kept = record(session, about, decision, actor=actor, now=now)
     document.review_stage = ReviewStage.AWAITED if kept.outcome == Outcome.RETURN else ReviewStage.SCREENED
     session.flush()
-    return _message(kept, final=False) | {"fix_by": mapping(decision).get("fix_by")}
+    return _message(kept, final=False)
 
 
 def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
@@ -185,7 +185,7 @@ def _record_one(
         "outcome": row.get("decision"),
         "comment": row.get("comment"),
         "observations": row.get("observations"),
-        **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "task_id", "words")},
+        **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "fix_by", "task_id", "words")},
     }
     kept = record(session, about, decision, actor=actor, now=now)
     document = about.document
@@ -210,7 +210,8 @@ def _status(document: Document, standing: str) -> str:
 
 
 def _message(decision: Decision, *, final: bool) -> dict[str, object]:
-    return {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None, "final": final}
+    said = {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None}
+    return {**said, "final": final, "fix_by": decision.fix_by}
 
 
 def agenda_items(session: Session, documents: Iterable[Document], usual: Outcome) -> list[dict[str, object]]:

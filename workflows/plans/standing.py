@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import ColumnElement, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, and_, case, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, late_from
@@ -39,6 +39,13 @@ _OPEN_INTAKE: Final = and_(
     Step.element_id == "close_intake",
 )
 """The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
+_TAKES_INPUTS: Final = and_(
+    Document.level == Level.CLUSTER,
+    Document.opened_at.is_not(None),
+    Document.state.not_in(sorted(FINAL_STATES)),
+    Document.inputs_closed_at.is_(None),
+)
+"""What `_takes_inputs` tells of one plan, for the database."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -99,17 +106,23 @@ def is_overdue(now: dt.datetime) -> ColumnElement[bool]:
         Step.due < now,
     )
     step = case({stage: step for stage, (_group, step) in _REVIEWS.items()}, value=Document.review_stage)
-    due = (
+    closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
+    is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
+    owed = func.coalesce(case((is_gathered, closing)), _due_of(step))
+    review = and_(Document.state == DocumentState.SUBMITTED, owed < now)
+    return or_(task.exists(), review, and_(_TAKES_INPUTS, _due_of(INTAKE) < now))
+
+
+def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
+    """Return the date of a step for a `Document`: its unit's own, else that of all."""
+    return (
         select(CycleDue.due)
         .where(CycleDue.cycle_id == Document.cycle_id, CycleDue.step == step)
         .where(or_(CycleDue.unit == "", CycleDue.unit == Document.unit))
         .order_by(CycleDue.unit.desc())
         .limit(1)
+        .scalar_subquery()
     )
-    closing = select(func.min(Step.due)).where(Step.cycle_id == Document.cycle_id, _OPEN_INTAKE).scalar_subquery()
-    is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
-    owed = func.coalesce(case((is_gathered, closing)), due.scalar_subquery())
-    return or_(task.exists(), and_(Document.state == DocumentState.SUBMITTED, owed < now))
 
 
 def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:

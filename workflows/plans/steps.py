@@ -82,6 +82,7 @@ _CLUSTER: Final = (
 STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}
 BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
 """The columns of the board: every stage once, in the order of the path."""
+STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in BOARD_STAGES}
 
 
 def stages_of(level: Level, *, reviews: bool, feeds_cluster: bool) -> tuple[Stage, ...]:

@@ -35,7 +35,7 @@ class Decision(Base):
     task_id: Mapped[Txt | None] = mapped_column(index=True)  # what a body has recorded in a task
     corrects: Mapped[int | None] = mapped_column(BIG, index=True, unique=True)  # the version that this one replaces
     correction: Mapped[Txt] = mapped_column(server_default="")  # why
-    fix_by: Mapped[Day | None]  # of a return: when the plan is to be handed in again
+    fix_by: Mapped[Day | None]  # when a returned plan is to be back, or the remarks on a postponed one answered
 
 
 _LATER: Final = Decision.__table__.alias("later")

@@ -87,6 +87,7 @@ class DecisionView:
     remarks: tuple[str, ...] = ()
     correction: str = ""  # why it replaces an earlier version
     is_replaced: bool = False
+    fix_by: dt.date | None = None
 
     @property
     def consents(self) -> bool:
@@ -208,7 +209,7 @@ def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] 
         DecisionView(
             row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
             row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
-            tuple(points_of(row.remarks)), row.correction, row.id in replaced,
+            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by,
         )
         for row in found
     )  # fmt: skip

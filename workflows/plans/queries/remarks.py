@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import ColumnElement, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
+from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
+from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState, Outcome
 from workflows.plans.values import points_of
 
 MOST_OF_A_UNIT: Final = 500
@@ -35,6 +35,13 @@ class DueIn:
 
     fiscal_year: int
     kind: CycleKind
+
+
+@dataclass(frozen=True, slots=True)
+class BeforeMeeting:
+    """The next meeting of a body that has postponed a plan; `by` is the day for answers, where it has set one."""
+
+    by: dt.date | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +76,7 @@ class ObservationView:
     closed_at: dt.datetime | None
     closed_by: str | None
     carried: tuple[CarryingView, ...]
+    before_meeting: BeforeMeeting | None  # while its plan waits for that
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,13 +156,13 @@ def _standing(remark: ObservationView, document: Document, year: int, ways: set[
 
 def _read(session: Session, units: Collection[str], *which: ColumnElement[bool]) -> list[ObservationView]:
     rows = session.execute(
-        select(Observation, Decision.remarks)
+        select(Observation, Decision.remarks, Decision.outcome)
         .outerjoin(Decision, Decision.id == Observation.decision_id)
         .where(Observation.unit.in_(units), *which)
         .order_by(Observation.state != ObservationState.OPEN, Observation.due_fiscal_year, Observation.id)
         .limit(MOST_OF_A_UNIT * len(units))
-    )
-    found = _as_written([(row, written or "") for row, written in rows])
+    ).all()
+    found = _as_written([(row, written or "") for row, written, _outcome in rows])
     if not found:
         return []
     plans: dict[str, list[tuple[str, Cycle]]] = defaultdict(list)
@@ -166,14 +174,27 @@ def _read(session: Session, units: Collection[str], *which: ColumnElement[bool])
     ):
         plans[unit].append((state, cycle))
     carried = _carried(session, units)
+    postponed = {row.id: row.document_id for row, _written, outcome in rows if outcome == Outcome.DEFER}
+    meetings = _meetings(session, set(postponed.values())) if postponed else {}
     return [
         ObservationView(
             row.id, row.document_id, row.unit, row.body, row.text, row.owner, row.raised_on, row.raised_at,
             row.due_fiscal_year, _due_in(row.due_fiscal_year, plans[row.unit]), row.state, row.proof, row.closed_in,
             row.closed_document_id, row.closed_at, row.closed_by, tuple(carried[row.id]),
+            meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None,
         )
         for row in found
     ]  # fmt: skip
+
+
+def _meetings(session: Session, documents: Collection[int]) -> dict[int | None, BeforeMeeting]:
+    """Return those of some plans on which a postponement is the last word."""
+    last = select(func.max(Decision.id)).where(
+        Decision.document_id.in_(documents), Decision.outcome != Outcome.RECALLED, STANDS
+    )
+    wanted = select(Decision.document_id, Decision.fix_by).where(Decision.outcome == Outcome.DEFER)
+    found = session.execute(wanted.where(Decision.id.in_(last.group_by(Decision.document_id))))
+    return {document: BeforeMeeting(by) for document, by in found}
 
 
 def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:

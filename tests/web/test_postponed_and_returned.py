@@ -1,0 +1,163 @@
+"""What a body asks with a postponement or a return: by when, who hears of it, and which edition can answer."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+
+from tests.acceptance.story import LETTER
+from tests.support.bodies import MEETING, Bodies, fields_of
+from tests.support.product import NESDC
+from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
+from workflows.calendar import day_of
+from workflows.notifications import MessageKind, page
+from workflows.organization.appointments import appoint
+from workflows.plans import due_dates
+from workflows.plans.models import Observation
+from workflows.plans.queries.remarks import observations
+
+__all__ = ["bodies"]
+
+PLANNER = "province_strategy@TH-52"
+ROW = "v:outcomes:s1"  # Lampang
+BY_19_MARCH = {"v:fix_by:day": "19", "v:fix_by:month": "3", "v:fix_by:year": "2569"}
+DOUBT = "ชี้แจงที่มาของงบประมาณ"
+
+
+def region_says(bodies: Bodies, outcome: str, more: dict[str, str]) -> str:
+    """Let the region pass Chiang Mai and decide so on Lampang; returns the page that follows."""
+    task = bodies.task("regional_review")
+    said = {"v:outcomes:s0:decision": "agree", f"{ROW}:decision": outcome, f"{ROW}:comment": "รอข้อมูล"}
+    answer = bodies.send(task, MEETING | said | {f"{ROW}:observations": DOUBT} | more)
+    assert answer.status_code == 303, text_of(answer.text, "//*[@data-error-summary]")
+    return bodies.browser(task.candidate_groups[0]).get(answer.location, follow_redirects=True).text
+
+
+def told(bodies: Bodies, office: str) -> list[tuple[object, ...]]:
+    """Return the results on Lampang's plan that an office was told, the oldest first."""
+    with bodies.engine.reading() as read:
+        found = page(read.session, bodies.product.holder(office).actor.id)
+    results = [one.facts for one in reversed(found) if one.kind is MessageKind.PLAN_RESULT]
+    return [
+        (one.get("body"), one["outcome"], one["next"]) for one in results if one["business_key"] == bodies.key("TH-52")
+    ]
+
+
+def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies: Bodies) -> None:
+    screened(bodies)
+    first, unit, plan = bodies.task("regional_review"), bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"
+    region_says(bodies, "defer", BY_19_MARCH)
+
+    assert "ชี้แจงที่หน้าแผนภายในวันพฤหัสบดีที่ 19 มีนาคม 2569" in unit.get("/notifications").text
+    assert "ชี้แจงภายในวันที่ 19 มีนาคม 2569 ก่อนการประชุมครั้งถัดไป" in unit.get(f"{plan}?tab=observations").text
+    no_day = dict.fromkeys(BY_19_MARCH, "")
+    assert correct(bodies, first, corrections(bodies, first)[1], no_day) == 303
+    meeting = bodies.task("regional_review")
+    asked = text_of(bodies.page(meeting).text, "//*[@data-remarks]//li")
+    assert [one in asked for one in (DOUBT, "ยังไม่ได้ตอบ", "ชี้แจงก่อนการประชุมครั้งถัดไป")] == [True] * 3
+
+    register = unit.get(f"{plan}?tab=observations")
+    (form,) = (one for one in html.fromstring(register.text).forms if one.get("action", "").endswith("/close"))
+    assert form.inputs["edition"].value_options == ["1"]
+    assert unit.post(form.get("action"), {"edition": "1", "proof": "งบจากแผนภาค หน้า 12"}).status_code == 303
+
+    assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค หน้า 12")
+
+
+def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_result(bodies: Bodies) -> None:
+    screened(bodies)
+    region_says(bodies, "defer", {})
+    bodies.body("policy_resolution", "agree")
+    bodies.body("cabinet_resolution", "approve")
+    bodies.do("circulate", LETTER)
+    for body, outcome in (
+        ("regional_review", "agree"),
+        ("policy_resolution", "agree"),
+        ("cabinet_resolution", "approve"),
+    ):
+        bodies.body(body, outcome)
+    assert "ก่อนการประชุม" not in text_of(
+        bodies.browser(PLANNER).get(f"/plans/{bodies.key('TH-52')}?tab=observations").text, "//*[@class='remark-rows']"
+    )
+    bodies.do("circulate", LETTER)
+
+    task = bodies.task("announce", "TH-52")
+    today = bodies.product.day()
+    day = {"day": today.day, "month": today.month, "year": today.year + 543}
+    said = {f"v:announced_on:{part}": str(value) for part, value in day.items()} | {"v:notified": "on"}
+    for no_link in ("เว็บไซต์จังหวัด", "see our site", "javascript:x()", "https://", "สนง.จังหวัด"):
+        assert "ต้องเป็นที่อยู่ของหน้าเว็บ" in text_of(
+            bodies.send(task, said | {"v:url": no_link}).text, "//*[@data-error-summary]"
+        )
+    for link in ("www.lampang.go.th", "https://ลำปาง.ไทย/" + "%E0%B8%81" * 50):
+        answer = bodies.send(task, said | {"v:url": link, "v:announced_on:day": ""})
+        assert "หน้าเว็บ" not in text_of(answer.text, "//*[@data-error-summary]")
+    bodies.do("announce", {"announced_on": today, "url": "https://example.go.th"}, unit="TH-52")
+
+    with bodies.engine.reading() as read:
+        (remark,) = observations(read.session, "TH-52")
+    assert (remark.due_fiscal_year, [one.why for one in remark.carried]) == (2571, ["announcement"])
+    assert told(bodies, NESDC) == [
+        ("central_team", "approve", "next_body"),
+        ("regional_subcommittee", "defer", "next_meeting"),
+        ("regional_subcommittee", "agree", "next_body"),
+        ("policy_committee", "agree", "next_body"),
+        ("cabinet", "approve", "circulate"),
+        (None, "announced", "nothing"),
+    ]
+    assert "สศช. มีหนังสือแจ้งมติ" in bodies.browser(NESDC).get("/notifications").text
+
+
+def test_a_region_sets_the_date_of_a_correction_and_reads_that_it_comes_next(
+    bodies: Bodies, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    screened(bodies)
+    following = region_says(bodies, "return", BY_19_MARCH)
+
+    assert "ขั้นต่อไป: แก้ไขตามผลการพิจารณา (" in text_of(following, "//*[@id='messages']")
+    due = bodies.task("correct", "TH-52").due_at
+    assert due is not None
+    assert day_of(due) == dt.date(2026, 3, 19)
+
+    asked: list[str] = []
+    monkeypatch.setattr(due_dates, "date_to_be_back", lambda _session, plan: asked.append(plan))
+    bodies.do("correct", {"edition": bodies.upload("TH-52"), "substance_changed": False}, unit="TH-52")
+    assert asked == [bodies.key("TH-52")], "the date of the signature is looked up once"
+
+
+def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues_win(bodies: Bodies) -> None:
+    screened(bodies)
+    region_says(bodies, "return", {})
+    task = bodies.task("correct", "TH-52")
+    (row,) = (name[:-3] for name in fields_of(bodies.page(task)) if name.endswith(":how"))
+    said = {"v:edition": "1", "v:comment": "ยืนยันฉบับเดิม", f"{row}how": "answered", f"{row}proof": "หน้า 42"}
+
+    refused = bodies.send(task, said)
+
+    assert (refused.status_code, ">หน้า 42</textarea>" in refused.text) == (422, True)
+    assert "ใช้ตอบข้อสังเกตไม่ได้" in text_of(refused.text, "//*[@data-error-summary]")
+    with bodies.engine.reading() as read:
+        assert read.session.scalars(select(Observation.state)).all() == ["open"]
+
+    sent = fields_of(bodies.page(task)) | said | {f"{row}how": "carried", f"{row}proof": "รอผลสำรวจ"}
+    colleague = bodies.product.holder("province_strategy@TH-50").actor.id
+    with bodies.engine.unit_of_work() as uow:
+        appoint(uow.session, colleague, PLANNER, start=uow.now, actor=uow.actor, now=uow.now)
+        uow.tasks.assign(task.id, colleague)
+    lost = bodies.post(task, "/complete", sent)
+
+    assert lost.status_code == 409
+    assert "รอผลสำรวจ" in text_of(lost.text, "//*[@data-kept]//dl")
+
+
+def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies) -> None:
+    screened(bodies)
+    task = bodies.decide("regional_review", "agree", "agree")
+    address = corrections(bodies, task)[0]
+
+    sent = fields_of(bodies.page(task, address), r"decision=\d+") | {"v:reason": "พิมพ์ผิด", "v:meeting_no": "1" * 41}
+
+    assert "40" in text_of(bodies.post(task, address, sent).text, "//*[@data-error-summary]")
