@@ -33,14 +33,14 @@ from engine.services.history import History
 from engine.services.idempotency import Commands
 from engine.services.inbox import Inbox
 from engine.services.incidents import Incidents
-from engine.services.instance_counts import Standings
+from engine.services.instance_counts import InstanceCounts
 from engine.services.instances import Instances
 from engine.services.jobs import Jobs
 from engine.services.messages import Messages
 from engine.services.outbox import Outbox
 from engine.services.task_reopening import Reopenings
 from engine.services.tasks import Tasks
-from engine.services.unclaimed_jobs import UnservedWork
+from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.store.database import begin, is_in_memory
 from engine.store.errors import translate
 from engine.store.forks import MindsForks, follow_forks
@@ -116,12 +116,12 @@ class UnitOfWork:
     messages = _Service(lambda tx, commands, _: Messages(tx, commands))
     migrations = _Service(lambda tx, *_: Migrations(tx))
     migration_batches = _Service(lambda tx, commands, unit: MigrationBatches(tx, commands, unit.migrations))
-    standings = _Service(lambda tx, *_: Standings(tx))
+    standings = _Service(lambda tx, *_: InstanceCounts(tx))
     deployments = _Service(lambda tx, *_: Deployments(tx))
     drafts = _Service(lambda tx, _, unit: Drafts(tx, unit.deployments))
     proposals = _Service(lambda tx, commands, unit: Proposals(tx, commands, unit.deployments, unit.drafts))
     jobs = _Service(lambda tx, *_: Jobs(tx))
-    unserved_work = _Service(lambda tx, *_: UnservedWork(tx))
+    unserved_work = _Service(lambda tx, *_: UnclaimedJobs(tx))
     incidents = _Service(lambda tx, *_: Incidents(tx))
     repairs = _Service(lambda tx, _, unit: Repairs(tx, unit.instances, unit.incidents))
     history = _Service(lambda tx, *_: History(tx))

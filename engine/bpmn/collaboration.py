@@ -9,7 +9,7 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn.correlation import KEY
 from engine.bpmn.model import ElementKind
-from engine.bpmn.parse_context import Sheet
+from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import GATEWAYS, MESSAGE_FLOW, NODE_KINDS, PROCESS, bpmn, reference
 
 _PARTICIPANT = bpmn("participant")
@@ -20,7 +20,7 @@ _NO_END: Final = {
 }
 
 
-def read_collaboration(xml: etree._Element, sheet: Sheet) -> None:
+def read_collaboration(xml: etree._Element, context: ParseContext) -> None:
     """Note a collaboration, which no token meets; report message flows that the standard does not allow."""
     root = xml.getroottree().getroot()
     processes = {str(process.get("id")): process for process in root.iterchildren(PROCESS)}
@@ -35,26 +35,28 @@ def read_collaboration(xml: etree._Element, sheet: Sheet) -> None:
             kinds[str(node.get("id"))] = str(node.tag)
     for part in xml.iterchildren("*"):
         if part.tag != KEY:
-            sheet.leave(part, part.get("id"))
+            context.leave(part, part.get("id"))
         if part.tag == MESSAGE_FLOW:
-            _check_message_flow(part, pool_of, kinds, sheet)
+            _check_message_flow(part, pool_of, kinds, context)
 
 
-def _check_message_flow(xml: etree._Element, pool_of: dict[str, str], kinds: dict[str, str], sheet: Sheet) -> None:
+def _check_message_flow(
+    xml: etree._Element, pool_of: dict[str, str], kinds: dict[str, str], context: ParseContext
+) -> None:
     element_id = xml.get("id")
     ends = {attribute: reference(xml.get(attribute)) for attribute in ("sourceRef", "targetRef")}
     ids: set[str] | None = None
     for attribute, end in ends.items():
         kind = NODE_KINDS.get(kinds.get(end, ""))
         if kind in _NO_END[attribute]:
-            sheet.report(rules.MESSAGE_FLOW_END, xml, element_id, reference=end, kind=kind)
+            context.report(rules.MESSAGE_FLOW_END, xml, element_id, reference=end, kind=kind)
         elif end not in pool_of:
             ids = _all_ids(xml) if ids is None else ids
             if end not in ids:
-                sheet.dangling(xml, element_id, attribute, end)
+                context.dangling(xml, element_id, attribute, end)
     pools = {pool_of.get(end) for end in ends.values()}
     if len(pools) == 1 and None not in pools:
-        sheet.report(rules.MESSAGE_FLOW_INSIDE, xml, element_id, pool=pools.pop())
+        context.report(rules.MESSAGE_FLOW_INSIDE, xml, element_id, pool=pools.pop())
 
 
 def _all_ids(xml: etree._Element) -> set[str]:

@@ -18,7 +18,7 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn.data_items import variable_name
 from engine.bpmn.model import Element, ElementKind, Expression, Mapping_, Message
-from engine.bpmn.parse_context import Sheet, expression, text_of
+from engine.bpmn.parse_context import ParseContext, expression, text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
 PROPERTY: Final = bpmn("correlationProperty")
@@ -46,9 +46,9 @@ class _Key:
 class Correlation:
     """The keys of one file, by the messages that carry them."""
 
-    def __init__(self, root: etree._Element, sheet: Sheet) -> None:
+    def __init__(self, root: etree._Element, context: ParseContext) -> None:
         """Read them; what cannot be read is left, and the gate tells of it."""
-        self._sheet = sheet
+        self._context = context
         self._keys: dict[str, _Key] = {}
         self._of_message: dict[str, tuple[_Key, Expression]] = {}
         self._used = {reference(text_of(each)) for each in root.iter(_PROPERTY_REF)}
@@ -102,9 +102,9 @@ class Correlation:
             return found
         texts = " ".join(text_of(each) for each in xml.iter(_MESSAGE_PATH))
         if xml.get("id") in self._used and _EXPRESSION.search(texts):
-            self._sheet.leave(xml, xml.get("id"))
+            self._context.leave(xml, xml.get("id"))
         else:  # it says in words what is in the message
-            self._sheet.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
+            self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
         return None
 
     def _read_key(self, xml: etree._Element, paths: Mapping[str, dict[str, Expression] | None]) -> None:
@@ -112,25 +112,25 @@ class Correlation:
         properties = tuple(reference(text_of(each)) for each in xml.iterchildren(_PROPERTY_REF))
         for name in properties:
             if name not in paths:
-                self._sheet.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
+                self._context.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
         known = [paths.get(name) or {} for name in properties]
         messages = [message for message in (known[0] if known else {}) if all(message in one for one in known)]
         if any(message in self._of_message for message in messages) or key_id in self._keys:
-            self._sheet.leave(xml, xml.get("id"))  # which of two keys counts is not said
+            self._context.leave(xml, xml.get("id"))  # which of two keys counts is not said
             return
         key = _Key(key_id, f"correlation_{variable_name(str(xml.get('name') or ''), key_id)}", properties)
         self._keys[key_id] = key
         for message in messages:
             self._of_message[message] = (key, _joined([one[message] for one in known]))
         if not messages:
-            self._sheet.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
+            self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
 
     def _read_subscription(self, xml: etree._Element) -> dict[str, Expression]:
         """Return what a process expects of a key."""
         key_id = reference(xml.get("correlationKeyRef"))
         key = self._keys.get(key_id)
         if key is None:
-            self._sheet.dangling(xml, xml.get("id"), "correlationKeyRef", key_id)
+            self._context.dangling(xml, xml.get("id"), "correlationKeyRef", key_id)
             return {}
         bound = {
             reference(binding.get("correlationPropertyRef")): next(
@@ -140,7 +140,7 @@ class Correlation:
         }
         found = [path for name in key.properties if (path := bound.get(name)) is not None]
         if len(found) < len(key.properties) or len(bound) > len(found):
-            self._sheet.leave(xml, xml.get("id"))
+            self._context.leave(xml, xml.get("id"))
             return {}
         return {key.id: _joined(found)}
 

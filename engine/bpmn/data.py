@@ -13,7 +13,7 @@ from lxml import etree
 from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Association, Data, LoopData
 from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
-from engine.bpmn.parse_context import Sheet, expression, text_of
+from engine.bpmn.parse_context import ParseContext, expression, text_of
 from engine.bpmn.roots import read_data_expression
 from engine.bpmn.vocabulary import bpmn, reference
 
@@ -26,7 +26,7 @@ _ALL = _ITEMS | _SETS | {_INPUT, _OUTPUT, _SPECIFICATION, _REFERENCE, _STORE}
 _STREAMED = frozenset({bpmn("whileExecutingInputRefs"), bpmn("whileExecutingOutputRefs")})
 
 
-def read_data(xml: etree._Element, owner: str, data: Data, sheet: Sheet) -> bool:
+def read_data(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> bool:
     """Read a child of a process, sub-process, activity or event that is about data; False when it is none.
 
     What hides a flow node, which a token would meet, is none either.
@@ -34,15 +34,15 @@ def read_data(xml: etree._Element, owner: str, data: Data, sheet: Sheet) -> bool
     if xml.tag not in _ALL or next(xml.iterdescendants(*v.NODE_KINDS, v.SEQUENCE_FLOW), None) is not None:
         return False
     data.keep(xml, owner)
-    _read_item(xml, owner, data, sheet)
+    _read_item(xml, owner, data, context)
     return True
 
 
-def _read_item(xml: etree._Element, owner: str, data: Data, sheet: Sheet) -> None:
+def _read_item(xml: etree._Element, owner: str, data: Data, context: ParseContext) -> None:
     """Read one, or all in a specification; a data store has no variable: an association with it is left unread."""
     tag = str(xml.tag)
     for setting in xml.iterfind(f"{v.EXTENSION_ELEMENTS}/*"):
-        sheet.leave(setting, owner)
+        context.leave(setting, owner)
     if tag in _ITEMS:
         data.items[str(xml.get("id", ""))] = str(xml.get("name", ""))
         if tag == _OBJECT:
@@ -52,13 +52,13 @@ def _read_item(xml: etree._Element, owner: str, data: Data, sheet: Sheet) -> Non
         data.references[str(xml.get("id", ""))] = object_id
         data.reference_names.setdefault(object_id, str(xml.get("name", "")))
     elif tag in (_INPUT, _OUTPUT):
-        data.associations.setdefault(owner, []).append(_read_association(xml, owner, sheet))
+        data.associations.setdefault(owner, []).append(_read_association(xml, owner, context))
     elif tag == _SPECIFICATION or tag in _SETS:
         for child in xml.iterchildren("*"):
             if child.tag in _STREAMED:
-                sheet.leave(child, owner)
+                context.leave(child, owner)
             else:
-                _read_item(child, owner, data, sheet)
+                _read_item(child, owner, data, context)
 
 
 def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
@@ -69,7 +69,7 @@ def _read_object(xml: etree._Element, owner: str, data: Data) -> None:
         data.first_values[object_id] = expression(first)
 
 
-def apply_data(element: Element, data: Data, sheet: Sheet) -> Element:
+def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
     """Return an element with its associations as mappings, and its repetition over items as over variables."""
     if element.id not in data.associations and element.id not in data.loops and element.id not in data.written:
         return element
@@ -84,7 +84,7 @@ def apply_data(element: Element, data: Data, sheet: Sheet) -> Element:
     for association in associations:
         moved = _moves(association, data)
         if moved is None:
-            sheet.leave(association.xml, element.id)
+            context.leave(association.xml, element.id)
         else:
             (inputs if association.is_input else outputs).extend(moved)
     call = element.call
@@ -112,7 +112,7 @@ def objects_of(scopes: Mapping[str, object], data: Data) -> dict[str, dict[str, 
     return found
 
 
-def _read_association(xml: etree._Element, owner: str, sheet: Sheet) -> Association:
+def _read_association(xml: etree._Element, owner: str, context: ParseContext) -> Association:
     found = Association(xml, xml.tag == _INPUT)
     for child in xml.iterchildren("*"):
         tag = v.local(str(child.tag))
@@ -121,16 +121,16 @@ def _read_association(xml: etree._Element, owner: str, sheet: Sheet) -> Associat
         elif tag == "targetRef":
             found.target = reference(text_of(child))
         elif tag == "transformation":
-            found.transformation = read_data_expression(child, sheet, owner)
+            found.transformation = read_data_expression(child, context, owner)
         elif tag == "assignment":
             ends = {v.local(str(end.tag)): end for end in child.iterchildren("*")}
             if "from" in ends and "to" in ends:
-                source = read_data_expression(ends["from"], sheet, owner)
+                source = read_data_expression(ends["from"], context, owner)
                 found.assignments.append((source, text_of(ends["to"]).removeprefix("=").strip()))
             else:
-                sheet.leave(child, owner)
+                context.leave(child, owner)
         elif child.tag != v.DOCUMENTATION:
-            sheet.leave(child, owner)
+            context.leave(child, owner)
     return found
 
 

@@ -10,12 +10,12 @@ from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
 from engine.bpmn.model import Expression, SequenceFlow
 from engine.bpmn.nodes import Node
-from engine.bpmn.parse_context import Attributes, Sheet
+from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.roots import read_formal_expression
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
 
 
-def settle(processes: Sequence[etree._Element], sheet: Sheet) -> None:
+def settle(processes: Sequence[etree._Element], context: ParseContext) -> None:
     """Put each flow into the process that holds its ends: some tools write those of all pools into the first.
 
     A flow from pool to pool is reported and taken out.
@@ -33,7 +33,7 @@ def settle(processes: Sequence[etree._Element], sheet: Sheet) -> None:
                 source.append(xml)
                 continue
             facts = {"source": source.get("id"), "target": target.get("id")}
-            sheet.report(rules.FLOW_BETWEEN_POOLS, xml, xml.get("id"), **facts)
+            context.report(rules.FLOW_BETWEEN_POOLS, xml, xml.get("id"), **facts)
             crossing.append(xml)
     taken = {xml.get("id") for xml in crossing}
     told = (each for process in processes for each in process.iter(v.INCOMING, v.OUTGOING) if crossing)
@@ -46,8 +46,8 @@ def settle(processes: Sequence[etree._Element], sheet: Sheet) -> None:
 class Flows:
     """Reads flows; a flow is in `read` only when both its ends exist, so that nobody meets a dangling one."""
 
-    def __init__(self, sheet: Sheet) -> None:
-        self._sheet = sheet
+    def __init__(self, context: ParseContext) -> None:
+        self._context = context
         self._noted: list[tuple[etree._Element, str]] = []
         self._next_number: dict[str, int] = {}
         self.read: dict[str, SequenceFlow] = {}
@@ -69,7 +69,7 @@ class Flows:
             self.outgoing.setdefault(flow.source, []).append(flow.id)
             self.incoming.setdefault(flow.target, []).append(flow.id)
 
-    def compare(self, node: Node, sheet: Sheet) -> None:
+    def compare(self, node: Node, context: ParseContext) -> None:
         """Report where a node's own list of flows contradicts the flows."""
         element = node.element
         for direction, listed in (("incoming", node.incoming), ("outgoing", node.outgoing)):
@@ -83,12 +83,14 @@ class Flows:
                 else:
                     facts = {"flow": flow.id, "direction": direction, "source": flow.source, "target": flow.target}
                     rule = rules.FLOW_MISMATCH
-                sheet.problems.append(rule.problem(element_id=element.id, file=sheet.file, line=element.line, **facts))
+                context.problems.append(
+                    rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
+                )
 
     def _read(
         self, xml: etree._Element, scope: str, nodes: Mapping[str, Node], taken: set[str | None]
     ) -> SequenceFlow | None:
-        attributes = Attributes(xml, self._sheet)
+        attributes = Attributes(xml, self._context)
         source = (attributes.text("sourceRef") or "").strip()
         target = (attributes.text("targetRef") or "").strip()
         flow_id = attributes.name("id") or self._made_id(source, target, taken)
@@ -100,14 +102,14 @@ class Flows:
         condition: Expression | None = None
         for child in xml.iterchildren("*"):
             if child.tag == v.CONDITION_EXPRESSION:
-                condition = read_formal_expression(child, self._sheet, flow_id, is_condition=True)
+                condition = read_formal_expression(child, self._context, flow_id, is_condition=True)
             elif child.tag == v.EXTENSION_ELEMENTS:
-                read_extensions(child, settings, None, flow_id, self._sheet)
+                read_extensions(child, settings, None, flow_id, self._context)
             elif child.tag != v.DOCUMENTATION:
-                self._sheet.leave(child, flow_id)
+                self._context.leave(child, flow_id)
         for attribute, reference in (("sourceRef", source), ("targetRef", target)):
             if reference not in nodes:
-                self._sheet.dangling(xml, flow_id, attribute, reference)
+                self._context.dangling(xml, flow_id, attribute, reference)
         if source not in nodes or target not in nodes:
             return None
         return SequenceFlow(

@@ -10,7 +10,7 @@ from lxml import etree
 
 from engine.bpmn.model import ElementKind, Process
 from engine.bpmn.nodes import read_node
-from engine.bpmn.parse_context import Sheet
+from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.roots import Roots
 from engine.bpmn.vocabulary import bpmn
 
@@ -24,11 +24,11 @@ GLOBAL_TASKS: Final = {
 _TASK: Final = ".task"  # its only element is named by its id and this
 
 
-def read_global_task(xml: etree._Element, roots: Roots, sheet: Sheet) -> Process:
+def read_global_task(xml: etree._Element, roots: Roots, context: ParseContext) -> Process:
     """Read one; whether it is executed depends on who calls it."""
-    sheet.process = str(xml.get("id", ""))
-    element = read_node(xml, GLOBAL_TASKS[str(xml.tag)], sheet.process, roots, sheet).element
-    sheet.process = ""
+    context.process = str(xml.get("id", ""))
+    element = read_node(xml, GLOBAL_TASKS[str(xml.tag)], context.process, roots, context).element
+    context.process = ""
     task = replace(element, id=f"{element.id}{_TASK}")
     return Process(
         id=element.id,

@@ -12,15 +12,15 @@ from engine.bpmn import rules
 from engine.bpmn.flows import Flows
 from engine.bpmn.model import Element, ElementKind, EventKind, Expression, Message, WorkSettings
 from engine.bpmn.nodes import Node
-from engine.bpmn.parse_context import Sheet
+from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import bpmn
 
 _WORK: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SEND_TASK, ElementKind.BUSINESS_RULE_TASK})
 
 
-def assume_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> None:
+def assume_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
     """Let an inclusive gateway always take such a flow; of an exclusive one the only such flow is the default."""
-    if sheet.of_camunda_8:
+    if context.of_camunda_8:
         return
     for node in nodes.values():
         element = node.element
@@ -35,11 +35,13 @@ def assume_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> 
         else:
             continue
         for flow in bare:
-            problem = rules.ASSUMED_CONDITION.problem(element_id=flow.id, file=sheet.file, line=flow.line, flow=flow.id)
-            sheet.problems.append(problem)
+            problem = rules.ASSUMED_CONDITION.problem(
+                element_id=flow.id, file=context.file, line=flow.line, flow=flow.id
+            )
+            context.problems.append(problem)
 
 
-def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> None:
+def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, context: ParseContext) -> None:
     """Leave out the condition of a default flow, as the standard says (BPMN 2.0.2, 10.6.2)."""
     for default in filter(None, (node.element.default_flow for node in nodes.values())):
         flow = flows.read.get(default)
@@ -48,15 +50,15 @@ def ignore_conditions(nodes: Mapping[str, Node], flows: Flows, sheet: Sheet) -> 
         flows.read[default] = replace(flow, condition=None)
         if flow.condition.text:
             rule = rules.DEFAULT_WITH_CONDITION
-            sheet.problems.append(rule.problem(element_id=flow.id, file=sheet.file, line=flow.line, flow=flow.id))
+            context.problems.append(rule.problem(element_id=flow.id, file=context.file, line=flow.line, flow=flow.id))
 
 
-def assume_names(nodes: Mapping[str, Node], root: etree._Element, sheet: Sheet) -> None:
+def assume_names(nodes: Mapping[str, Node], root: etree._Element, context: ParseContext) -> None:
     """Let work that names no type, and events and receive tasks that name no message, go by the element's id.
 
     A task that calls an operation is work of the operation's name. What other engines would do instead is not touched.
     """
-    if sheet.of_camunda_8:
+    if context.of_camunda_8:
         return
     operations = {str(xml.get("id")): str(xml.get("name") or xml.get("id")) for xml in root.iter(bpmn("operation"))}
     for node in nodes.values():
@@ -66,8 +68,10 @@ def assume_names(nodes: Mapping[str, Node], root: etree._Element, sheet: Sheet) 
             continue
         node.element = named
         if node.operation is None:
-            sheet.problems.append(
-                rules.NAMED_BY_ID.problem(element_id=element.id, file=sheet.file, line=element.line, kind=element.kind)
+            context.problems.append(
+                rules.NAMED_BY_ID.problem(
+                    element_id=element.id, file=context.file, line=element.line, kind=element.kind
+                )
             )
 
 

@@ -9,7 +9,7 @@ from lxml import etree
 from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Data, LoopData
 from engine.bpmn.model import EventDefinition, Expression, MultiInstance, StandardLoop
-from engine.bpmn.parse_context import Attributes, Sheet, text_of
+from engine.bpmn.parse_context import Attributes, ParseContext, text_of
 from engine.bpmn.roots import Roots, find_event, read_event, read_formal_expression
 from engine.bpmn.vocabulary import reference, zeebe
 
@@ -18,9 +18,9 @@ _ITEMS = frozenset(
 )
 
 
-def read_loop(xml: etree._Element, element_id: str, sheet: Sheet) -> StandardLoop:
+def read_loop(xml: etree._Element, element_id: str, context: ParseContext) -> StandardLoop:
     """Read a bpmn:standardLoopCharacteristics."""
-    attributes = Attributes(xml, sheet, element_id)
+    attributes = Attributes(xml, context, element_id)
     attributes.text("id")
     test_before = attributes.flag("testBefore", default=False)
     maximum = attributes.whole_number("loopMaximum")
@@ -28,19 +28,21 @@ def read_loop(xml: etree._Element, element_id: str, sheet: Sheet) -> StandardLoo
     condition: Expression | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.LOOP_CONDITION:
-            condition = read_formal_expression(child, sheet, element_id, is_condition=True)
+            condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag != v.DOCUMENTATION:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
     return StandardLoop(test_before, maximum, condition)
 
 
-def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, sheet: Sheet) -> MultiInstance:
+def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, context: ParseContext) -> MultiInstance:
     """Read a bpmn:multiInstanceLoopCharacteristics with its zeebe:loopCharacteristics."""
-    attributes = Attributes(xml, sheet, element_id)
+    attributes = Attributes(xml, context, element_id)
     attributes.text("id")
     sequential = attributes.flag("isSequential", default=False)
     behavior = attributes.choice("behavior", "All", "None", "One", "Complex")
-    none_event, one_event = (_referred(attributes, f"{name}BehaviorEventRef", roots, sheet) for name in ("none", "one"))
+    none_event, one_event = (
+        _referred(attributes, f"{name}BehaviorEventRef", roots, context) for name in ("none", "one")
+    )
     attributes.close()
     cardinality: Expression | None = None
     completion: Expression | None = None
@@ -48,20 +50,20 @@ def read_multi_instance(xml: etree._Element, element_id: str, roots: Roots, shee
     loop: Attributes | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.LOOP_CARDINALITY:
-            cardinality = read_formal_expression(child, sheet, element_id, is_condition=True)
+            cardinality = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == v.COMPLETION_CONDITION:
-            completion = read_formal_expression(child, sheet, element_id, is_condition=True)
+            completion = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == v.COMPLEX_BEHAVIOR:
-            complex_events += _read_complex(child, element_id, roots, sheet)
+            complex_events += _read_complex(child, element_id, roots, context)
         elif child.tag == v.EXTENSION_ELEMENTS:
             for setting in child.iterchildren("*"):
                 if setting.tag == zeebe("loopCharacteristics") and loop is None:
-                    loop = Attributes(setting, sheet, element_id)
-                    sheet.text_in(setting, element_id)
+                    loop = Attributes(setting, context, element_id)
+                    context.text_in(setting, element_id)
                 else:
-                    sheet.leave(setting, element_id)
+                    context.leave(setting, element_id)
         elif child.tag != v.DOCUMENTATION and not _read_items(child, element_id, roots.data):
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
     found = MultiInstance(
         sequential=sequential,
         input_collection=loop.expression("inputCollection") if loop else None,
@@ -100,43 +102,45 @@ def _read_items(xml: etree._Element, element_id: str, data: Data) -> bool:
     return True
 
 
-def _referred(attributes: Attributes, name: str, roots: Roots, sheet: Sheet) -> EventDefinition | None:
+def _referred(attributes: Attributes, name: str, roots: Roots, context: ParseContext) -> EventDefinition | None:
     named = attributes.reference(name)
-    return None if named is None else find_event((name, named), attributes.xml, roots, sheet, attributes.element_id)
+    return None if named is None else find_event((name, named), attributes.xml, roots, context, attributes.element_id)
 
 
 def _read_complex(
-    xml: etree._Element, element_id: str, roots: Roots, sheet: Sheet
+    xml: etree._Element, element_id: str, roots: Roots, context: ParseContext
 ) -> Iterator[tuple[Expression, EventDefinition]]:
     """Read a bpmn:complexBehaviorDefinition: a condition, and the events thrown when it holds."""
-    attributes = Attributes(xml, sheet, element_id)
+    attributes = Attributes(xml, context, element_id)
     attributes.text("id")
     attributes.close()
     test = Expression("", is_feel=True)
     events: list[EventDefinition] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.CONDITION:
-            test = read_formal_expression(child, sheet, element_id, is_condition=True)
+            test = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag == v.COMPLEX_BEHAVIOR_EVENT:
-            events += _read_thrown(child, element_id, roots, sheet)
+            events += _read_thrown(child, element_id, roots, context)
         elif child.tag != v.DOCUMENTATION:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
     return ((test, event) for event in events)
 
 
-def _read_thrown(xml: etree._Element, element_id: str, roots: Roots, sheet: Sheet) -> Iterator[EventDefinition]:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_thrown(
+    xml: etree._Element, element_id: str, roots: Roots, context: ParseContext
+) -> Iterator[EventDefinition]:
+    attributes = Attributes(xml, context, element_id)
     for name in ("id", "name"):
         attributes.text(name)
     attributes.close()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag in v.EVENT_DEFINITIONS:
-            yield read_event(child, v.EVENT_DEFINITIONS[tag], roots, sheet, element_id)
+            yield read_event(child, v.EVENT_DEFINITIONS[tag], roots, context, element_id)
         elif tag == v.EVENT_DEFINITION_REF:
-            named = reference(sheet.text_in(child, element_id))
-            found = find_event(("eventDefinitionRef", named), child, roots, sheet, element_id)
+            named = reference(context.text_in(child, element_id))
+            found = find_event(("eventDefinitionRef", named), child, roots, context, element_id)
             if found is not None:
                 yield found
         elif tag != v.DOCUMENTATION:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)

@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.model import Process
-from engine.bpmn.parse_context import Sheet
+from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import BPMNDI
 
 _DRAWN: Final = etree.XPath("//di:BPMNShape/@bpmnElement | //di:BPMNEdge/@bpmnElement", namespaces={"di": BPMNDI})
@@ -18,7 +18,7 @@ _PLANES: Final = etree.XPath("//di:BPMNPlane/@bpmnElement", namespaces={"di": BP
 _MOST: Final = 5  # that are named
 
 
-def tell_undrawn(root: etree._Element, processes: Iterable[Process], sheet: Sheet) -> None:
+def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: ParseContext) -> None:
     """Report elements and flows without a place in a drawing that shows others.
 
     A file without any drawing gets one. What is inside a collapsed sub-process may be left out.
@@ -38,8 +38,8 @@ def tell_undrawn(root: etree._Element, processes: Iterable[Process], sheet: Shee
         unseen += [flow.id for flow in lines if {flow.source, flow.target} <= drawn]
         if unseen:
             told = ", ".join(unseen[:_MOST]) + (" …" if len(unseen) > _MOST else "")
-            problem = rules.NOT_DRAWN.problem(element_id=unseen[0], file=sheet.file, elements=told, count=len(unseen))
-            sheet.problems.append(problem)
+            problem = rules.NOT_DRAWN.problem(element_id=unseen[0], file=context.file, elements=told, count=len(unseen))
+            context.problems.append(problem)
 
 
 def _is_inside(scope: str, hidden: set[str], process: Process) -> bool:

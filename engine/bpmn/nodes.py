@@ -24,7 +24,7 @@ from engine.bpmn.model import (
     MultiInstance,
     StandardLoop,
 )
-from engine.bpmn.parse_context import Attributes, Sheet, expression
+from engine.bpmn.parse_context import Attributes, ParseContext, expression
 from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
 from engine.bpmn.vocabulary import namespace
@@ -69,14 +69,14 @@ class _Parts:
     completion: Expression | None = None  # of an ad-hoc sub-process
 
 
-def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, sheet: Sheet) -> Node:
+def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, context: ParseContext) -> Node:
     """Read one flow node. The id is empty when the file gives none; that is reported."""
-    attributes = Attributes(xml, sheet)
+    attributes = Attributes(xml, context)
     attributes.element_id = attributes.name("id") or None
     element_id = attributes.element_id or ""
     if not element_id:
-        sheet.report(rules.MISSING_ID, xml, None, tag=v.local(str(xml.tag)))
-    parts = _read_parts(xml, kind, element_id, roots, sheet)
+        context.report(rules.MISSING_ID, xml, None, tag=v.local(str(xml.tag)))
+    parts = _read_parts(xml, kind, element_id, roots, context)
     settings = parts.settings
     read_own_attributes(attributes, settings.properties)
     is_boundary = kind is ElementKind.BOUNDARY_EVENT
@@ -84,11 +84,11 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     is_gateway = kind is ElementKind.EVENT_BASED_GATEWAY
     catches = is_boundary or is_start or kind is ElementKind.INTERMEDIATE_CATCH_EVENT
     reference = attributes.reference("messageRef") if kind in _WITH_MESSAGE else None
-    has_operation = kind in _WITH_OPERATION and not sheet.of_camunda_8
+    has_operation = kind in _WITH_OPERATION and not context.of_camunda_8
     operation = attributes.reference("operationRef") if has_operation else None
     interrupting = "cancelActivity" if is_boundary else "isInterrupting"
     name = attributes.name("name")
-    if name and is_juel(name) and not sheet.of_camunda_8:
+    if name and is_juel(name) and not context.of_camunda_8:
         settings.user_task["name"] = expression(name)
     if worked_out := settings.properties.get("saanphaen:taskName"):
         settings.user_task["name"] = expression(worked_out)
@@ -99,9 +99,9 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         name=name,
         documentation="\n".join(parts.documentation) or None,
         default_flow=attributes.reference("default") if kind in _WITH_DEFAULT else None,
-        events=tuple(_events(parts, "" if sheet.of_camunda_8 else element_id)),
+        events=tuple(_events(parts, "" if context.of_camunda_8 else element_id)),
         attached_to=attributes.reference("attachedToRef") if is_boundary else None,
-        interrupting=_interrupts(attributes, interrupting, parts, sheet) if is_boundary or is_start else True,
+        interrupting=_interrupts(attributes, interrupting, parts, context) if is_boundary or is_start else True,
         triggered_by_event=attributes.flag("triggeredByEvent", default=False) if kind in v.CONTAINERS else False,
         parallel_multiple=attributes.flag("parallelMultiple", default=False) if catches else False,
         instantiate=(
@@ -126,8 +126,8 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
         work=settings.work_settings(),
         script=settings.script,
         decision=settings.decision,
-        call=_call(attributes, settings, sheet) if kind is ElementKind.CALL_ACTIVITY else None,
-        message=_message(reference, xml, parts, roots, sheet),
+        call=_call(attributes, settings, context) if kind is ElementKind.CALL_ACTIVITY else None,
+        message=_message(reference, xml, parts, roots, context),
         properties=settings.properties,
         line=xml.sourceline,
     )
@@ -136,71 +136,73 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     return Node(element, parts.incoming, parts.outgoing, parts.inside, operation, is_foreign)
 
 
-def _read_parts(xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, sheet: Sheet) -> _Parts:
+def _read_parts(xml: etree._Element, kind: ElementKind, element_id: str, roots: Roots, context: ParseContext) -> _Parts:
     parts = _Parts(kind)
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag == v.INCOMING:
-            parts.incoming.append(sheet.text_in(child, element_id))
+            parts.incoming.append(context.text_in(child, element_id))
         elif tag == v.OUTGOING:
-            parts.outgoing.append(sheet.text_in(child, element_id))
+            parts.outgoing.append(context.text_in(child, element_id))
         elif tag == v.DOCUMENTATION:
-            parts.documentation.append(sheet.words_in(child, element_id))
+            parts.documentation.append(context.words_in(child, element_id))
         elif tag == v.EXTENSION_ELEMENTS:
-            read_extensions(child, parts.settings, kind, element_id, sheet)
-        elif (kind in v.EVENTS and _read_event_part(child, parts, element_id, roots, sheet)) or (
-            kind in v.ACTIVITIES and _read_repetition(child, parts, element_id, roots, sheet)
+            read_extensions(child, parts.settings, kind, element_id, context)
+        elif (kind in v.EVENTS and _read_event_part(child, parts, element_id, roots, context)) or (
+            kind in v.ACTIVITIES and _read_repetition(child, parts, element_id, roots, context)
         ):
             continue
         elif kind in v.CONTAINERS and tag in v.INSIDE:
             parts.inside.append(child)
-        elif not _read_rest(child, parts, element_id, roots, sheet):
-            sheet.leave(child, element_id)
+        elif not _read_rest(child, parts, element_id, roots, context):
+            context.leave(child, element_id)
     return parts
 
 
-def _read_rest(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, sheet: Sheet) -> bool:
+def _read_rest(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
     """Read a condition of the element itself, or its data."""
     name = _CONDITIONS.get((parts.kind, str(xml.tag)))
     if name is not None:
-        setattr(parts, name, read_formal_expression(xml, sheet, element_id, is_condition=True))
+        setattr(parts, name, read_formal_expression(xml, context, element_id, is_condition=True))
         return True
-    return parts.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, sheet)
+    return parts.kind not in v.GATEWAYS and read_data(xml, element_id, roots.data, context)
 
 
-def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, sheet: Sheet) -> bool:
+def _read_event_part(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
     if xml.tag == v.EVENT_DEFINITION_REF:
-        named = v.reference(sheet.text_in(xml, element_id))
+        named = v.reference(context.text_in(xml, element_id))
         if not named:
-            sheet.report(rules.WITHOUT_EFFECT, xml, element_id, name=v.local(str(xml.tag)))
+            context.report(rules.WITHOUT_EFFECT, xml, element_id, name=v.local(str(xml.tag)))
             return True
-        found = find_event(("eventDefinitionRef", named), xml, roots, sheet, element_id)
+        found = find_event(("eventDefinitionRef", named), xml, roots, context, element_id)
         parts.events += [] if found is None else [found]
         return True
     kind = v.EVENT_DEFINITIONS.get(str(xml.tag))
     if kind is None:
         return False
-    parts.events.append(read_event(xml, kind, roots, sheet, element_id))
+    parts.events.append(read_event(xml, kind, roots, context, element_id))
     return True
 
 
-def _read_repetition(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, sheet: Sheet) -> bool:
+def _read_repetition(xml: etree._Element, parts: _Parts, element_id: str, roots: Roots, context: ParseContext) -> bool:
     if xml.tag not in (v.STANDARD_LOOP, v.MULTI_INSTANCE):
         return False
     if parts.multi_instance is not None or parts.standard_loop is not None:
-        sheet.report(rules.DOUBLED_SETTING, xml, element_id, setting=v.local(str(xml.tag)))
+        context.report(rules.DOUBLED_SETTING, xml, element_id, setting=v.local(str(xml.tag)))
     if xml.tag == v.STANDARD_LOOP:
-        parts.standard_loop = read_loop(xml, element_id, sheet)
+        parts.standard_loop = read_loop(xml, element_id, context)
     else:
-        parts.multi_instance = read_multi_instance(xml, element_id, roots, sheet)
+        parts.multi_instance = read_multi_instance(xml, element_id, roots, context)
     return True
 
 
-def _message(reference: str | None, xml: etree._Element, parts: _Parts, roots: Roots, sheet: Sheet) -> Message | None:
+def _message(
+    reference: str | None, xml: etree._Element, parts: _Parts, roots: Roots, context: ParseContext
+) -> Message | None:
     """Return the message of a send or receive task; where work is done instead, its message flow says nothing."""
     if parts.kind not in _WITH_MESSAGE or (reference is None and parts.settings.has_work):
         return None
-    return find_message(reference, xml, roots, sheet, xml.get("id"))
+    return find_message(reference, xml, roots, context, xml.get("id"))
 
 
 def _events(parts: _Parts, own_code: str) -> Iterator[EventDefinition]:
@@ -218,12 +220,12 @@ def _events(parts: _Parts, own_code: str) -> Iterator[EventDefinition]:
             yield event
 
 
-def _interrupts(attributes: Attributes, name: str, parts: _Parts, sheet: Sheet) -> bool:
+def _interrupts(attributes: Attributes, name: str, parts: _Parts, context: ParseContext) -> bool:
     """Tell whether an event interrupts; one that catches an error alone does so however it is drawn."""
     said = attributes.flag(name, default=True)
     if said or not parts.events or any(event.kind is not EventKind.ERROR for event in parts.events):
         return said
-    sheet.report(rules.ERROR_NON_INTERRUPTING, attributes.xml, attributes.element_id)
+    context.report(rules.ERROR_NON_INTERRUPTING, attributes.xml, attributes.element_id)
     return True
 
 
@@ -244,7 +246,7 @@ def _ad_hoc(attributes: Attributes, parts: _Parts) -> AdHoc:
     )
 
 
-def _call(attributes: Attributes, settings: Settings, sheet: Sheet) -> CallSettings | None:
+def _call(attributes: Attributes, settings: Settings, context: ParseContext) -> CallSettings | None:
     """Return which process is called: zeebe's word, else the standard's own attribute."""
     standard = attributes.text("calledElement")
     if standard is not None and standard.partition(":")[0] in attributes.xml.nsmap:  # the standard writes a QName
@@ -257,5 +259,5 @@ def _call(attributes: Attributes, settings: Settings, sheet: Sheet) -> CallSetti
         )
     if standard is not None and standard != settings.call.process_id.text:
         facts = {"name": "calledElement", "setting": "calledElement"}
-        sheet.report(rules.SAID_OTHERWISE, attributes.xml, attributes.element_id, **facts)
+        context.report(rules.SAID_OTHERWISE, attributes.xml, attributes.element_id, **facts)
     return settings.call

@@ -1,4 +1,4 @@
-"""The reader's notebook: what has no place in the model, what contradicts itself, and typed access to attributes."""
+"""What is noted while a file is read: what has no place in the model or contradicts itself; typed attributes."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _ID = re.compile(
 _BOOLEANS = {"true": True, "1": True, "false": False, "0": False}
 
 
-class Sheet:
+class ParseContext:
     """Collects findings while one file is read."""
 
     def __init__(self, file: str, limits: Limits) -> None:
@@ -85,11 +85,11 @@ class Sheet:
 class Attributes:
     """The attributes of one XML element: each is taken once, `close` notes those that nobody took."""
 
-    __slots__ = ("_left", "_sheet", "element_id", "xml")
+    __slots__ = ("_context", "_left", "element_id", "xml")
 
-    def __init__(self, xml: etree._Element, sheet: Sheet, element_id: str | None = None) -> None:
+    def __init__(self, xml: etree._Element, context: ParseContext, element_id: str | None = None) -> None:
         self.xml = xml
-        self._sheet = sheet
+        self._context = context
         self._left = dict(xml.attrib.items())
         self.element_id = element_id
 
@@ -106,7 +106,7 @@ class Attributes:
         if name == "id" and value is not None and not _ID.fullmatch(value):
             facts: dict[str, Any] = {"attribute": name, "expected": "letters, digits, -, _ and .", "value": value}
             self._report(rules.BAD_ATTRIBUTE, facts)
-        limit = self._sheet.limits.max_name
+        limit = self._context.limits.max_name
         if value is not None and len(value) > limit:
             self._report(rules.NAME_TOO_LONG, {"attribute": name, "limit": limit, "size": len(value)})
         return value
@@ -164,7 +164,7 @@ class Attributes:
         return expression(value) if value is not None and value.strip() else None
 
     def _report(self, rule: Rule, facts: dict[str, Any]) -> None:
-        self._sheet.report(rule, self.xml, self.element_id or self.xml.get("id"), **facts)
+        self._context.report(rule, self.xml, self.element_id or self.xml.get("id"), **facts)
 
     def close(self) -> None:
         """Note every attribute that nobody took."""
@@ -173,8 +173,10 @@ class Attributes:
         parent = self.xml.getparent()
         owner = "" if parent is None else str(parent.tag)
         for name, value in self._left.items():
-            self._sheet.unread.append(
-                Unread(self.element_id, str(self.xml.tag), name, self.xml.sourceline, owner, value, self._sheet.process)
+            self._context.unread.append(
+                Unread(
+                    self.element_id, str(self.xml.tag), name, self.xml.sourceline, owner, value, self._context.process
+                )
             )
 
 

@@ -24,7 +24,7 @@ from engine.bpmn.message_flows import carried_messages
 from engine.bpmn.missing_shapes import tell_undrawn
 from engine.bpmn.model import Definitions, Element, ElementKind, EventKind, Process
 from engine.bpmn.nodes import Node, read_node
-from engine.bpmn.parse_context import Attributes, Sheet
+from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.references import check_references
 from engine.bpmn.roots import Roots, read_root
 from engine.bpmn.rules import UnreadableXml
@@ -44,20 +44,20 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
         UnreadableXml: The bytes are no BPMN 2.0 XML, are hostile, or are beyond the limits.
     """
     root = parse(data, file, limits)
-    sheet = Sheet(file, limits)
-    sheet.of_camunda_8 = _is_of_camunda_8(root)
-    translate(root, sheet)
-    attributes = Attributes(root, sheet)
+    context = ParseContext(file, limits)
+    context.of_camunda_8 = _is_of_camunda_8(root)
+    translate(root, context)
+    attributes = Attributes(root, context)
     attributes.element_id = attributes.text("id")
     exporter = attributes.text("exporter")
     language = root.get("expressionLanguage") or ""
-    sheet.feel_everywhere = "feel" in language.lower()
+    context.feel_everywhere = "feel" in language.lower()
     attributes.close()
 
-    _report_duplicates(root, sheet)
-    check_references(root, sheet)
+    _report_duplicates(root, context)
+    check_references(root, context)
     roots = Roots()
-    correlation = Correlation(root, sheet)
+    correlation = Correlation(root, context)
     processes_xml: list[etree._Element] = []
     tasks_xml: list[etree._Element] = []
     has_diagram = False
@@ -69,24 +69,24 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
         elif child.tag == v.DIAGRAM:
             has_diagram = True
         elif child.tag == v.COLLABORATION:
-            read_collaboration(child, sheet)
-        elif child.tag != PROPERTY and not read_root(child, roots, sheet):
-            sheet.leave(child, child.get("id"))
-    roots.carried = carried_messages(root, roots.messages, by_name=not sheet.of_camunda_8)
+            read_collaboration(child, context)
+        elif child.tag != PROPERTY and not read_root(child, roots, context):
+            context.leave(child, child.get("id"))
+    roots.carried = carried_messages(root, roots.messages, by_name=not context.of_camunda_8)
     joined = _read_associations(root)
-    settle(processes_xml, sheet)
-    processes = [_read_process(xml, roots, joined, correlation, sheet) for xml in processes_xml]
-    processes += [read_global_task(xml, roots, sheet) for xml in tasks_xml]
+    settle(processes_xml, context)
+    processes = [_read_process(xml, roots, joined, correlation, context) for xml in processes_xml]
+    processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
     if has_diagram:
-        tell_undrawn(root, processes, sheet)
+        tell_undrawn(root, processes, context)
     return Definitions(
         file=file,
         processes=mark_called(processes),
-        unread=tuple(sheet.unread),
+        unread=tuple(context.unread),
         exporter=exporter,
         has_diagram=has_diagram,
-        forms=dict(sheet.forms),
-        problems=tuple(sheet.problems),
+        forms=dict(context.forms),
+        problems=tuple(context.problems),
     )
 
 
@@ -97,7 +97,7 @@ def _is_of_camunda_8(root: etree._Element) -> bool:
     return bool(root.xpath("boolean(//zeebe:* | //@zeebe:*)", namespaces={"zeebe": v.ZEEBE}))
 
 
-def _report_duplicates(root: etree._Element, sheet: Sheet) -> None:
+def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
     seen: Counter[str] = Counter()
     second: dict[str, etree._Element] = {}
     for xml in root.iter(f"{{{v.BPMN}}}*"):
@@ -109,7 +109,7 @@ def _report_duplicates(root: etree._Element, sheet: Sheet) -> None:
             if seen[xml_id] == 2:  # noqa: PLR2004 - the second is the duplicate
                 second[xml_id] = xml
     for xml_id, xml in second.items():
-        sheet.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=seen[xml_id])
+        context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=seen[xml_id])
 
 
 def _read_associations(root: etree._Element) -> _Associations:
@@ -123,14 +123,14 @@ def _read_associations(root: etree._Element) -> _Associations:
 
 
 def _read_process(
-    xml: etree._Element, roots: Roots, joined: _Associations, correlation: Correlation, sheet: Sheet
+    xml: etree._Element, roots: Roots, joined: _Associations, correlation: Correlation, context: ParseContext
 ) -> Process:
-    attributes = Attributes(xml, sheet)
+    attributes = Attributes(xml, context)
     attributes.element_id = attributes.name("id") or None
     process_id = attributes.element_id or ""
     if not process_id:
-        sheet.report(rules.MISSING_ID, xml, None, tag="process")
-    sheet.process = process_id
+        context.report(rules.MISSING_ID, xml, None, tag="process")
+    context.process = process_id
     settings = Settings()
     read_own_attributes(attributes, settings.properties)
     name = attributes.name("name")
@@ -141,27 +141,27 @@ def _read_process(
     inside: list[etree._Element] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.DOCUMENTATION:
-            documentation.append(sheet.words_in(child, process_id))
+            documentation.append(context.words_in(child, process_id))
         elif child.tag == v.EXTENSION_ELEMENTS:
-            read_extensions(child, settings, None, process_id, sheet)
+            read_extensions(child, settings, None, process_id, context)
         elif child.tag in v.INSIDE:
             inside.append(child)
-        elif child.tag != SUBSCRIPTION and not read_data(child, process_id, roots.data, sheet):
-            sheet.leave(child, child.get("id") or process_id)
+        elif child.tag != SUBSCRIPTION and not read_data(child, process_id, roots.data, context):
+            context.leave(child, child.get("id") or process_id)
 
-    nodes, flows, lanes, children = _read_inside(process_id, inside, roots, sheet)
+    nodes, flows, lanes, children = _read_inside(process_id, inside, roots, context)
     flows.connect(nodes)
-    ignore_conditions(nodes, flows, sheet)
-    assume_names(nodes, xml.getroottree().getroot(), sheet)
-    assume_conditions(nodes, flows, sheet)
+    ignore_conditions(nodes, flows, context)
+    assume_names(nodes, xml.getroottree().getroot(), context)
+    assume_conditions(nodes, flows, context)
     objects = objects_of(children, roots.data)
     elements = {
-        element.id: apply_data(element, roots.data, sheet)
-        for element in _elements(nodes, flows, lanes, joined, sheet).values()
+        element.id: apply_data(element, roots.data, context)
+        for element in _elements(nodes, flows, lanes, joined, context).values()
     }
     for element_id in elements.keys() & objects.keys():
         elements[element_id] = replace(elements[element_id], data_objects=objects[element_id])
-    sheet.process = ""
+    context.process = ""
     return Process(
         id=process_id,
         name=name,
@@ -179,11 +179,11 @@ def _read_process(
 
 
 def _read_inside(
-    process_id: str, inside: list[etree._Element], roots: Roots, sheet: Sheet
+    process_id: str, inside: list[etree._Element], roots: Roots, context: ParseContext
 ) -> tuple[dict[str, Node], Flows, list[etree._Element], dict[str, tuple[str, ...]]]:
     """Visit everything in a process in document order with a stack of our own: depth costs nothing."""
     nodes: dict[str, Node] = {}
-    flows = Flows(sheet)
+    flows = Flows(context)
     lanes: list[etree._Element] = []
     children: dict[str, list[str]] = {process_id: []}
     waiting = [(xml, process_id) for xml in reversed(inside)]
@@ -196,7 +196,7 @@ def _read_inside(
             else:
                 flows.note(xml, scope)
             continue
-        node = read_node(xml, kind, scope, roots, sheet)
+        node = read_node(xml, kind, scope, roots, context)
         element_id = node.element.id
         if not element_id or element_id in nodes or element_id == process_id:
             continue  # reported; what is inside cannot be told apart from the first one's
@@ -209,9 +209,9 @@ def _read_inside(
 
 
 def _elements(
-    nodes: Mapping[str, Node], flows: Flows, lanes: list[etree._Element], joined: _Associations, sheet: Sheet
+    nodes: Mapping[str, Node], flows: Flows, lanes: list[etree._Element], joined: _Associations, context: ParseContext
 ) -> dict[str, Element]:
-    lane_of = read_lanes(lanes, nodes, sheet)
+    lane_of = read_lanes(lanes, nodes, context)
     boundary: dict[str, list[str]] = {}
     for node in nodes.values():
         host = node.element.attached_to
@@ -220,13 +220,13 @@ def _elements(
     elements: dict[str, Element] = {}
     for element_id, node in nodes.items():
         element = node.element
-        flows.compare(node, sheet)
+        flows.compare(node, context)
         elements[element_id] = replace(
             element,
             incoming=tuple(flows.incoming.get(element_id, ())),
             outgoing=tuple(flows.outgoing.get(element_id, ())),
-            default_flow=_existing(element, "default", element.default_flow, flows.read, sheet),
-            attached_to=_existing(element, "attachedToRef", element.attached_to, nodes, sheet),
+            default_flow=_existing(element, "default", element.default_flow, flows.read, context),
+            attached_to=_existing(element, "attachedToRef", element.attached_to, nodes, context),
             boundary=tuple(boundary.get(element_id, ())),
             handlers=_handlers(element, joined, nodes),
             lane=lane_of.get(element_id),
@@ -243,13 +243,13 @@ def _handlers(element: Element, joined: _Associations, nodes: Mapping[str, Node]
 
 
 def _existing(
-    element: Element, attribute: str, reference: str | None, known: Mapping[str, object], sheet: Sheet
+    element: Element, attribute: str, reference: str | None, known: Mapping[str, object], context: ParseContext
 ) -> str | None:
     if reference is None or reference in known:
         return reference
-    sheet.problems.append(
+    context.problems.append(
         rules.DANGLING_REFERENCE.problem(
-            element_id=element.id, file=sheet.file, line=element.line, attribute=attribute, reference=reference
+            element_id=element.id, file=context.file, line=element.line, attribute=attribute, reference=reference
         )
     )
     return None

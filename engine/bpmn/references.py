@@ -12,7 +12,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import NODE_KINDS, bpmn, local, reference
 
 _REFERENCES: Final[Mapping[str, tuple[str, ...]]] = {
@@ -25,9 +25,9 @@ _REFERENCES: Final[Mapping[str, tuple[str, ...]]] = {
 _ITEMS: Final = (bpmn("loopDataInputRef"), bpmn("loopDataOutputRef"))
 
 
-def check_references(root: etree._Element, sheet: Sheet) -> None:
+def check_references(root: etree._Element, context: ParseContext) -> None:
     """Report references to ids that the file does not have."""
-    items = [] if sheet.items_are_names else list(root.iter(*_ITEMS))
+    items = [] if context.items_are_names else list(root.iter(*_ITEMS))
     found = list(root.iter(*_REFERENCES))
     if not found and not items:
         return
@@ -38,9 +38,9 @@ def check_references(root: etree._Element, sheet: Sheet) -> None:
             prefix, _, named = (xml.get(attribute) or "").strip().rpartition(":")
             if not named or named in ids or (prefix and xml.nsmap.get(prefix, target) != target):
                 continue
-            sheet.dangling(xml, xml.get("id"), attribute, named)
+            context.dangling(xml, xml.get("id"), attribute, named)
     for xml in items:
         named = reference(text_of(xml))
         if named not in ids:
             activity = next(xml.iterancestors(*NODE_KINDS), root).get("id")
-            sheet.dangling(xml, activity, local(str(xml.tag)), named)
+            context.dangling(xml, activity, local(str(xml.tag)), named)

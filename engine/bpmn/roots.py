@@ -11,7 +11,7 @@ from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Data
 from engine.bpmn.juel import is_juel
 from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
-from engine.bpmn.parse_context import Attributes, Sheet, expression, text_of
+from engine.bpmn.parse_context import Attributes, ParseContext, expression, text_of
 from engine.bpmn.unmarked_conditions import is_comparison, is_wording, is_worked_out, unmarked_to_feel
 from engine.bpmn.vocabulary import zeebe
 from engine.bpmn.xpath import xpath_to_feel
@@ -36,76 +36,76 @@ class Roots:
     carried: dict[str, Message] = field(default_factory=dict)  # by elements that name none, but end a message flow
 
 
-def read_root(xml: etree._Element, roots: Roots, sheet: Sheet) -> bool:
+def read_root(xml: etree._Element, roots: Roots, context: ParseContext) -> bool:
     """Read one child of `definitions` into the roots; False when it is none of them."""
     tag = str(xml.tag)
     if tag in v.EVENT_DEFINITIONS:
         roots.events[str(xml.get("id", ""))] = xml
         return True
     if tag == v.MESSAGE:
-        _read_message(xml, roots, sheet)
+        _read_message(xml, roots, context)
     elif tag == v.SIGNAL:
-        _read_coded(xml, "name", roots.signals, sheet)
+        _read_coded(xml, "name", roots.signals, context)
     elif tag == v.ERROR:
-        _read_coded(xml, "errorCode", roots.errors, sheet)
+        _read_coded(xml, "errorCode", roots.errors, context)
     elif tag == v.ESCALATION:
-        _read_coded(xml, "escalationCode", roots.escalations, sheet)
+        _read_coded(xml, "escalationCode", roots.escalations, context)
     else:
         return False
     return True
 
 
 def read_event(
-    xml: etree._Element, kind: EventKind, roots: Roots, sheet: Sheet, element_id: str | None
+    xml: etree._Element, kind: EventKind, roots: Roots, context: ParseContext, element_id: str | None
 ) -> EventDefinition:
     """Read an event definition, inside an event or at the root."""
-    attributes = Attributes(xml, sheet, element_id)
+    attributes = Attributes(xml, context, element_id)
     event_id = attributes.name("id")
     if kind is EventKind.TIMER:
-        definition = EventDefinition(kind, event_id, timer=_read_timer(xml, sheet, element_id))
+        definition = EventDefinition(kind, event_id, timer=_read_timer(xml, context, element_id))
     elif kind is EventKind.CONDITIONAL:
-        definition = EventDefinition(kind, event_id, condition=_read_condition(xml, sheet, element_id))
+        definition = EventDefinition(kind, event_id, condition=_read_condition(xml, context, element_id))
     elif kind is EventKind.LINK:
-        target, sources = _read_link_ends(xml, sheet, element_id)
+        target, sources = _read_link_ends(xml, context, element_id)
         name = attributes.expression("name")
         definition = EventDefinition(kind, event_id, name=name, reference=target, sources=sources)
     else:
-        definition = replace(_read_referring(attributes, kind, roots, sheet), id=event_id)
+        definition = replace(_read_referring(attributes, kind, roots, context), id=event_id)
     attributes.close()
     return definition
 
 
 def find_event(
-    named: tuple[str, str], xml: etree._Element, roots: Roots, sheet: Sheet, element_id: str | None
+    named: tuple[str, str], xml: etree._Element, roots: Roots, context: ParseContext, element_id: str | None
 ) -> EventDefinition | None:
     """Return the event definition at the root of the file that is referred to; notes a reference into nothing."""
     attribute, reference = named  # what refers, and the id in it
     definition = roots.events.get(reference)
     if definition is None:
-        sheet.dangling(xml, element_id, attribute, reference)
+        context.dangling(xml, element_id, attribute, reference)
         return None
-    return read_event(definition, v.EVENT_DEFINITIONS[str(definition.tag)], roots, sheet, element_id)
+    return read_event(definition, v.EVENT_DEFINITIONS[str(definition.tag)], roots, context, element_id)
 
 
 def find_message(
-    reference: str | None, xml: etree._Element, roots: Roots, sheet: Sheet, element_id: str | None
+    reference: str | None, xml: etree._Element, roots: Roots, context: ParseContext, element_id: str | None
 ) -> Message | None:
     """Return the message that an event or task refers to, else its message flow's; notes a reference into nothing."""
     if reference is None:
         return roots.carried.get(element_id or "")
     if reference not in roots.messages:
-        sheet.dangling(xml, element_id, "messageRef", reference)
+        context.dangling(xml, element_id, "messageRef", reference)
     return roots.messages.get(reference)
 
 
-def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, sheet: Sheet) -> EventDefinition:
+def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, context: ParseContext) -> EventDefinition:
     xml = attributes.xml
     for child in xml.iterchildren("*"):
         if child.tag != v.DOCUMENTATION:
-            sheet.leave(child, attributes.element_id)
+            context.leave(child, attributes.element_id)
     if kind is EventKind.MESSAGE:
         reference = attributes.reference("messageRef")
-        message = find_message(reference, xml, roots, sheet, attributes.element_id)
+        message = find_message(reference, xml, roots, context, attributes.element_id)
         return EventDefinition(kind, message=message, reference=reference)
     if kind is EventKind.COMPENSATE:
         waits = attributes.flag("waitForCompletion", default=True)
@@ -120,9 +120,9 @@ def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, sheet
     attribute, table = tables[kind]
     reference = attributes.reference(attribute)
     if reference is not None and reference not in table:
-        sheet.dangling(xml, attributes.element_id, attribute, reference)
+        context.dangling(xml, attributes.element_id, attribute, reference)
     found = None if reference is None else table.get(reference)
-    by_id = found is None and reference in table and not sheet.of_camunda_8
+    by_id = found is None and reference in table and not context.of_camunda_8
     if by_id and reference is not None:
         found = Expression(reference, is_feel=False)
     if kind is EventKind.SIGNAL:
@@ -138,50 +138,52 @@ def _read_referring(attributes: Attributes, kind: EventKind, roots: Roots, sheet
     )
 
 
-def _read_link_ends(xml: etree._Element, sheet: Sheet, element_id: str | None) -> tuple[str | None, tuple[str, ...]]:
+def _read_link_ends(
+    xml: etree._Element, context: ParseContext, element_id: str | None
+) -> tuple[str | None, tuple[str, ...]]:
     """Return to which link definition a throw leads, and which lead to a catch, where the file says it."""
     target: str | None = None
     sources: list[str] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.LINK_TARGET:
-            target = v.reference(sheet.text_in(child, element_id)) or None
+            target = v.reference(context.text_in(child, element_id)) or None
         elif child.tag == v.LINK_SOURCE:
-            sources.append(v.reference(sheet.text_in(child, element_id)))
+            sources.append(v.reference(context.text_in(child, element_id)))
         elif child.tag != v.DOCUMENTATION:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
     return target, tuple(filter(None, sources))
 
 
-def _read_timer(xml: etree._Element, sheet: Sheet, element_id: str | None) -> Timer | None:
+def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | None) -> Timer | None:
     timer: Timer | None = None
     for child in xml.iterchildren("*"):
         kind = _TIMERS.get(str(child.tag))
         if kind is None:
             if child.tag != v.DOCUMENTATION:
-                sheet.leave(child, element_id)
+                context.leave(child, element_id)
             continue
         if timer is not None:
-            sheet.report(rules.DOUBLED_SETTING, child, element_id, setting="timer")
-        until = Attributes(child, sheet, element_id).expression(_UNTIL)
+            context.report(rules.DOUBLED_SETTING, child, element_id, setting="timer")
+        until = Attributes(child, context, element_id).expression(_UNTIL)
         is_named = is_worked_out(text_of(child))
-        time = read_formal_expression(child, sheet, element_id, is_condition=is_named, known=_UNTIL)
+        time = read_formal_expression(child, context, element_id, is_condition=is_named, known=_UNTIL)
         timer = Timer(kind, time, until)
     return timer
 
 
-def _read_condition(xml: etree._Element, sheet: Sheet, element_id: str | None) -> Expression | None:
+def _read_condition(xml: etree._Element, context: ParseContext, element_id: str | None) -> Expression | None:
     condition: Expression | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.CONDITION:
-            condition = read_formal_expression(child, sheet, element_id, is_condition=True)
+            condition = read_formal_expression(child, context, element_id, is_condition=True)
         elif child.tag != v.DOCUMENTATION:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
     return condition
 
 
 def read_formal_expression(
     xml: etree._Element,
-    sheet: Sheet,
+    context: ParseContext,
     element_id: str | None,
     *,
     is_condition: bool = False,
@@ -193,12 +195,12 @@ def read_formal_expression(
     In files that are not for Camunda 8, a condition without any mark is read, too, and the warnings say how; so is a
     time that is worked out. An attribute that somebody else reads is `known`.
     """
-    attributes = Attributes(xml, sheet, element_id)
+    attributes = Attributes(xml, context, element_id)
     for name in ("id", known):
         attributes.text(name)
     language = attributes.text("language")
     attributes.close()
-    text = sheet.text_in(xml, element_id)
+    text = context.text_in(xml, element_id)
     found = expression(text)
     if language is None or "XPath" in language:
         translated = xpath_to_feel(text)
@@ -210,56 +212,58 @@ def read_formal_expression(
         return Expression(text, is_feel=False, language=language)
     if found.is_feel or not is_condition:
         return found
-    declared = "feel" in language.lower() if language is not None else sheet.feel_everywhere
+    declared = "feel" in language.lower() if language is not None else context.feel_everywhere
     if found.text in ("true", "false") or (declared and found.text):
         return Expression(found.text, is_feel=True)
-    if language is not None or sheet.of_camunda_8 or is_juel(text) or not text or (is_data and is_wording(text)):
+    if language is not None or context.of_camunda_8 or is_juel(text) or not text or (is_data and is_wording(text)):
         return found
     return Expression(unmarked_to_feel(text), is_feel=True, written="" if text.isdigit() else text)
 
 
-def read_data_expression(xml: etree._Element, sheet: Sheet, element_id: str | None) -> Expression:
+def read_data_expression(xml: etree._Element, context: ParseContext, element_id: str | None) -> Expression:
     """Read what data are taken from: an expression, or several words, which are a text."""
-    return read_formal_expression(xml, sheet, element_id, is_condition=True, is_data=True)
+    return read_formal_expression(xml, context, element_id, is_condition=True, is_data=True)
 
 
 def _is_foreign(language: str) -> bool:
     return bool(language.strip()) and not any(known in language.lower() for known in _KNOWN_LANGUAGES)
 
 
-def _read_message(xml: etree._Element, roots: Roots, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet)
+def _read_message(xml: etree._Element, roots: Roots, context: ParseContext) -> None:
+    attributes = Attributes(xml, context)
     message_id = attributes.element_id = attributes.name("id")
-    name = attributes.name("name") or (message_id if not sheet.of_camunda_8 and message_id else "")
+    name = attributes.name("name") or (message_id if not context.of_camunda_8 and message_id else "")
     attributes.close()
     key: Expression | None = None
     for child in xml.iterchildren("*"):
         if child.tag == v.DOCUMENTATION:
             continue
         if child.tag != v.EXTENSION_ELEMENTS:
-            sheet.leave(child, message_id)
+            context.leave(child, message_id)
             continue
         for setting in child.iterchildren("*"):
             if setting.tag != zeebe("subscription"):
-                sheet.leave(setting, message_id)
+                context.leave(setting, message_id)
                 continue
-            inner = Attributes(setting, sheet, message_id)
+            inner = Attributes(setting, context, message_id)
             key = inner.expression("correlationKey")
             inner.close()
-            sheet.text_in(setting, message_id)
+            context.text_in(setting, message_id)
     if message_id is not None:
-        by_name = key is None and not sheet.of_camunda_8
+        by_name = key is None and not context.of_camunda_8
         roots.messages.setdefault(message_id, Message(message_id, expression(name), key, by_name))
 
 
-def _read_coded(xml: etree._Element, attribute: str, table: dict[str, Expression | None], sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet)
+def _read_coded(
+    xml: etree._Element, attribute: str, table: dict[str, Expression | None], context: ParseContext
+) -> None:
+    attributes = Attributes(xml, context)
     root_id = attributes.element_id = attributes.name("id")
     code = attributes.expression(attribute)
     attributes.name("name")
     attributes.close()
     for child in xml.iterchildren("*"):
         if child.tag != v.DOCUMENTATION:
-            sheet.leave(child, root_id)
+            context.leave(child, root_id)
     if root_id is not None:
         table.setdefault(root_id, code)

@@ -18,7 +18,7 @@ from engine.bpmn.model import (
     UserTaskSettings,
     WorkSettings,
 )
-from engine.bpmn.parse_context import Attributes, Sheet
+from engine.bpmn.parse_context import Attributes, ParseContext
 from engine.bpmn.vocabulary import ACTIVITIES, EVENTS, SAANPHAEN, local, namespace, saanphaen, zeebe
 
 _WORKING = frozenset(
@@ -83,23 +83,23 @@ class Settings:
 
 
 def read_extensions(
-    xml: etree._Element, settings: Settings, kind: ElementKind | None, element_id: str | None, sheet: Sheet
+    xml: etree._Element, settings: Settings, kind: ElementKind | None, element_id: str | None, context: ParseContext
 ) -> None:
     """Read a bpmn:extensionElements; what does not belong on this kind of element is left unread."""
     seen: set[str] = set()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if namespace(tag) == SAANPHAEN:
-            _read_own(child, settings, element_id, sheet)
+            _read_own(child, settings, element_id, context)
             continue
         reader, kinds = _READERS.get(tag, (None, None))
         if reader is None or (kinds is not None and kind not in kinds):
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
             continue
         if tag in seen:
-            sheet.report(rules.DOUBLED_SETTING, child, element_id, setting=local(tag))
+            context.report(rules.DOUBLED_SETTING, child, element_id, setting=local(tag))
         seen.add(tag)
-        reader(child, settings, element_id, sheet)
+        reader(child, settings, element_id, context)
 
 
 def read_own_attributes(attributes: Attributes, properties: dict[str, str]) -> None:
@@ -109,100 +109,100 @@ def read_own_attributes(attributes: Attributes, properties: dict[str, str]) -> N
             properties[f"saanphaen:{local(name)}"] = attributes.text(name) or ""
 
 
-def _read_own(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
+def _read_own(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
     key = f"saanphaen:{local(str(xml.tag))}"
     properties = settings.properties
     attributes = {f"{key}.{local(str(name))}": str(value) for name, value in xml.attrib.items()}
     text = (xml.text or "").strip()
     if key in properties or attributes.keys() & properties.keys():
-        sheet.report(rules.DOUBLED_SETTING, xml, element_id, setting=key)
+        context.report(rules.DOUBLED_SETTING, xml, element_id, setting=key)
     properties.update(attributes)
     properties[key] = text
     for child in xml.iterchildren("*"):
-        sheet.leave(child, element_id)
+        context.leave(child, element_id)
 
 
-def _leave_children(xml: etree._Element, element_id: str | None, sheet: Sheet) -> None:
+def _leave_children(xml: etree._Element, element_id: str | None, context: ParseContext) -> None:
     for child in xml.iterchildren("*"):
-        sheet.leave(child, element_id)
+        context.leave(child, element_id)
 
 
-def _user_task_part(*names: str) -> Callable[[etree._Element, Settings, str | None, Sheet], None]:
-    def read(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-        attributes = Attributes(xml, sheet, element_id)
+def _user_task_part(*names: str) -> Callable[[etree._Element, Settings, str | None, ParseContext], None]:
+    def read(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+        attributes = Attributes(xml, context, element_id)
         for name in names:
             settings.user_task[name] = attributes.expression(name)
         attributes.close()
-        _leave_children(xml, element_id, sheet)
+        _leave_children(xml, element_id, context)
 
     return read
 
 
-def _read_form(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_form(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.form = {
         "formId": attributes.name("formId"),
         "formKey": attributes.text("formKey") or attributes.text("externalReference"),
         "bindingType": attributes.text("bindingType"),
     }
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    around = Attributes(xml, sheet, element_id)
+def _read_mappings(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    around = Attributes(xml, context, element_id)
     settings.brings_all = around.flag(saanphaen("bringsAll"), default=False)
     around.close()
     for child in xml.iterchildren("*"):
         tag = str(child.tag)
         if tag not in (zeebe("input"), zeebe("output")):
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
             continue
-        attributes = Attributes(child, sheet, element_id)
+        attributes = Attributes(child, context, element_id)
         unsaid = _NOTHING if tag == zeebe("input") and child.get("source") is None else _NO_EXPRESSION
         source = attributes.expression("source") or unsaid
         mapping = Mapping_(source, (attributes.text("target") or "").strip())
         (settings.inputs if tag == zeebe("input") else settings.outputs).append(mapping)
         attributes.close()
-        _leave_children(child, element_id, sheet)
+        _leave_children(child, element_id, context)
 
 
-def _read_work(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_work(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.has_work = True
     settings.work_type = attributes.expression("type")
     settings.retries = attributes.expression("retries")
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_headers(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    _read_pairs(Attributes(xml, sheet, element_id), (zeebe("header"), "key"), settings.headers, sheet)
+def _read_headers(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    _read_pairs(Attributes(xml, context, element_id), (zeebe("header"), "key"), settings.headers, context)
 
 
-def _read_properties(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    _read_pairs(Attributes(xml, sheet, element_id), (zeebe("property"), "name"), settings.properties, sheet)
+def _read_properties(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    _read_pairs(Attributes(xml, context, element_id), (zeebe("property"), "name"), settings.properties, context)
 
 
-def _read_pairs(around: Attributes, kind: tuple[str, str], into: dict[str, str], sheet: Sheet) -> None:
+def _read_pairs(around: Attributes, kind: tuple[str, str], into: dict[str, str], context: ParseContext) -> None:
     around.close()
     tag, key = kind
     element_id = around.element_id
     for child in around.xml.iterchildren("*"):
         if child.tag != tag:
-            sheet.leave(child, element_id)
+            context.leave(child, element_id)
             continue
-        attributes = Attributes(child, sheet, element_id)
+        attributes = Attributes(child, context, element_id)
         name = attributes.name(key) or ""
         if name in into:
-            sheet.report(rules.DOUBLED_SETTING, child, element_id, setting=name)
+            context.report(rules.DOUBLED_SETTING, child, element_id, setting=name)
         into[name] = attributes.text("value") or ""
         attributes.close()
-        _leave_children(child, element_id, sheet)
+        _leave_children(child, element_id, context)
 
 
-def _read_call(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_call(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.call = CallSettings(
         process_id=attributes.expression("processId") or _NO_EXPRESSION,
         binding=attributes.text("bindingType") or "latest",
@@ -212,11 +212,11 @@ def _read_call(xml: etree._Element, settings: Settings, element_id: str | None, 
         propagate_all_child_variables=attributes.flag("propagateAllChildVariables", default=True),
     )
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_decision(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_decision(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.decision = DecisionSettings(
         result_as=attributes.text(saanphaen("resultAs")) or "",
         decision_id=attributes.expression("decisionId") or _NO_EXPRESSION,
@@ -225,35 +225,35 @@ def _read_decision(xml: etree._Element, settings: Settings, element_id: str | No
         version_tag=attributes.name("versionTag"),
     )
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_script(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_script(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     source = attributes.expression("expression") or _NO_EXPRESSION
     result_as = attributes.text(saanphaen("resultAs")) or ""
     settings.script = ScriptSettings(source, attributes.name("resultVariable"), result_as)
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_ad_hoc(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_ad_hoc(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.active_elements = attributes.expression("activeElementsCollection")
     settings.output_collection = attributes.name("outputCollection")
     settings.output_element = attributes.expression("outputElement")
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-def _read_version_tag(xml: etree._Element, settings: Settings, element_id: str | None, sheet: Sheet) -> None:
-    attributes = Attributes(xml, sheet, element_id)
+def _read_version_tag(xml: etree._Element, settings: Settings, element_id: str | None, context: ParseContext) -> None:
+    attributes = Attributes(xml, context, element_id)
     settings.version_tag = attributes.name("value")
     attributes.close()
-    _leave_children(xml, element_id, sheet)
+    _leave_children(xml, element_id, context)
 
 
-_Reader = Callable[[etree._Element, Settings, str | None, Sheet], None]  # noqa: SLF001 - lxml names its type so
+_Reader = Callable[[etree._Element, Settings, str | None, ParseContext], None]  # noqa: SLF001 - lxml names its type so
 
 # Each setting with the kinds it means something on; None: on all, the process among them.
 _READERS: dict[str, tuple[_Reader, frozenset[ElementKind | None] | frozenset[ElementKind] | None]] = {

@@ -10,7 +10,7 @@ from lxml import etree
 from engine.decisions import rules
 from engine.decisions.hit_policies import LISTING
 from engine.decisions.item_types import ItemTypes
-from engine.decisions.parse_context import Sheet, identified
+from engine.decisions.parse_context import ParseContext, identified
 from engine.decisions.tables import read_table
 from engine.decisions.trace import DecisionRun, shown
 from engine.decisions.vocabulary import BOXED, SILENT, child, children, local, text_of
@@ -28,27 +28,27 @@ _FEEL: Final = "FEEL"
 class Boxed:
     """Reads the expressions of one element; `names` are those in scope that hold signs or keywords."""
 
-    def __init__(self, owner: str, names: frozenset[str], types: ItemTypes, sheet: Sheet) -> None:
+    def __init__(self, owner: str, names: frozenset[str], types: ItemTypes, parse_context: ParseContext) -> None:
         self.owner = owner
         self.types = types
-        self.sheet = sheet
+        self.parse_context = parse_context
         self.texts: list[tuple[str, FeelType]] = []  # names that columns of tables ask for, and their types
         self._vocabulary = vocabulary_of(names, types.feel_types())
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as FEEL."""
-        return self.sheet.expression(text, xml, place, self._vocabulary)
+        return self.parse_context.expression(text, xml, place, self._vocabulary)
 
     def tests(self, text: str, xml: etree._Element, place: str) -> Node:
         """Read a text as unary tests."""
-        return self.sheet.tests(text, xml, place, self._vocabulary)
+        return self.parse_context.tests(text, xml, place, self._vocabulary)
 
     def within(self, xml: etree._Element | None, place: str) -> Node:
         """Read the one expression inside an element; that there is none is reported."""
         found = None if xml is None else child(xml, *BOXED)
         if found is None:
             if xml is not None:
-                self.sheet.report(rules.DECISION_EXPRESSION, xml, place=place)
+                self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=place)
             return tree.Literal(None)
         return self.read(found)
 
@@ -66,7 +66,7 @@ class Boxed:
             parameters.append((parameter.get("name", ""), kind))
         kind_of_code = xml.get("kind") or _FEEL
         if kind_of_code != _FEEL:
-            self.sheet.report(rules.DECISION_EXTERNAL, xml, kind=kind_of_code)
+            self.parse_context.report(rules.DECISION_EXTERNAL, xml, kind=kind_of_code)
             return tree.FunctionOf(tuple(parameters), None)
         return tree.FunctionOf(tuple(parameters), self.within(xml, "the function"))
 
@@ -75,7 +75,7 @@ class Boxed:
     def _literal(self, xml: etree._Element) -> Node:
         text = text_of(xml)
         if not text:
-            self.sheet.report(rules.DECISION_EXPRESSION, xml, place="a literal expression")
+            self.parse_context.report(rules.DECISION_EXPRESSION, xml, place="a literal expression")
             return tree.Literal(None)
         return self.expression(text, xml, "a literal expression")
 
@@ -102,7 +102,7 @@ class Boxed:
             cells = list(children(row, *BOXED))
             if len(cells) != len(columns):
                 facts = {"kind": "column", "expected": len(columns), "rule": place, "size": len(cells)}
-                self.sheet.report(rules.DECISION_ENTRIES, row, **facts)
+                self.parse_context.report(rules.DECISION_ENTRIES, row, **facts)
             pairs = zip(columns, cells, strict=False)
             rows.append(tree.Context(tuple((c.get("name", ""), self._typed(self.read(cell), c)) for c, cell in pairs)))
         return tree.ListOf(tuple(rows))
@@ -139,7 +139,7 @@ class Boxed:
     def _part(self, xml: etree._Element, name: str) -> Node:
         part = child(xml, name)
         if part is None:
-            self.sheet.report(rules.DECISION_EXPRESSION, xml, place=f"`{name}`")
+            self.parse_context.report(rules.DECISION_EXPRESSION, xml, place=f"`{name}`")
         node = self.within(part, f"`{name}`")
         return node if part is None else self._as_declared(node, part)
 
@@ -172,7 +172,7 @@ class Boxed:
         known = _INSIDE[local(xml)] | SILENT
         for part in children(xml):
             if local(part) not in known:
-                self.sheet.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
+                self.parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
 
 
 def _coercing(

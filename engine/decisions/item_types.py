@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.decisions import rules
 from engine.decisions.model import ANY, Holds, ItemType
-from engine.decisions.parse_context import Sheet
+from engine.decisions.parse_context import ParseContext
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
 from engine.feel.environment import Closure, Run, Scope
@@ -38,8 +38,8 @@ _GENERIC: Final = ("list", "context", "range", "function")
 class ItemTypes:
     """The types that one file knows: those of FEEL, its item definitions, and those of its imports by prefix."""
 
-    def __init__(self, root: etree._Element, sheet: Sheet) -> None:
-        self._sheet = sheet
+    def __init__(self, root: etree._Element, parse_context: ParseContext) -> None:
+        self._parse_context = parse_context
         self._written = {xml.get("name", ""): xml for xml in children(root, "itemDefinition")}
         self._known: dict[str, ItemType] = {name: ItemType(kind) for name, kind in SIMPLE.items()}
         self.imported: dict[str, ItemTypes] = {}
@@ -77,7 +77,7 @@ class ItemTypes:
             found = self._written_out(name)
         if found is None:
             if xml is not None:
-                self._sheet.report(rules.DECISION_TYPE, xml, type=name)
+                self._parse_context.report(rules.DECISION_TYPE, xml, type=name)
             return ANY
         return found
 
@@ -163,7 +163,7 @@ class ItemTypes:
 
     def _tests_tree(self, xml: etree._Element) -> Node:
         vocabulary = vocabulary_of(self.component_names, self.feel_types())
-        return self._sheet.tests(text_of(xml), xml, "the allowed values", vocabulary)
+        return self._parse_context.tests(text_of(xml), xml, "the allowed values", vocabulary)
 
 
 def allowed(test: Closure) -> Holds:

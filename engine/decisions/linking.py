@@ -12,7 +12,7 @@ from engine.decisions import rules
 from engine.decisions.boxed import Boxed, named_within
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.model import Decision, DecisionFile, Element, InputData, ItemType, Knowledge, Requirement, Service
-from engine.decisions.parse_context import Sheet
+from engine.decisions.parse_context import ParseContext
 from engine.decisions.vocabulary import (
     BOXED,
     DECISION,
@@ -61,10 +61,10 @@ class _Entry:
 
 @dataclass(frozen=True, slots=True)
 class _Place:
-    """A file, with its notebook and types."""
+    """A file, with its parse context and types."""
 
     file: DecisionFile
-    sheet: Sheet
+    parse_context: ParseContext
     types: ItemTypes
 
 
@@ -75,21 +75,21 @@ class Linker:
         self._entries: list[_Entry] = []
         self._by_id: dict[tuple[str, str], Element] = {}  # file, id
 
-    def add(self, file: DecisionFile, root: etree._Element, sheet: Sheet, types: ItemTypes) -> None:
+    def add(self, file: DecisionFile, root: etree._Element, parse_context: ParseContext, types: ItemTypes) -> None:
         """Take a file's elements."""
-        place = _Place(file, sheet, types)
+        place = _Place(file, parse_context, types)
         names: set[str] = set()
         for xml in children(root, *_MAKERS):
             name = xml.get("name", "").strip()
             if not name:
-                sheet.report(rules.DECISION_NAME, xml, tag=local(xml))
+                parse_context.report(rules.DECISION_NAME, xml, tag=local(xml))
             written = xml.get("id") or name
             if name in names or (file.file, written) in self._by_id:
-                sheet.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else written)
+                parse_context.report(rules.DUPLICATE_DECISION, xml, name=name if name in names else written)
             names.add(name)
             for part in children(xml):
                 if local(part) not in _KNOWN[local(xml)] | SILENT:
-                    sheet.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
+                    parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place=f"`{local(xml)}`")
             element = _MAKERS[local(xml)](written, name, _variable(xml), file.file, _type(xml, types))
             element.version_tag = _version_tag(xml)
             if isinstance(element, Decision) and child(xml, "variable") is None:
@@ -134,7 +134,7 @@ class Linker:
             if isinstance(element, kinds):
                 return Requirement(prefix, element)
         expected = " or ".join(_TOLD[kind] for kind in kinds)
-        entry.place.sheet.report(rules.DECISION_REFERENCE, reference, reference=written, expected=expected)
+        entry.place.parse_context.report(rules.DECISION_REFERENCE, reference, reference=written, expected=expected)
         return None
 
     def _link_service(self, entry: _Entry, service: Service) -> None:
@@ -148,7 +148,7 @@ class Linker:
         service.outputs = tuple(element for element in outputs if isinstance(element, Decision))
         service.parameters = tuple(element for element in given if isinstance(element, InputData | Decision))
         if not service.outputs:
-            entry.place.sheet.report(rules.DECISION_SERVICE, entry.xml)
+            entry.place.parse_context.report(rules.DECISION_SERVICE, entry.xml)
 
     # -- expressions --------------------------------------------------------------------------------------------------
 
@@ -156,7 +156,7 @@ class Linker:
         place, xml = entry.place, entry.xml
         logic = child(xml, *BOXED) if isinstance(element, Decision) else child(xml, "encapsulatedLogic", *BOXED)
         if logic is None:
-            place.sheet.report(rules.DECISION_WITHOUT_LOGIC, xml)
+            place.parse_context.report(rules.DECISION_WITHOUT_LOGIC, xml)
             return
         names = {requirement.prefix for requirement in element.requires}
         names |= {requirement.element.variable for requirement in element.requires}
@@ -170,7 +170,7 @@ class Linker:
         names |= place.types.component_names | named_within(logic)
         for _, imported in place.file.imports:
             names |= {component for part in self._entries if part.place.file is imported for component in _inner(part)}
-        boxed = Boxed(element.name, frozenset(names), place.types, place.sheet)
+        boxed = Boxed(element.name, frozenset(names), place.types, place.parse_context)
         node: Node
         if isinstance(element, Decision):
             node = boxed.read(logic)
@@ -187,7 +187,7 @@ class Linker:
             return compile_tree(node)
         except (FeelSyntaxError, RecursionError):
             text, reason = entry.element.name, "it is nested too deeply"
-            entry.place.sheet.report(
+            entry.place.parse_context.report(
                 rules.DECISION_SYNTAX, entry.xml, place="the boxed expression", text=text, reason=reason
             )
             return compile_tree(Literal(None))
@@ -204,7 +204,7 @@ class Linker:
             return
         entry = next(entry for entry in self._entries if entry.element is ring[0])
         told = ", ".join(sorted(element.name for element in ring))
-        entry.place.sheet.report(rules.DECISION_CYCLE, entry.xml, elements=told)
+        entry.place.parse_context.report(rules.DECISION_CYCLE, entry.xml, elements=told)
 
 
 def within_service(service: Service) -> list[Element]:

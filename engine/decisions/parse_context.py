@@ -1,4 +1,4 @@
-"""The notebook of one decision file: what is wrong in it, and its texts as FEEL."""
+"""What is noted while one decision file is read: what is wrong in it, and its texts as FEEL."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from engine.feel.values import Value
 from engine.problems import Problem, Rule
 
 
-class Sheet:
+class ParseContext:
     """Collects findings while one file is read."""
 
     def __init__(self, file: str, language: str | None = None) -> None:

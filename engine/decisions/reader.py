@@ -15,7 +15,7 @@ from engine.decisions import rules
 from engine.decisions.item_types import ItemTypes
 from engine.decisions.linking import Linker
 from engine.decisions.model import DecisionFile
-from engine.decisions.parse_context import Sheet
+from engine.decisions.parse_context import ParseContext
 from engine.decisions.vocabulary import DRG, SILENT, VERSIONS, children, is_feel, local, namespace
 from engine.problems import Problem
 
@@ -36,10 +36,10 @@ NO_DECISIONS: Final = DecisionFiles({}, ())
 
 @dataclass(slots=True)
 class _Source:
-    """A file on its way: its XML, its notebook and its types."""
+    """A file on its way: its XML, its parse context and its types."""
 
     root: etree._Element
-    sheet: Sheet
+    parse_context: ParseContext
     types: ItemTypes
     file: DecisionFile
 
@@ -59,10 +59,10 @@ def read_decisions(files: Mapping[str, bytes], limits: Limits) -> DecisionFiles:
         source.types.define()
     linker = Linker()
     for source in sources:
-        linker.add(source.file, source.root, source.sheet, source.types)
+        linker.add(source.file, source.root, source.parse_context, source.types)
     linker.link()
     for source in sources:
-        problems += source.sheet.problems
+        problems += source.parse_context.problems
     return DecisionFiles({source.file.file: source.file for source in sources}, tuple(problems))
 
 
@@ -72,23 +72,23 @@ def _source(data: bytes, name: str, limits: Limits) -> _Source:
         found = namespace(root) or "no namespace"
         raise UnreadableXml([rules.NOT_DMN.problem(file=name, tag=local(root), namespace=found)])
     language = root.get("expressionLanguage")
-    sheet = Sheet(name, None if is_feel(language) else language)
+    parse_context = ParseContext(name, None if is_feel(language) else language)
     for part in children(root):
         if local(part) not in _AT_TOP:
-            sheet.report(rules.DECISION_UNREAD, part, name=local(part), place="`definitions`")
+            parse_context.report(rules.DECISION_UNREAD, part, name=local(part), place="`definitions`")
     file = DecisionFile(name, root.get("name", ""), root.get("namespace", ""), VERSIONS[namespace(root)])
-    return _Source(root, sheet, ItemTypes(root, sheet), file)
+    return _Source(root, parse_context, ItemTypes(root, parse_context), file)
 
 
 def _import(source: _Source, sources: list[_Source]) -> None:
     for xml in children(source.root, "import"):
         kind, wanted = xml.get("importType", ""), xml.get("namespace", "")
         if kind not in VERSIONS:
-            source.sheet.report(rules.DECISION_IMPORT_KIND, xml, kind=kind)
+            source.parse_context.report(rules.DECISION_IMPORT_KIND, xml, kind=kind)
             continue
         found = [other for other in sources if other.file.namespace == wanted and other is not source]
         if len(found) != 1:
-            source.sheet.report(rules.DECISION_IMPORT, xml, namespace=wanted, size=len(found))
+            source.parse_context.report(rules.DECISION_IMPORT, xml, namespace=wanted, size=len(found))
             continue
         prefix = xml.get("name", "")
         source.file.imports.append((prefix, found[0].file))

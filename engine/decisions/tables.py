@@ -14,7 +14,7 @@ from engine.decisions import rules
 from engine.decisions.hit_policies import AGGREGATIONS, LISTING, ORDERED, HitPolicy, Policy, Rank, rank_by
 from engine.decisions.item_types import ItemTypes, allowed
 from engine.decisions.model import Holds
-from engine.decisions.parse_context import Sheet, identified
+from engine.decisions.parse_context import ParseContext, identified
 from engine.decisions.trace import DecisionRun, MatchedRule, TableRecord, shown
 from engine.decisions.vocabulary import child, children, text_of
 from engine.feel.compiler import compile_tree
@@ -79,7 +79,7 @@ class CellReader(Protocol):
 
     owner: str
     types: ItemTypes
-    sheet: Sheet
+    parse_context: ParseContext
     texts: list[tuple[str, FeelType]]
 
     def expression(self, text: str, xml: etree._Element, place: str) -> Node:
@@ -121,7 +121,7 @@ def _policy(xml: etree._Element, reader: CellReader, outputs: Sequence[etree._El
         aggregation = None
     if not known or (aggregation is not None and (aggregation not in AGGREGATIONS or len(outputs) > 1)):
         told = f"{written} {aggregation}" if aggregation else written
-        reader.sheet.report(rules.DECISION_HIT_POLICY, xml, policy=told, outputs=len(outputs))
+        reader.parse_context.report(rules.DECISION_HIT_POLICY, xml, policy=told, outputs=len(outputs))
         aggregation = None
     return Policy(hit, aggregation)
 
@@ -130,7 +130,7 @@ def _column(xml: etree._Element, reader: CellReader) -> _Column:
     asked = child(xml, "inputExpression")
     text = text_of(asked)
     if asked is None or not text:
-        reader.sheet.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
+        reader.parse_context.report(rules.DECISION_EXPRESSION, xml, place="an input of the table")
         return _Column("", Literal(None), FeelType("Any"), None)
     node = reader.expression(text, asked, "an input of the table")
     kind = reader.types.type_of(asked.get("typeRef"), asked)
@@ -142,12 +142,12 @@ def _column(xml: etree._Element, reader: CellReader) -> _Column:
 
 def _outputs(table: etree._Element, written: Sequence[etree._Element], reader: CellReader) -> tuple[_Output, ...]:
     if not written:
-        reader.sheet.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
+        reader.parse_context.report(rules.DECISION_EXPRESSION, table, place="the outputs of the table")
     names = [xml.get("name") or "" for xml in written]
     found = []
     for place, (xml, name) in enumerate(zip(written, names, strict=True), start=1):
         if len(written) > 1 and (not name or names.count(name) > 1):
-            reader.sheet.report(rules.DECISION_OUTPUT_NAME, xml, output=place, name=name)
+            reader.parse_context.report(rules.DECISION_OUTPUT_NAME, xml, output=place, name=name)
         test = _values(xml, "outputValues", reader)
         default, text = child(xml, "defaultOutputEntry"), text_of(child(xml, "defaultOutputEntry"))
         found.append(
@@ -193,7 +193,7 @@ def _ranked(table: _Table, xml: etree._Element, reader: CellReader) -> _Table:
         for output, written in zip(table.outputs, children(xml, "output"), strict=True)
     ]
     if not any(ranks):
-        reader.sheet.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
+        reader.parse_context.report(rules.DECISION_OUTPUT_VALUES, xml, policy=table.policy.hit)
     policy = Policy(table.policy.hit, None, tuple(ranks))
     return _Table(table.element_id, table.name, policy, table.columns, table.outputs, table.rules)
 
@@ -203,7 +203,7 @@ def _rule(xml: etree._Element, place: int, reader: CellReader, called: Sequence[
     for kind, expected, entries in (("input", len(called), conditions), ("output", outputs, results)):
         if len(entries) != expected:
             facts = {"kind": kind, "expected": expected, "rule": place, "size": len(entries)}
-            reader.sheet.report(rules.DECISION_ENTRIES, xml, **facts)
+            reader.parse_context.report(rules.DECISION_ENTRIES, xml, **facts)
     return _Rule(
         id=xml.get("id"),
         tests=tuple(
@@ -238,7 +238,7 @@ def _check_texts(table: _Table, xml: etree._Element, reader: CellReader) -> None
             values = cell.tests if isinstance(cell, Tests) else (cell,)
             texts = [value.value for value in values if isinstance(value, Literal) and isinstance(value.value, str)]
             if texts and kind.name in _WITHOUT_TEXTS:
-                reader.sheet.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
+                reader.parse_context.report(rules.DECISION_CELL, entry, type=kind.name, rule=place, text=texts[0])
 
 
 # -- evaluation -------------------------------------------------------------------------------------------------------

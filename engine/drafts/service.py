@@ -15,7 +15,7 @@ from engine.bpmn.vocabulary import PROCESS
 from engine.decisions import Outcome, decide, read_decisions
 from engine.drafts.migration_preview import DraftMigration
 from engine.drafts.rows import EDITED, Changes, DraftRows, view
-from engine.drafts.undo import DraftPast
+from engine.drafts.undo import DraftUndo
 from engine.errors import ExpressionError, InvalidArgument, LimitExceeded, StateConflict
 from engine.execution.transaction import Transaction
 from engine.execution.working_days import lent_functions
@@ -44,7 +44,7 @@ class Drafts:
         self._tx = tx
         self._deployments = deployments
         self._rows = DraftRows(tx)
-        self._past = DraftPast(tx)
+        self._past = DraftUndo(tx)
 
     def get(self, draft_id: int) -> Draft:
         """Return a draft.

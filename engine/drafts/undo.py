@@ -18,7 +18,7 @@ MOST_CHANGES: Final = 50
 """How many changes of one draft can be undone; older ones are forgotten."""
 
 
-class DraftPast:
+class DraftUndo:
     """Keeps and returns what files were; a change can be undone while nobody has changed anything since."""
 
     def __init__(self, tx: Transaction) -> None:

@@ -27,7 +27,7 @@ from engine.execution.stepper import save_state
 from engine.execution.transaction import Run
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind, WaitOpened
 from engine.migration.plan import MigrationPlan
-from engine.migration.preview import Foreseen, TaskChange
+from engine.migration.preview import Preview, TaskChange
 from engine.migration.rows import MIGRATED, UNDONE, Journal, is_as_left, take_back
 from engine.states import InstanceState, JobState
 from engine.store import IncidentRow, InstanceRow, JobRow, StatePartRow, SubscriptionRow, TaskRow
@@ -46,7 +46,7 @@ _BEGAN: Final = (
 )
 
 
-def carry_out(run: Run, plan: MigrationPlan, found: Foreseen, *, reason: str) -> None:
+def carry_out(run: Run, plan: MigrationPlan, found: Preview, *, reason: str) -> None:
     """Write what was foreseen, and how it can be taken back."""
     tx, migrated = run.tx, found.migrated
     assert migrated.process is not None
@@ -119,7 +119,7 @@ def _go_to(run: Run, definition_id: int) -> None:
     run.go_to(definition_id)
 
 
-def _details(run: Run, found: Foreseen, previous: int, renamed: Mapping[str, str], reason: str) -> Mapping[str, object]:
+def _details(run: Run, found: Preview, previous: int, renamed: Mapping[str, str], reason: str) -> Mapping[str, object]:
     verdict = found.verdict
     told: dict[str, object] = {
         "plan": verdict.plan_id,
@@ -135,7 +135,7 @@ def _details(run: Run, found: Foreseen, previous: int, renamed: Mapping[str, str
 # -- rows -----------------------------------------------------------------------------------------------------------
 
 
-def _relabel(run: Run, plan: MigrationPlan, found: Foreseen) -> tuple[Journal, list[dict[str, Any]]]:
+def _relabel(run: Run, plan: MigrationPlan, found: Preview) -> tuple[Journal, list[dict[str, Any]]]:
     """Let the rows that stay belong to the new version; return the journal, and the subscriptions that are gone."""
     tx, beside, journal = run.tx, found.beside, Journal(run.tx.connection)
     closed = {effect.wait_id for effect in found.effects if isinstance(effect, WaitClosed)}

@@ -38,7 +38,7 @@ class TaskChange:
 
 
 @dataclass(slots=True)
-class Foreseen:
+class Preview:
     """Everything that a migration would write; nothing of it counts where the verdict has obstacles."""
 
     verdict: MigrationVerdict
@@ -55,7 +55,7 @@ class Foreseen:
         return [(kept.id, kept.was, kept.now) for kept in self.migrated.kept if kept.kind is WaitKind.CHILD]
 
 
-def foresee(tx: Transaction, run: Columns, plan: MigrationPlan) -> Foreseen:
+def preview(tx: Transaction, run: Columns, plan: MigrationPlan) -> Preview:
     """Work a migration out for a run that goes on in the version that the plan leaves; nothing is written."""
     beside = OpenRows.read(tx, run["id"])
     if not beside.at_rest:
@@ -66,8 +66,8 @@ def foresee(tx: Transaction, run: Columns, plan: MigrationPlan) -> Foreseen:
     migrated = migrate(state, route, context_of(tx, HandlerCalls(tx, {}), called=run["parent_id"] is not None))
     if migrated.obstacles:
         return _refused(run, plan, beside, migrated)
-    found = Foreseen(_verdict(run, plan, migrated), beside, migrated, parts)
-    return _Foreseeing(tx, plan, route, found).work_out()
+    found = Preview(_verdict(run, plan, migrated), beside, migrated, parts)
+    return _RowPreview(tx, plan, route, found).work_out()
 
 
 def _route(tx: Transaction, run: Columns, plan: MigrationPlan, beside: OpenRows) -> Route:
@@ -95,8 +95,8 @@ def _following(process: Process, dated: set[str]) -> Iterator[str]:
                 yield element.id
 
 
-def _refused(run: Columns, plan: MigrationPlan, beside: OpenRows, migrated: Migrated) -> Foreseen:
-    return Foreseen(_verdict(run, plan, migrated), beside, migrated)
+def _refused(run: Columns, plan: MigrationPlan, beside: OpenRows, migrated: Migrated) -> Preview:
+    return Preview(_verdict(run, plan, migrated), beside, migrated)
 
 
 def _verdict(run: Columns, plan: MigrationPlan, migrated: Migrated) -> MigrationVerdict:
@@ -104,10 +104,10 @@ def _verdict(run: Columns, plan: MigrationPlan, migrated: Migrated) -> Migration
     return MigrationVerdict(str(run["id"]), plan.id, obstacles, migrated.steps, (), migrated.passed_over)
 
 
-class _Foreseeing:
+class _RowPreview:
     """Works out the rows of tasks and timers."""
 
-    def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, found: Foreseen) -> None:
+    def __init__(self, tx: Transaction, plan: MigrationPlan, route: Route, found: Preview) -> None:
         self._tx = tx
         self._plan = plan
         self._old, self._new = route.source.process, route.target.process
@@ -116,7 +116,7 @@ class _Foreseeing:
         self._obstacles: list[Obstacle] = []
         self._times: list[TimeMove] = []
 
-    def work_out(self) -> Foreseen:
+    def work_out(self) -> Preview:
         """Fill in what would be written, or what is in the way."""
         found, kept = self._found, self._found.migrated.kept
         tasks = {task["wait_id"]: task for task in found.beside.tasks}

@@ -67,7 +67,7 @@ def _shape(process: Process, scope: str, places: Mapping[str, str] | None) -> tu
     return nodes, ways, {place(e.id): place(links[e.id]) for e in inside if e.id in links}
 
 
-class Standing:
+class ReachableStates:
     """The states of one scope of a process.
 
     Raises:

@@ -16,7 +16,7 @@ from engine.execution.transaction import Transaction
 from engine.migration import mapping
 from engine.migration.apply import carry_out, undo
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode
-from engine.migration.preview import Foreseen, foresee
+from engine.migration.preview import Preview, preview
 from engine.migration.rows import last_move
 from engine.services.authority import check
 from engine.services.ids import number
@@ -119,7 +119,7 @@ class Migrations:
         moved = (_M.batch_id.in_(went), _M.instance_id == run, _M.state == str(MigrationState.MOVED))
         self._tx.connection.execute(update(MigrationItemRow).where(*moved).values(state=str(MigrationState.BACK)))
 
-    def _foresee(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, Foreseen | None]:
+    def _foresee(self, plan: MigrationPlan, row: Columns) -> tuple[MigrationVerdict, Preview | None]:
         """Return the verdict, and what would be written unless it is done already or cannot be."""
 
         def refused(*obstacles: Obstacle) -> tuple[MigrationVerdict, None]:
@@ -135,14 +135,14 @@ class Migrations:
             return refused(Obstacle(ObstacleCode.OTHER_VERSION))
         if wrong := self.check(plan):
             return refused(*wrong)
-        found = foresee(self._tx, row, plan)
+        found = preview(self._tx, row, plan)
         if found.verdict.moves:
             passed = led_past(self._tx, row["id"], plan, self._versions(plan.source, plan.target), found.verdict.steps)
             if wrong := (*passed, *self._other_calls(plan, found)):
                 return refused(*wrong)
         return found.verdict, found
 
-    def _other_calls(self, plan: MigrationPlan, found: Foreseen) -> Collection[Obstacle]:
+    def _other_calls(self, plan: MigrationPlan, found: Preview) -> Collection[Obstacle]:
         """Find calls that are bound to the deployment of the caller: the new version would have called another one."""
         process = self._tx.models.get(self._tx.connection, plan.target).process
         below = {child["parent_wait_id"]: child["definition_id"] for child in found.beside.children}

@@ -16,8 +16,8 @@ from engine.interpreter.state_codec import load_head, write_parts
 from engine.interpreter.state_parts import Parts
 from engine.migration.plan import Obstacle, TimeChoice
 from engine.migration.route import Route
-from engine.migration.tokens import Reseating
-from engine.migration.waits import Kept, Settling
+from engine.migration.tokens import TokenPlacement
+from engine.migration.waits import Kept, WaitUpdate
 
 __all__ = ["Kept", "Migrated", "Route", "migrate"]
 
@@ -43,14 +43,14 @@ def migrate(state: ProcessState, route: Route, context: StepContext) -> Migrated
     parts = Parts(state)
     old = RunningInstance(route.source, context, parts)
     load_head(old)
-    seats = Reseating(old, route)
+    seats = TokenPlacement(old, route)
     if not seats.look():
         return Migrated(seats.obstacles, tuple(seats.steps))
     seats.move()
     write_parts(old)
     new = RunningInstance(route.target, context, parts)
     load_head(new)
-    settled = Settling(new, route, seats.before)
+    settled = WaitUpdate(new, route, seats.before)
     if not settled.settle():
         return Migrated(settled.obstacles, tuple(seats.steps))
     process = LoadedProcess(new)

@@ -26,13 +26,13 @@ from engine.interpreter.instance import Instance
 from engine.interpreter.joins import reaching
 from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
-from engine.migration.reachable_states import Spot, Standing, TooManyWays, same_shape
+from engine.migration.reachable_states import ReachableStates, Spot, TooManyWays, same_shape
 from engine.migration.route import Route
 
 _MOST_NEW: Final = 50  # steps that are looked at to tell which of them a run has passed over
 
 
-class Reseating:
+class TokenPlacement:
     """One pass over all tokens of a run: where each of them goes."""
 
     def __init__(self, instance: Instance, route: Route) -> None:
@@ -221,7 +221,7 @@ class Reseating:
             known.add((scope, spots))
             first = tokens[0].task_spec.element.id if tokens else scope
             try:
-                standing = Standing(new, there.name)
+                standing = ReachableStates(new, there.name)
                 if standing.can_be(spots):
                     self.passed_over += self._never_done(standing, there.name, spots)
                 else:
@@ -229,7 +229,7 @@ class Reseating:
             except TooManyWays:
                 self._refuse(ObstacleCode.CANNOT_TELL, first, places.get(first, ""))
 
-    def _never_done(self, standing: Standing, scope: str, spots: tuple[Spot, ...]) -> list[str]:
+    def _never_done(self, standing: ReachableStates, scope: str, spots: tuple[Spot, ...]) -> list[str]:
         """Return the steps that every run of the new version has behind it there, and this one has not."""
         process, origins, entered = self._route.target.process, self._route.origins, self._route.entered
         inside = [process.elements[element_id] for element_id in process.children.get(scope, ())]

@@ -42,7 +42,7 @@ class Kept:
     since: dt.datetime | None = None  # from when its time is counted
 
 
-class Settling:
+class WaitUpdate:
     """One pass over the run as one of the new version."""
 
     def __init__(self, instance: Instance, route: Route, before: Mapping[str, FlowNode]) -> None:

@@ -24,7 +24,7 @@ from engine.interpreter.scheduler import RunningInstance
 from engine.interpreter.scopes import copied
 from engine.interpreter.spiffworkflow import AT_A_JOIN, DONE, ON_ITS_WAY, FlowNode, Token
 from engine.migration.plan import Obstacle, ObstacleCode
-from engine.migration.reachable_states import Standing, TooManyWays
+from engine.migration.reachable_states import ReachableStates, TooManyWays
 from engine.repair.instance import Earlier, Refused, RepairedInstance, Times
 from engine.repair.plan import RepairAct, RepairStep
 
@@ -55,14 +55,14 @@ class RepairedProcess(LoadedProcess):
             StepFailed: What begins asks for data that the run does not have.
         """
         self.instance.take_times(times)
-        repairing = _Repairing(self, times, entered)
+        repairing = _RepairPass(self, times, entered)
         todo = [(step, [repairing.find(token_id) for token_id in step.tokens]) for step in steps]
         for step, tokens in todo:
             repairing.do(step, tokens)
         repairing.look_at_states()
 
 
-class _Repairing:
+class _RepairPass:
     """One pass over the steps of a repair."""
 
     def __init__(self, process: RepairedProcess, times: Times, entered: frozenset[str]) -> None:
@@ -94,7 +94,7 @@ class _Repairing:
             spots = [(one.task_spec.element.id, (one.flow or "") if one.task_spec.joins else "") for one in tokens]
             where = tokens[-1].task_spec.element.id
             try:
-                if not Standing(self._instance.model.process, workflow.spec.name).can_be(spots):
+                if not ReachableStates(self._instance.model.process, workflow.spec.name).can_be(spots):
                     raise _refused(ObstacleCode.NO_SUCH_STATE, where)
             except TooManyWays as error:
                 raise _refused(ObstacleCode.CANNOT_TELL, where) from error

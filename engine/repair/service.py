@@ -19,7 +19,7 @@ from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
-from engine.repair.skipped_steps import LeavingOut
+from engine.repair.skipped_steps import SkippedSteps
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables
 from engine.services.ids import number
@@ -99,7 +99,7 @@ class Repairs:
         if any(step.act is RepairAct.END for step in steps):
             return self._end(run, plan, reason, approval)
         revision = run.revision
-        why = LeavingOut(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
+        why = SkippedSteps(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
         steps = tuple(
             replace(one, variables=checked_variables(self._tx, one.variables)) for one in map(why.tell, steps)
         )

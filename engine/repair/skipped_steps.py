@@ -30,7 +30,7 @@ _CALLED: Final = (
 
 
 @dataclass(frozen=True, slots=True)
-class LeavingOut:
+class SkippedSteps:
     """One repair of a locked run, before any token is touched; `asked_by` is empty where one person does it."""
 
     run: Run

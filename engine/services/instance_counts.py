@@ -41,7 +41,7 @@ _GOING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
 _LISTEN: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
 
 
-class Standings:
+class InstanceCounts:
     """Reads of where runs stand: what waits for people, time, messages or others, and what is stuck."""
 
     def __init__(self, tx: Transaction) -> None:

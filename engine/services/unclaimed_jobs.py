@@ -56,7 +56,7 @@ _NOTE: Final = {
 }
 
 
-class UnservedWork:
+class UnclaimedJobs:
     """What is known of external work and its takers, in one transaction."""
 
     def __init__(self, tx: Transaction) -> None:
@@ -119,7 +119,7 @@ class WatchOverWork:
 
     def run(self, uow: Any) -> int:
         """Report a batch of those that have."""
-        work: UnservedWork = uow.unserved_work
+        work: UnclaimedJobs = uow.unserved_work
         return work.report(self._patience)
 
 

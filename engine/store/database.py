@@ -24,7 +24,7 @@ if TYPE_CHECKING:
     from sqlalchemy.engine.interfaces import DBAPIConnection
     from sqlalchemy.pool import ConnectionPoolEntry, PoolProxiedConnection
 
-    from engine.store.write_queue import Turns
+    from engine.store.write_queue import WriteQueue
 
 _COURTESY: Final = 1.0  # seconds for which writers wait for each other before they wait for SQLite
 _IDLE: Final = 1.0  # seconds after which a connection is asked whether it is still there
@@ -35,7 +35,7 @@ class _Connection(sqlite3.Connection):
     """A connection that knows whether its next transaction will write; it waits for no network, so nothing waits."""
 
     will_write = False
-    turns: Turns | None = None
+    turns: WriteQueue | None = None
     _has_turn = False
     ask = sqlite3.Connection.execute
 
@@ -195,18 +195,18 @@ def _open_sqlite(url: URL, busy_timeout_ms: int) -> Engine:
     return engine
 
 
-def _turns_at(url: URL, *, patience: float) -> Turns | None:
+def _turns_at(url: URL, *, patience: float) -> WriteQueue | None:
     if is_in_memory(url) or sys.platform == "win32":
         return None
-    from engine.store.write_queue import Turns  # what it asks of the system is not there on all of them
+    from engine.store.write_queue import WriteQueue  # what it asks of the system is not there on all of them
 
     with suppress(OSError):  # of a folder that is not there SQLite says so itself
-        return Turns(str(url.database), patience=patience)
+        return WriteQueue(str(url.database), patience=patience)
     return None
 
 
 def _open_postgresql(url: URL, pool_size: int, patience: float | None) -> Engine:
-    from engine.store.outages import ServerSilent, Silence
+    from engine.store.outages import Outage, ServerSilent
     from engine.store.postgresql import DRIVER
 
     url, options = read_pooling(url, patience=patience)
@@ -217,7 +217,7 @@ def _open_postgresql(url: URL, pool_size: int, patience: float | None) -> Engine
         hide_parameters=True,
         connect_args=options,
     )
-    silence, failures = Silence(), engine.dialect.loaded_dbapi
+    silence, failures = Outage(), engine.dialect.loaded_dbapi
 
     @event.listens_for(engine, "do_connect")
     def connect(dialect: Dialect, _entry: ConnectionPoolEntry, arguments: Any, named: Any) -> Any:

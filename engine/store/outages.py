@@ -15,7 +15,7 @@ class ServerSilent(OperationalError):
     """Expected an answer of the server within its time, but there was none; the connection is given up."""
 
 
-class Silence:
+class Outage:
     """Lets one after the other try whether a silent server answers again, and tells all others at once."""
 
     def __init__(self) -> None:

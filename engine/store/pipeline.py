@@ -55,7 +55,7 @@ class Answer:
         return self._rows
 
 
-class Journeys:
+class Pipeline:
     """The journeys of one connection, and what it has prepared on the server."""
 
     def __init__(self, connection: BaseConnection[Any]) -> None:

@@ -18,7 +18,7 @@ from sqlalchemy.dialects.postgresql.psycopg import PGDialect_psycopg
 from typing_extensions import override
 
 from engine.store.outages import ServerSilent
-from engine.store.pipeline import Answer, Journeys, Statement
+from engine.store.pipeline import Answer, Pipeline, Statement
 
 if TYPE_CHECKING:
     from sqlalchemy import Dialect
@@ -43,7 +43,7 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self._waiting: list[Statement] = []
         self._ahead: list[tuple[Statement, frozenset[str]]] = []  # questions that will be asked, and of which tables
         self._answered: dict[str, tuple[Any, Answer, frozenset[str]]] = {}  # those that were, with their values
-        self._journeys = Journeys(self)
+        self._journeys = Pipeline(self)
         self._patience: float | None = None
         self._on_silence: Callable[[], None] = _tell_nobody
 

@@ -26,7 +26,7 @@ _GROWS: Final = 1.2
 _AT_MOST: Final = 0.002
 
 
-class Turns(MindsForks):
+class WriteQueue(MindsForks):
     """The turns of this process, and of all others that write to a file of the same folder."""
 
     def __init__(self, path: str, *, patience: float) -> None:

@@ -24,6 +24,7 @@ from engine.validation.catalogue.settings import (
 )
 from engine.validation.catalogue.structure import BOUNDARY_HOST
 from engine.validation.compensation import check_compensation
+from engine.validation.dead_joins import check_dead_joins
 from engine.validation.events import check_events
 from engine.validation.expressions import check_expressions
 from engine.validation.gateways import check_gateways
@@ -95,6 +96,7 @@ def _check(definitions: Definitions) -> list[Problem]:
         check_structure(process, report)
         check_gateways(process, definitions.unread, report)
         check_reachability(process, report)
+        check_dead_joins(process, report)
         check_events(process, report)
         check_links(process, report)
         check_compensation(process, report)

@@ -12,7 +12,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
-from engine.bpmn.parse_context import Sheet
+from engine.bpmn.parse_context import ParseContext
 from engine.bpmn.vocabulary import BPMN, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
 _DIALECTS: Final = {
@@ -24,20 +24,20 @@ _DIALECTS: Final = {
 _WITH_NAMES: Final = frozenset({java_family.translate, spiffworkflow.translate})
 
 
-def translate(root: etree._Element, sheet: Sheet) -> None:
+def translate(root: etree._Element, context: ParseContext) -> None:
     """Write anew what engines whose namespaces the file declares or uses say of its elements, then what all may say."""
     elements = list(root.iter(f"{{{BPMN}}}*"))
     spaces = _spaces_of(root, elements)
     dialects = dict.fromkeys(_DIALECTS[space] for space in spaces if space in _DIALECTS)
-    sheet.items_are_names = bool(dialects.keys() & _WITH_NAMES)
+    context.items_are_names = bool(dialects.keys() & _WITH_NAMES)
     for xml in elements if dialects else ():
         for dialect in dialects:
-            dialect(xml, sheet)
+            dialect(xml, context)
     resources = {str(xml.get("id")): str(xml.get("name") or "") for xml in root.iterchildren(bpmn("resource"))}
     for xml in elements:
-        standard.translate(xml, sheet, resources)
+        standard.translate(xml, context, resources)
     if dialects and ZEEBE not in spaces:
-        _assume_executable(root, sheet)
+        _assume_executable(root, context)
 
 
 def _spaces_of(root: etree._Element, elements: list[etree._Element]) -> dict[str, None]:
@@ -49,9 +49,9 @@ def _spaces_of(root: etree._Element, elements: list[etree._Element]) -> dict[str
     return used
 
 
-def _assume_executable(root: etree._Element, sheet: Sheet) -> None:
+def _assume_executable(root: etree._Element, context: ParseContext) -> None:
     """These engines run a process that does not say whether it is executable; the standard leaves it open."""
     for process in root.iterchildren(PROCESS):
         if process.get("isExecutable") is None and any(str(child.tag) in NODE_KINDS for child in process):
             process.set("isExecutable", "true")
-            sheet.report(rules.ASSUMED_EXECUTABLE, process, process.get("id"), process=process.get("id"))
+            context.report(rules.ASSUMED_EXECUTABLE, process, process.get("id"), process=process.get("id"))

@@ -12,7 +12,7 @@ from engine.bpmn.dialects.duplicate_settings import drop_script
 from engine.bpmn.dialects.editing import Foreign, drop
 from engine.bpmn.dialects.filters import says_nothing_new
 from engine.bpmn.dialects.forms import form_name, take_written_form
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import CONDITION, EXTENSION_ELEMENTS, ZEEBE, bpmn, local, zeebe
 
 SPACES: Final = frozenset({ZEEBE})
@@ -22,9 +22,9 @@ _SCRIPT_TASK: Final = bpmn("scriptTask")
 _START: Final = bpmn("startEvent")
 
 
-def translate(xml: etree._Element, sheet: Sheet) -> None:
+def translate(xml: etree._Element, context: ParseContext) -> None:
     """Write anew what Camunda 8 says of one BPMN element."""
-    foreign = Foreign(xml, SPACES, sheet)
+    foreign = Foreign(xml, SPACES, context)
     if foreign.take("retryCounter"):
         foreign.without_effect("retryCounter")
     holder = xml.find(EXTENSION_ELEMENTS)
@@ -32,7 +32,7 @@ def translate(xml: etree._Element, sheet: Sheet) -> None:
         return
     settings = {str(setting.tag) for setting in holder.iterchildren("*")}
     if xml.tag == _SCRIPT_TASK:
-        drop_script(xml, sheet)
+        drop_script(xml, context)
     if xml.tag == _SCRIPT_TASK and zeebe("script") not in settings and zeebe("taskDefinition") in settings:
         xml.tag = bpmn("serviceTask")  # a script that a worker runs is its work
     for setting in list(holder.iterchildren(*_BY_SETTING)):
@@ -40,7 +40,7 @@ def translate(xml: etree._Element, sheet: Sheet) -> None:
 
 
 def _tell(setting: etree._Element, foreign: Foreign) -> None:
-    foreign.sheet.report(rules.WITHOUT_EFFECT, setting, foreign.element_id, name=local(str(setting.tag)))
+    foreign.context.report(rules.WITHOUT_EFFECT, setting, foreign.element_id, name=local(str(setting.tag)))
     drop(setting)
 
 
@@ -51,7 +51,7 @@ def _form(setting: etree._Element, foreign: Foreign) -> None:
         return
     key = str(setting.get("formKey"))
     name = form_name(setting, key.removeprefix(_EMBEDDED))
-    if key.startswith(_EMBEDDED) and name in foreign.sheet.forms:
+    if key.startswith(_EMBEDDED) and name in foreign.context.forms:
         del setting.attrib["formKey"]
         setting.set("formId", name)
 

@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.dialects.editing import Foreign, as_variable, drop, same_text
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, ZEEBE, bpmn, local, namespace
 
 _WORK: Final = frozenset(
@@ -42,7 +42,7 @@ def give_way(foreign: Foreign) -> None:
     """Take away what an element says to another engine where it says the same to this one."""
     if not foreign.names() and not foreign.children() and foreign.xml.get(_CALLED) is None:
         return
-    for setting in _own_settings(foreign.xml, foreign.sheet):
+    for setting in _own_settings(foreign.xml, foreign.context):
         name = local(str(setting.tag))
         known = [text for text in _texts(setting) if text]
         others = {each: foreign.take(each) or "" for each in foreign.names() if each in _SAME.get(name, ())}
@@ -60,35 +60,37 @@ def give_way(foreign: Foreign) -> None:
             foreign.says_otherwise(differing[0], name)
 
 
-def drop_script(xml: etree._Element, sheet: Sheet) -> None:
+def drop_script(xml: etree._Element, context: ParseContext) -> None:
     """Take away the script that another engine runs where this one has its own, or gives the work to a worker."""
     script = xml.find(bpmn("script"))
-    own = [setting for setting in _own_settings(xml, sheet) if local(str(setting.tag)) in ("script", "taskDefinition")]
+    own = [
+        setting for setting in _own_settings(xml, context) if local(str(setting.tag)) in ("script", "taskDefinition")
+    ]
     if not own or (script is None and xml.get("scriptFormat") is None):
         return
     text = "" if script is None else text_of(script)
     if not _is_known([f"={text}" if text else ""], list(_texts(own[0]))):
-        Foreign(xml, (), sheet).says_otherwise("script", local(str(own[0].tag)))
+        Foreign(xml, (), context).says_otherwise("script", local(str(own[0].tag)))
     xml.attrib.pop("scriptFormat", None)
     if script is not None:
         drop(script)
 
 
-def keep_one(xml: etree._Element, doubled: list[str], sheet: Sheet) -> None:
+def keep_one(xml: etree._Element, doubled: list[str], context: ParseContext) -> None:
     """Take away what an element says to a second engine of one family; the first counts."""
     for name in doubled:
         value = str(xml.attrib.pop(name))
         first = next((each for each in xml.attrib if local(str(each)) == local(name) and namespace(str(each))), None)
         if first is not None and not same_text(str(xml.get(first)), value):
-            sheet.report(rules.SAID_OTHERWISE, xml, xml.get("id"), name=local(name), setting=local(str(first)))
+            context.report(rules.SAID_OTHERWISE, xml, xml.get("id"), name=local(name), setting=local(str(first)))
 
 
-def _own_settings(xml: etree._Element, sheet: Sheet) -> list[etree._Element]:
+def _own_settings(xml: etree._Element, context: ParseContext) -> list[etree._Element]:
     """Return the settings of this engine that the file itself has at an element, or at the event around it."""
     around = xml.getparent() if xml.tag in _PART_OF else xml
     holder = None if around is None else around.find(EXTENSION_ELEMENTS)
     found = () if holder is None else holder.iterchildren("*")
-    return [each for each in found if namespace(str(each.tag)) == ZEEBE and each not in sheet.made]
+    return [each for each in found if namespace(str(each.tag)) == ZEEBE and each not in context.made]
 
 
 def _texts(xml: etree._Element) -> Iterator[str]:

@@ -9,7 +9,7 @@ from lxml import etree
 
 from engine.bpmn import rules
 from engine.bpmn.juel import is_juel, quoted
-from engine.bpmn.parse_context import Sheet, expression, text_of
+from engine.bpmn.parse_context import ParseContext, expression, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
 _ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {
@@ -26,9 +26,9 @@ _SAY_NOTHING: Final = frozenset({"id", "name", "type", "evaluatesToTypeRef"})  #
 class Foreign:
     """One BPMN element with what the given namespaces say of it; what nobody takes stays, and is told by the gate."""
 
-    def __init__(self, xml: etree._Element, spaces: Container[str], sheet: Sheet) -> None:
+    def __init__(self, xml: etree._Element, spaces: Container[str], context: ParseContext) -> None:
         self.xml = xml
-        self.sheet = sheet
+        self.context = context
         self._spaces = spaces
         self._names: dict[str, str] = {}
         self.doubled: list[str] = []  # attributes of one name for several engines of the family
@@ -77,20 +77,20 @@ class Foreign:
 
         Of two other ways to say it, one that is there with another value is a contradiction.
         """
-        own = self._own_instead_of(setting) if self.sheet.of_camunda_8 else None
+        own = self._own_instead_of(setting) if self.context.of_camunda_8 else None
         if own is not None and any(attributes.values()):
             self.says_otherwise(next(name for name, value in attributes.items() if value), own)
             return etree.Element(zeebe(setting))  # which nobody reads
-        found = settle(self.xml, setting, self.sheet)
+        found = settle(self.xml, setting, self.context)
         for name, value in attributes.items():
             written = found.get(name)
             if value is None or (written is not None and same_text(written, value)):
                 continue
-            if written is not None and found not in self.sheet.made:
+            if written is not None and found not in self.context.made:
                 self.says_otherwise(name, setting)
                 continue
             if written is not None:
-                self.sheet.report(rules.DOUBLED_SETTING, self.xml, self.element_id, setting=name)
+                self.context.report(rules.DOUBLED_SETTING, self.xml, self.element_id, setting=name)
             found.set(name, value)
         return found
 
@@ -98,7 +98,7 @@ class Foreign:
         """Return the setting in which the file itself already says what would be said here in another way."""
         for name in _ONE_OF.get(setting, ()):
             found = self.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe(name)}")
-            if found is not None and found not in self.sheet.made:
+            if found is not None and found not in self.context.made:
                 return name
         return None
 
@@ -114,18 +114,18 @@ class Foreign:
         """Keep a property that nothing is done with; one that the file itself has stays."""
         holder = self.put("properties")
         known = [each.get("value") for each in holder.iterchildren("*") if each.get("name") == name]
-        if holder in self.sheet.made or not known:
+        if holder in self.context.made or not known:
             _add(holder, "property", {"name": name, "value": value})
         elif value not in known:
             self.says_otherwise(name, "properties")
 
     def says_otherwise(self, name: str, setting: str) -> None:
         """Tell that the element says something else to another engine."""
-        self.sheet.report(rules.SAID_OTHERWISE, self.xml, self.element_id, name=name, setting=setting)
+        self.context.report(rules.SAID_OTHERWISE, self.xml, self.element_id, name=name, setting=setting)
 
     def without_effect(self, name: str) -> None:
         """Tell that something of the file changes nothing here."""
-        self.sheet.report(rules.WITHOUT_EFFECT, self.xml, self.element_id, name=name)
+        self.context.report(rules.WITHOUT_EFFECT, self.xml, self.element_id, name=name)
 
 
 def same_text(one: str, other: str) -> bool:
@@ -136,7 +136,7 @@ def same_text(one: str, other: str) -> bool:
     return (left.is_feel, left.text.strip()) == (right.is_feel, right.text.strip())
 
 
-def settle(xml: etree._Element, setting: str, sheet: Sheet) -> etree._Element:
+def settle(xml: etree._Element, setting: str, context: ParseContext) -> etree._Element:
     """Return the zeebe setting of an element, made where it is missing."""
     holder = xml.find(EXTENSION_ELEMENTS)
     if holder is None:
@@ -146,7 +146,7 @@ def settle(xml: etree._Element, setting: str, sheet: Sheet) -> etree._Element:
     found = holder.find(zeebe(setting))
     if found is None:
         found = _add(holder, setting, {})
-        sheet.made.add(found)
+        context.made.add(found)
     return found
 
 

@@ -56,7 +56,7 @@ def take_form(foreign: Foreign) -> None:
         return
     if any(holder.attrib for holder in holders):
         return
-    foreign.sheet.forms[name] = json.dumps({"id": name, "type": "default", "components": components})
+    foreign.context.forms[name] = json.dumps({"id": name, "type": "default", "components": components})
     foreign.put("formDefinition", formId=name)
     for each in holders or fields:
         drop(each)
@@ -157,5 +157,5 @@ def take_written_form(xml: etree._Element, foreign: Foreign) -> None:
         return
     if isinstance(form, dict) and set(xml.attrib) == {"id"}:
         name = form_name(xml, str(xml.get("id")))
-        foreign.sheet.forms[name] = json.dumps({**form, "id": name})
+        foreign.context.forms[name] = json.dumps({**form, "id": name})
         drop(xml)

@@ -27,7 +27,7 @@ def take_message(foreign: Foreign) -> None:
     key = foreign.take("correlationKey")
     message = declare(foreign, "message", f"message_of_{foreign.element_id}", name=name)
     if key:
-        settle(message, "subscription", foreign.sheet).set("correlationKey", key)
+        settle(message, "subscription", foreign.context).set("correlationKey", key)
     foreign.xml.set("messageRef", str(message.get("id")))
 
 

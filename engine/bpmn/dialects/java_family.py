@@ -29,7 +29,7 @@ from engine.bpmn.dialects.java_loops import NAME, take_loop
 from engine.bpmn.dialects.parameters import take_parameters
 from engine.bpmn.dialects.quartz import take_cron
 from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
 SPACES: Final = frozenset(
@@ -82,12 +82,12 @@ _RETRIES: Final = re.compile(r"R(\d{1,4})/\S+")
 _WORKERS: Final = frozenset({"external", "external-worker"})
 
 
-def translate(xml: etree._Element, sheet: Sheet) -> None:
+def translate(xml: etree._Element, context: ParseContext) -> None:
     """Write anew what this family says of one BPMN element."""
-    foreign = Foreign(xml, SPACES, sheet)
+    foreign = Foreign(xml, SPACES, context)
     if foreign.doubled:
-        keep_one(xml, foreign.doubled, sheet)
-    if sheet.of_camunda_8:
+        keep_one(xml, foreign.doubled, context)
+    if context.of_camunda_8:
         give_way(foreign)
     for name in foreign.names():
         if name in WITHOUT_EFFECT or foreign.peek(name) == NOTHING_WHEN.get(name):
@@ -131,7 +131,7 @@ def _work(foreign: Foreign) -> None:
     event = foreign.xml.getparent() if local(str(foreign.xml.tag)) == "messageEventDefinition" else None
     if foreign.peek("type") in _WORKERS and foreign.says("topic"):
         foreign.take("type")
-        target = foreign if event is None else Foreign(event, SPACES, foreign.sheet)
+        target = foreign if event is None else Foreign(event, SPACES, foreign.context)
         target.put("taskDefinition", type=as_source(foreign.take("topic") or ""))
     elif event is None and foreign.says("decisionRef"):
         take_decision(foreign)
@@ -162,7 +162,7 @@ def _repeat(foreign: Foreign) -> None:
 def _around(foreign: Foreign) -> Foreign:
     """Return the event or activity that something is said of."""
     around = foreign.xml.getparent()
-    return foreign if around is None else Foreign(around, SPACES, foreign.sheet)
+    return foreign if around is None else Foreign(around, SPACES, foreign.context)
 
 
 def _value(foreign: Foreign) -> None:

@@ -14,7 +14,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, as_source, declare, drop, holds_only, only_expression
 from engine.bpmn.dialects.quartz import take_cron
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import SIGNAL, bpmn, local
 
 SPACES: Final = frozenset({"http://www.jboss.org/drools", "http://www.jboss.org/drools/flow"})
@@ -38,9 +38,9 @@ _WORK_TASKS: Final = frozenset({"task", "serviceTask", "sendTask"})
 _SCRIPTS: Final = frozenset({"onEntry-script", "onExit-script"})
 
 
-def translate(xml: etree._Element, sheet: Sheet) -> None:
+def translate(xml: etree._Element, context: ParseContext) -> None:
     """Write anew what jBPM says of one BPMN element."""
-    foreign = Foreign(xml, SPACES, sheet)
+    foreign = Foreign(xml, SPACES, context)
     for name in foreign.names():
         if name in WITHOUT_EFFECT or foreign.peek(name) == _NOTHING_WHEN.get(name):
             foreign.take(name)

@@ -12,7 +12,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_text
 from engine.bpmn.juel import quoted
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import local, saanphaen
 
 SPACES: Final = frozenset(
@@ -31,10 +31,10 @@ _TEXTS: Final = frozenset({"instructionsForEndUser", "signalButtonLabel"})
 _UNIT_TESTS: Final = "unitTests"  # of scripts, for their author
 
 
-def translate(xml: etree._Element, sheet: Sheet) -> None:
+def translate(xml: etree._Element, context: ParseContext) -> None:
     """Write anew what SpiffWorkflow says of one BPMN element."""
     _take_language(xml)
-    foreign = Foreign(xml, SPACES, sheet)
+    foreign = Foreign(xml, SPACES, context)
     foreign.take("scriptsOnInstances")  # scripts are refused, wherever they run
     for child in foreign.children():
         match local(str(child.tag)):

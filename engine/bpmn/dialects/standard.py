@@ -15,7 +15,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, is_text
 from engine.bpmn.dialects.performers import take_people
-from engine.bpmn.parse_context import Sheet, text_of
+from engine.bpmn.parse_context import ParseContext, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")
@@ -29,17 +29,17 @@ _TECHNOLOGIES: Final = frozenset({"webService", "unspecified", "other"})  # what
 _SETTINGS: Final = tuple(zeebe(name) for name in ("taskDefinition", "calledDecision", "script"))
 
 
-def translate(xml: etree._Element, sheet: Sheet, resources: Mapping[str, str]) -> None:
+def translate(xml: etree._Element, context: ParseContext, resources: Mapping[str, str]) -> None:
     """Write anew who does a user task, and which work an implementation names; `resources` are names by id."""
     if xml.tag == USER_TASK:
-        take_people(Foreign(xml, (), sheet), resources)
+        take_people(Foreign(xml, (), context), resources)
     elif xml.tag in WORKING:
-        _work(xml, sheet)
+        _work(xml, context)
     elif xml.tag in _LANGUAGES:
-        _script(xml, sheet)
+        _script(xml, context)
 
 
-def _work(xml: etree._Element, sheet: Sheet) -> None:
+def _work(xml: etree._Element, context: ParseContext) -> None:
     """Take the name of an implementation as the type of work, unless the task says otherwise what it does."""
     name = (xml.get("implementation") or "").strip()
     if not name or name in _TECHNOLOGIES or name.startswith("##") or xml.get("messageRef"):
@@ -48,20 +48,20 @@ def _work(xml: etree._Element, sheet: Sheet) -> None:
     if said is not None:  # that is what is done
         del xml.attrib["implementation"]
         if name not in said.attrib.values():
-            Foreign(xml, (), sheet).says_otherwise("implementation", local(str(said.tag)))
+            Foreign(xml, (), context).says_otherwise("implementation", local(str(said.tag)))
     elif _TYPE.fullmatch(name):
         del xml.attrib["implementation"]
-        Foreign(xml, (), sheet).put("taskDefinition", type=name)
+        Foreign(xml, (), context).put("taskDefinition", type=name)
 
 
-def _script(xml: etree._Element, sheet: Sheet) -> None:
+def _script(xml: etree._Element, context: ParseContext) -> None:
     """Let a script in FEEL make a context, whose entries are variables: the standard names none for its result."""
     script = xml.find(bpmn("script"))
     language = _LANGUAGES[str(xml.tag)]
     if script is None or not is_text(script) or not _FEEL.fullmatch((xml.get(language) or "").strip()):
         return
     if next(xml.iterdescendants(*_SETTINGS), None) is None:
-        made = Foreign(xml, (), sheet).put("script", expression=f"={text_of(script).removeprefix('=')}")
+        made = Foreign(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
         made.set(saanphaen("resultAs"), "variables")
         drop(script)
         del xml.attrib[language]

@@ -10,7 +10,7 @@ from sqlalchemy.exc import OperationalError
 
 from engine import open_database, sqlite3
 from engine.store.database import begin
-from engine.store.write_queue import Turns
+from engine.store.write_queue import WriteQueue
 
 
 @pytest.fixture
@@ -28,7 +28,7 @@ def engine(path: Path) -> Engine:
 
 def _is_free(path: Path) -> bool:
     """Ask as another process would."""
-    others = Turns(str(path), patience=0)
+    others = WriteQueue(str(path), patience=0)
     if not others.take():
         return False
     others.give()
@@ -78,7 +78,7 @@ def test_the_lock_of_the_file_decides_whoever_has_the_turn(engine: Engine, path:
 
 
 def test_a_turn_that_does_not_come_is_not_waited_for_without_end(engine: Engine, path: Path) -> None:
-    hanging = Turns(str(path), patience=0)
+    hanging = WriteQueue(str(path), patience=0)
     assert hanging.take()
 
     with engine.connect() as connection, begin(connection, writes=True):

@@ -6,7 +6,7 @@ import pytest
 
 from engine.bpmn.model import Process
 from engine.bpmn.reader import read
-from engine.migration.reachable_states import Standing, TooManyWays, same_shape
+from engine.migration.reachable_states import ReachableStates, TooManyWays, same_shape
 from tests.support.bpmn import Builder, process
 
 
@@ -23,7 +23,7 @@ def _can(built: Builder, *elements: str, without: str = "") -> bool:
         name, _, source = element.partition("<")
         flows = [flow.id for flow in found.flows.values() if (flow.source, flow.target) == (source, name)]
         spots.append((name, flows[0] if source else ""))
-    return Standing(found, found.id).can_be(spots, without=without)
+    return ReachableStates(found, found.id).can_be(spots, without=without)
 
 
 ROW = process("p").start().user_task("a").user_task("b").user_task("c").end()
@@ -89,18 +89,18 @@ def test_the_inside_of_a_sub_process_is_looked_at_by_itself() -> None:
     whole = process("p").start()
     whole.sub("s", whole.inner().start("in").user_task("a").user_task("b").end("out")).end()
 
-    inside = Standing(_read(whole), "s")
+    inside = ReachableStates(_read(whole), "s")
 
     assert inside.can_be([("b", "")])
     assert not inside.can_be([("a", ""), ("b", "")])
 
 
 def test_an_event_sub_process_runs_beside_everything_or_in_its_place() -> None:
-    def drawn(interrupting: bool) -> Standing:
+    def drawn(interrupting: bool) -> ReachableStates:
         whole = process("p").start().user_task("a").end()
         inside = whole.inner().start("heard", signal="x", interrupting=interrupting).user_task("h").end("out")
         found = _read(whole.sub("handler", inside, event=True))
-        return Standing(found, "p")
+        return ReachableStates(found, "p")
 
     assert drawn(interrupting=False).can_be([("a", ""), ("handler", "")])
     assert drawn(interrupting=True).can_be([("handler", "")])

@@ -1,0 +1,199 @@
+"""External work: a worker holds a job for a time (`EngineConfig.lock_duration`), extends that, and answers."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import Any, Final
+
+from sqlalchemy import and_, bindparam, or_, select, update
+
+from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
+from engine.execution import stepper
+from engine.execution.external_work import as_they_are
+from engine.execution.rows import job_view
+from engine.execution.run import lock_run
+from engine.execution.stepper import StepFailed
+from engine.execution.transaction import Run, Transaction
+from engine.services.authority import check
+from engine.services.checked_variables import checked_variables
+from engine.services.job_failures import Failure, fail_job
+from engine.services.pagination import bounded
+from engine.services.unclaimed_jobs import UnclaimedJobs
+from engine.states import JobKind, JobState
+from engine.store import JobRow
+from engine.store.job import EXTERNAL
+from engine.store.prepared import Prepared
+from engine.views import Job
+
+_J: Final = JobRow.__table__.c
+JOB_BY_ID: Final = Prepared(select(JobRow.__table__).where(_J.id == bindparam("key")))
+_FREE: Final = (
+    select(JobRow.__table__)
+    .where(EXTERNAL, _J.type == bindparam("work"), ~_J.held, _J.due_at <= bindparam("now"))
+    .where(or_(_J.state == str(JobState.WAITING), _J.lock_until <= bindparam("now")))
+    .order_by(_J.due_at, _J.id)
+    .limit(bindparam("count"))
+    .with_for_update(skip_locked=True)
+)
+_LEASE: Final = (
+    update(JobRow)
+    .where(_J.id.in_(bindparam("jobs", expanding=True)))
+    .values(state=str(JobState.LOCKED), lock_owner=bindparam("worker"), lock_until=bindparam("until"))
+)
+_MINE: Final = and_(_J.id == bindparam("key"), _J.state == str(JobState.LOCKED), _J.lock_owner == bindparam("worker"))
+_FINISH: Final = update(JobRow).where(_MINE).values(state=str(JobState.DONE), lock_until=None)
+_EXTEND: Final = update(JobRow).where(_MINE).values(lock_until=bindparam("until"))
+
+
+class JobLeases:
+    """The verbs of workers outside."""
+
+    def __init__(self, tx: Transaction) -> None:
+        self._tx = tx
+
+    def fetch(
+        self, work: str, *, worker: str = "worker", limit: int = 1, lock: dt.timedelta | None = None
+    ) -> list[Job]:
+        """Lease external work of a type, with its variables as they are now; a lease that runs out goes to the next.
+
+        Raises:
+            NotAuthorized: The actor may not.
+        """
+        check(self._tx, "fetch_jobs")
+        if not worker:
+            raise InvalidArgument("Expected the name of the worker, but got none.")
+        until = self._until(lock)
+        count = bounded(self._tx, limit)
+        rows = self._tx.connection.execute(_FREE, {"work": work, "now": self._tx.now, "count": count}).mappings().all()
+        found = UnclaimedJobs(self._tx).taken(rows, leaves_more=len(rows) == count)
+        if found:
+            ids = [row["id"] for row in found]
+            self._tx.connection.execute(_LEASE, {"jobs": ids, "worker": worker, "until": until})
+        leased = {"state": str(JobState.LOCKED), "lock_owner": worker, "lock_until": until}
+        return as_they_are(self._tx, [{**row, **leased} for row in found])
+
+    def extend(self, job_id: int, *, worker: str = "worker", lock: dt.timedelta | None = None) -> Job:
+        """Keep a lease for longer.
+
+        Raises:
+            JobNotFound: There is none with this id.
+            JobNotLocked: It is finished, or another worker has it.
+        """
+        until = self._until(lock)
+        job = self._row(job_id)
+        if self._tx.connection.execute(_EXTEND, {"key": job_id, "worker": worker, "until": until}).rowcount != 1:
+            raise _not_locked(job)
+        return job_view(self._row(job_id))
+
+    def finish(self, job_id: int, variables: Mapping[str, object] | None = None, *, worker: str = "worker") -> Job:
+        """Hand in the result of external work; its run goes on.
+
+        Raises:
+            JobNotFound: There is none with this id.
+            JobNotLocked: It is finished, or another worker has it.
+            InstanceNotActive: Its instance is suspended.
+            InvalidVariables: A variable cannot be stored exactly.
+        """
+        result = checked_variables(self._tx, variables)
+        run, job = self._lock_mine(job_id, worker, "finish_job")
+        self._tx.connection.execute(_FINISH, {"key": job_id, "worker": worker})
+        details = {"job": job_id, "worker": worker, "variables": result}
+        run.record("job_finished", job["element_id"], details, by=self._tx.actor)
+        wait, part = job["wait_id"], job["part"]
+        try:
+            stepper.advance(run, lambda process: process.complete(wait, part, result), part=part, submitted=result)
+        except StepFailed as failure:
+            fail_job(self._tx, run, self._row(job_id), Failure.of(failure), retries=0)
+        return self._saved(run, job_id)
+
+    def fail(
+        self,
+        job_id: int,
+        error: str,
+        *,
+        retries: int | None = None,
+        back_off: dt.timedelta | None = None,
+        worker: str = "worker",
+    ) -> Job:
+        """Tell that an attempt failed; `retries` attempts are left (one less than before, unless said).
+
+        Raises:
+            JobNotFound: There is none with this id.
+            JobNotLocked: It is finished, or another worker has it.
+        """
+        if retries is not None and retries < 0:
+            raise InvalidArgument(f"Expected retries of at least 0, but got {retries}.")
+        run, job = self._lock_mine(job_id, worker, "fail_job")
+        fail_job(self._tx, run, job, Failure("job_failed", str(error)), retries=retries, back_off=back_off)
+        return self._saved(run, job_id)
+
+    def throw_error(
+        self,
+        job_id: int,
+        code: str,
+        message: str = "",
+        variables: Mapping[str, object] | None = None,
+        *,
+        worker: str = "worker",
+    ) -> Job:
+        """Answer with a business error; an error event with the code catches it, else it is an incident.
+
+        Raises:
+            JobNotFound: There is none with this id.
+            JobNotLocked: It is finished, or another worker has it.
+            InvalidVariables: A variable cannot be stored exactly.
+        """
+        handed = checked_variables(self._tx, variables)
+        run, job = self._lock_mine(job_id, worker, "throw_error")
+        details = {"job": job_id, "worker": worker, "code": code, "message": message, "variables": handed}
+        run.record("job_threw_error", job["element_id"], details, by=self._tx.actor)
+        wait, part = job["wait_id"], job["part"]
+        try:
+            stepper.advance(
+                run,
+                lambda process: process.throw_error(wait, part, code, message, handed),
+                part=part,
+                submitted=handed,
+            )
+        except StepFailed as failure:
+            fail_job(self._tx, run, job, Failure.of(failure), retries=0)
+        return self._saved(run, job_id)
+
+    def _until(self, lock: object) -> dt.datetime:
+        if lock is not None and not isinstance(lock, dt.timedelta):
+            raise InvalidArgument(f"Expected `lock` as a timedelta, but got {type(lock).__name__}.")
+        return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
+
+    def _lock_mine(self, job_id: int, worker: str, act: str) -> tuple[Run, dict[str, Any]]:
+        check(self._tx, act)
+        job = self._row(job_id)
+        if job["kind"] != JobKind.EXTERNAL:
+            raise JobNotFound(job_id=job_id)
+        run = lock_run(self._tx, job["instance_id"])
+        job = self._row(job_id)
+        if job["state"] != JobState.LOCKED or job["lock_owner"] != worker:
+            raise _not_locked(job)
+        run.ensure_active()
+        return run, job
+
+    def _saved(self, run: Run, job_id: int) -> Job:
+        run.save()
+        self._tx.dispatch()
+        return job_view(self._row(job_id))
+
+    def _row(self, job_id: int) -> dict[str, Any]:
+        row = JOB_BY_ID.row(self._tx.connection, {"key": job_id})
+        if row is None:
+            raise JobNotFound(job_id=job_id)
+        return dict(row)
+
+
+def _not_locked(job: Mapping[str, Any]) -> JobNotLocked:
+    state = f"locked by `{job['lock_owner']}`" if job["state"] == JobState.LOCKED else job["state"]
+    return JobNotLocked(
+        f"Expected a job locked by this worker, but it is {state}.",
+        job_id=job["id"],
+        state=job["state"],
+        by=job["lock_owner"],
+    )

@@ -1,0 +1,30 @@
+"""Parallel joins that can never fire: a flow into one is never reached, or a decision chooses between its flows."""
+
+from __future__ import annotations
+
+from engine.bpmn.model import ElementKind, Process
+from engine.validation.catalogue import structure as c
+from engine.validation.dominators import Alternatives
+from engine.validation.reachability import entries_of, reached_elements
+from engine.validation.report import Report
+
+
+def check_dead_joins(process: Process, report: Report) -> None:
+    """Warn of each such join, with the flows on which it would wait for ever."""
+    joins = [
+        element
+        for element in process.elements.values()
+        if element.kind is ElementKind.PARALLEL_GATEWAY and len(element.incoming) > 1
+    ]
+    if not joins:
+        return
+    reached = reached_elements(process, patient_joins=False)
+    patient = reached_elements(process, patient_joins=True)
+    alternatives = Alternatives(process, entries_of(process, process.id))
+    for element in joins:
+        sources = [process.flows[flow_id].source for flow_id in element.incoming]
+        if element.id in reached and element.id not in patient and any(source in patient for source in sources):
+            missing = [flow_id for flow_id in element.incoming if process.flows[flow_id].source not in patient]
+            report(c.JOIN_NEVER_FIRES, element, flows=", ".join(missing))
+        elif flows := alternatives.into(element):
+            report(c.JOIN_NEVER_FIRES, element, flows=", ".join(flows))
