@@ -2,22 +2,17 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import Protocol, runtime_checkable
+from typing import Final
 
 from flask import request
 
-
-@runtime_checkable
-class Steward(Protocol):
-    """A server that knows its cores, and lets others have the turn of who does not need it."""
-
-    def computing(self) -> AbstractContextManager[None]:
-        """Wait for a core in the order of coming, without a turn, and take a turn again afterwards."""
-        ...
+COMPUTING: Final = "saanphaen.computing"
+"""Under this name a server hands to each request what waits for a core, in the order of coming."""
 
 
 def computing() -> AbstractContextManager[None]:
     """Let this request compute for long; `saanphaen serve` sees to the order, other servers have their own."""
-    line = request.environ.get("gunicorn.socket")
-    return line.computing() if isinstance(line, Steward) else nullcontext()
+    aside: Callable[[], AbstractContextManager[None]] = request.environ.get(COMPUTING, nullcontext)
+    return aside()

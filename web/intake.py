@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from contextlib import suppress
 from typing import Any, Final, TypeVar
 
 from flask import Flask, Request, abort, current_app, request
 from flask_login import current_user
+from itsdangerous import BadData
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
+from werkzeug.http import parse_cookie
+
+from web.cookies import NAME, SECURE_NAME, Cookie
 
 ORDINARY: Final = 4 * 1024 * 1024
 """Bytes of a request that brings no files; what people type into a form is far less."""
@@ -35,6 +40,20 @@ def install_intake(app: Flask) -> None:
     """Set the limit of every request before anything of it is read."""
     app.request_class = Intake
     app.before_request(_limit)
+
+
+def most_taken(app: Flask, cookies: str) -> int:
+    """Return the bytes that any page could take from who brings these cookies; it asks no database.
+
+    A server that keeps a request until all of it is there need not keep a longer one: the page refuses it unread.
+    """
+    interface = app.session_interface
+    signing = interface.get_signing_serializer(app) if isinstance(interface, Cookie) else None
+    for name, value in parse_cookie(cookies).items():
+        with suppress(BadData):
+            if name in {NAME, SECURE_NAME} and signing is not None and "_user_id" in signing.loads(value):
+                return max(LONG_FORM, int(app.config["MAX_CONTENT_LENGTH"]))
+    return ORDINARY
 
 
 def _limit() -> None:

@@ -2,26 +2,21 @@
 
 For each: the session's row and person, the form's token, the two fields checked, then in one transaction the key
 against repetition, the office of the person and what `ApprovalFloor` writes, the draft dropped; after it what comes
-next, for the message, and the next task of the person's list, to go on to. Run as `python -m web.bench.bare_app`.
+next, for the message, and the next task of the person's list, to go on to. `web.cli.serve.floor` serves it.
 """
 
 from __future__ import annotations
 
-import argparse
 import secrets
-import sys
 import threading
 from http import HTTPStatus
-from typing import Any, Final
+from typing import Final
 
 from flask import Flask, abort, flash, redirect, render_template_string, request, session
 from flask_wtf import CSRFProtect
-from gunicorn.app.base import BaseApplication
-from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from web.bench.approval_floor import ApprovalFloor
-from web.even_process import EvenProcess
 
 TABLES: Final = """
 CREATE TABLE bare_person (id TEXT PRIMARY KEY, name TEXT NOT NULL);
@@ -104,45 +99,3 @@ def _finish(store: ApprovalFloor, task_id: int, person: str, values: dict[str, o
             abort(403)
         store.advance(task_id, person, "governor@" + person.rpartition("@")[2], values)
         store.floor.execute("DELETE FROM bare_draft WHERE task_id = ?", (task_id,))
-
-
-class _Server(BaseApplication):  # type: ignore[misc]  # gunicorn has no types
-    """The application under gunicorn, set as the product's."""
-
-    def __init__(self, options: argparse.Namespace) -> None:
-        self._options = options
-        super().__init__()
-
-    @override
-    def load_config(self) -> None:
-        given: dict[str, Any] = {
-            "bind": f"fd://{self._options.socket}",
-            "workers": self._options.workers,
-            "threads": self._options.threads,
-            "worker_class": EvenProcess,
-            "keepalive": 5,
-            "loglevel": "warning",
-            "control_socket_disable": True,
-        }
-        for name, value in given.items():
-            self.cfg.set(name, value)
-
-    @override
-    def load(self) -> Flask:
-        return create_app(self._options.database)
-
-
-def main() -> None:
-    """Serve until a signal."""
-    parser = argparse.ArgumentParser(prog="python -m web.bench.bare_app")
-    parser.add_argument("--database", required=True)
-    parser.add_argument("--workers", type=int, required=True)
-    parser.add_argument("--threads", type=int, required=True)
-    parser.add_argument("--socket", type=int, required=True)
-    options = parser.parse_args()
-    sys.argv = sys.argv[:1]  # gunicorn reads none of them
-    _Server(options).run()
-
-
-if __name__ == "__main__":
-    main()

@@ -2,7 +2,7 @@
 
 Each client has the session of a planner, then that of a governor, of a province of its own and sends the task's form
 as the page does, with its token and its key against repetition; the answer leads on to the next task. The floor is
-`bare_app`: a bare Flask application with bare SQL that does the same under the same gunicorn; both take turns. A ratio
+`bare_app`: a bare Flask application with bare SQL that does the same under the same server; both take turns. A ratio
 of 1 means that the product is as fast. `http/cpu` is the servers' processor time for one completion.
 """
 
@@ -111,7 +111,7 @@ def bare_side(url: str, places: Sequence[str], runs: int, *, processes: int = PR
         for number in range(runs):
             place = places[number % len(places)]
             rows.start(f"planner@{place}", {"unit": place})
-        module = ("web.bench.bare_app", "--database", url, "--workers", str(processes), "--threads", str(THREADS))
+        module = ("web.cli.serve.floor", "--database", url, "--workers", str(processes), "--threads", str(THREADS))
         with serving(module, {}, "/sign-in", processes=processes) as server:
 
             def clients(role: str) -> list[Client]:

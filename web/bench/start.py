@@ -69,7 +69,7 @@ def _runs(arguments: tuple[str, ...], count: int) -> Work:
 
 def _serves(url: str, count: int, *, bare: bool) -> Work:
     """Serve, and stop again outside of what is timed."""
-    module = ("web.bench.bare_app", "--database", url, "--workers", "1", "--threads", "8")
+    module = ("web.cli.serve.floor", "--database", url, "--workers", "1", "--threads", "8")
     for _ in range(count):
         with ExitStack() as opened:
             made = serving(module, {}, "/sign-in", processes=1) if bare else product(url, processes=1)

@@ -24,7 +24,6 @@ if TYPE_CHECKING:
 _PATIENCE: Final = 60.0  # seconds until the pages must answer
 _GOODBYE: Final = 20.0  # seconds that the parts have to end by themselves
 _PULSE: Final = 0.2
-_BACKLOG: Final = 64
 _HALF_DONE: Final = ".loading"
 
 
@@ -63,18 +62,9 @@ def _settings(port: int | None) -> Settings:
 
 def _listening(host: str, port: int) -> socket.socket:
     """Take the port before anything else is done, so that nobody else can; the pages get it handed over."""
-    listener = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET)
-    listener.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-    try:
-        listener.bind((host, port))
-        listener.listen(_BACKLOG)
-    except OSError as error:
-        listener.close()
-        raise click.ClickException(
-            f"Expected port {port} of {host} to be free, but: {error.strerror}. "
-            "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080."
-        ) from error
-    return listener
+    from web.cli.serve.processes import listening
+
+    return listening(host, port, "Choose another one: PORT=8080 make run, or saanphaen demo --port 8080.")
 
 
 def _fill(settings: Settings, *, fresh: bool) -> None:

@@ -21,6 +21,7 @@ PAGE: Final = ROOT / "docs" / "licences.md"
 SHIPPED: Final[Mapping[str, str]] = {
     **dict.fromkeys(("MIT", "MIT-0", "BSD-2-Clause", "BSD-3-Clause", "ISC", "0BSD", "PSF-2.0", "Zlib"), "permissive"),
     "Apache-2.0": "our own",
+    "ZPL-2.1": "permissive",
     "OFL-1.1": "fonts: may be bundled, not sold by themselves",
     "CC-BY-4.0": "data, such as the outlines of provinces; their source is named beside them",
     "LGPL-3.0-only": "a library, used unchanged and replaceable",
@@ -46,6 +47,7 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "pysqlite3": "Zlib",
     "pytest-timeout": "MIT",
     "spiffworkflow": "LGPL-3.0-or-later",
+    "waitress": "ZPL-2.1",
 }
 _CLASSIFIERS: Final[Mapping[str, str]] = {
     "MIT License": "MIT",

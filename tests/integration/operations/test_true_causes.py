@@ -20,7 +20,7 @@ from tests.integration.operations.conftest import Installation, checks, pages
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk
 from tests.support.sending import Sending
-from web.cli.server import make_application
+from web.cli.serve.application import make_application
 from web.config import Settings
 from web.doctor import database
 from web.doctor.shut_out import shut_out

@@ -3,17 +3,24 @@
 from __future__ import annotations
 
 import json
+import re
 import resource
 import select
+import signal
 import socket
 from collections.abc import Iterator
-from contextlib import ExitStack
+from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
 
-from tests.soak.harness.site import Site
+from tests.soak.harness.browser import Browser
+from tests.soak.harness.site import Site, wait_for
+from tests.soak.harness.staff import PLANNERS, hire
 from web.assets import DIST
+from web.config import Settings
+from web.intake import ORDINARY
+from workflows.install import open_engine
 
 PATIENCE = 20.0  # seconds; whoever was kept out by the callers below waited for longer, or for ever
 MANY = 30  # callers; the pages have four threads
@@ -28,6 +35,8 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     with Site(f"sqlite:///{home / 'saanphaen.db'}", home, web=1) as site:
         site.environment["SAANPHAEN_LOG_LEVEL"] = "INFO"
         assert site.run("db", "upgrade").returncode == 0
+        with closing(open_engine(site.url)) as engine:
+            hire(engine)
         site.serve()
         site.wait_until_it_answers()
         yield site
@@ -123,6 +132,56 @@ def test_who_sends_without_end_to_nowhere_is_not_listened_to(site: Site) -> None
     pytest.fail("the server still takes what nobody reads")
 
 
+def test_who_brings_too_much_is_told_so_by_a_page_at_once_and_nothing_of_it_is_a_request(site: Site) -> None:
+    much = b"GET /healthz HTTP/1.1\r\nHost: x\r\n\r\n" * 300_000
+    head = FORM + b"Content-Length: %d\r\n\r\n" % len(much)
+
+    for said in (head, head + much):
+        found = answer(site, said)
+
+        assert re.findall(rb"HTTP/1.1 (\d+)", found) == [b"413"]
+        assert b'<html lang="th"' in found
+
+
+def test_only_who_has_signed_in_may_bring_much(site: Site) -> None:
+    [planner] = site.signed_in(PLANNERS[0])
+    stranger = Browser(site.port, "nobody", keep_alive=False)
+    stranger.get("/sign-in")
+    [(name, signed)] = planner.cookies.items()
+
+    def told(cookie: str, length: int) -> bytes:
+        asked = f"Cookie: {name}={cookie}\r\nExpect: 100-continue\r\nContent-Length: {length}\r\n\r\n"
+        with call(site, FORM + asked.encode()) as line:
+            return line.recv(12)[-3:]
+
+    limit = Settings().upload_limit
+    assert [told(signed, limit), told(signed, limit + 1)] == [b"100", b"413"]
+    for other in (stranger.cookies[name], signed[:-5]):
+        assert [told(other, ORDINARY), told(other, ORDINARY + 1)] == [b"100", b"413"]
+
+
+def test_the_headers_of_a_proxy_reach_the_pages(site: Site) -> None:
+    asked = b" HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
+
+    assert answer(site, b"GET /metrics" + asked + b"\r\n").startswith(b"HTTP/1.1 200 ")
+    assert answer(site, b"GET /metrics" + asked + b"X-Forwarded-For: 10.0.0.7\r\n\r\n").startswith(b"HTTP/1.1 40")
+    assert b"Set-Cookie: __Host-" in answer(site, b"GET /sign-in" + asked + b"X-Forwarded-Proto: https\r\n\r\n")
+
+
+def test_sighup_replaces_the_processes_and_who_is_in_the_midst_of_a_request_is_answered(site: Site) -> None:
+    [before] = site.web_processes()
+    with call(site, b"GET /healthz HTTP/1.1\r\nHost: x\r\n") as line:
+        assert site.answers()  # whoever called before has been let in
+        site.server.send_signal(signal.SIGHUP)
+        wait_for(lambda: all(one.status != "LISTEN" for one in before.net_connections()), "its door to close")
+        line.sendall(b"\r\n")
+        found = line.recv(65536)
+
+    assert found.startswith(b"HTTP/1.1 200 ")
+    assert b"\r\nConnection: close\r\n" in found
+    assert site.answers()
+
+
 def test_a_request_that_comes_in_pieces_is_answered_as_a_whole(site: Site) -> None:
     with call(site, b"") as line:
         for piece in (b"GET /healthz HT", b"TP/1.1\r\nHost: x\r\nContent-Le", b"ngth: 4\r\n\r\n", b"ab", b"cd"):
@@ -152,7 +211,17 @@ def test_who_asks_first_is_told_to_go_on(site: Site) -> None:
         (b"GET / HTTP/1.1\r\nHost: x\r\nX-A: " + b"Somchai" * 10_000 + b"\r\n\r\n", 431),
         (FORM + b"Transfer-Encoding: Somchai\r\n\r\n\r\n\r\n", 501),
         (FORM + b"Content-Length: 0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", 400),
+        (FORM + b"Content-Length: 0\r\nTransfer-Encoding:\r\n\r\n", 400),
+        (FORM + b"Content-Length: 1\r\nContent-Length: 2\r\n\r\nab", 400),
+        (FORM + b"Content-Length: " + b"9" * 5000 + b"\r\n\r\n", 400),
+        (FORM + b"Transfer-Encoding: chunked, chunked\r\n\r\n0\r\n\r\n", 400),
+        (FORM + b"Expect: 100-continue\r\nContent-Length: Somchai\r\n\r\n", 400),
+        (b"POST / HTTP/1.0\r\nTransfer-Encoding: chunked\r\n\r\n0\r\n\r\n", 400),
+        (b"GET / HTTP/1.1\r\nHost: x\r\nHost: Somchai\r\n\r\n", 400),
+        (b"GET / HTTP/1.1\r\nHost: x\r\nX-A: a\r\n Somchai\r\n\r\n", 400),
+        (b"GET http://[Somchai HTTP/1.1\r\nHost: x\r\n\r\n", 400),
     ],
+    ids=lambda given: None if isinstance(given, int) else ascii(given[-40:]),
 )
 def test_what_is_no_http_is_answered_with_all_walls_up_and_not_repeated(site: Site, said: bytes, status: int) -> None:
     head, _, body = answer(site, said).partition(b"\r\n\r\n")
@@ -170,4 +239,4 @@ def test_what_is_no_http_is_logged_without_what_was_said_or_who_said_it(site: Si
     told = [json.loads(line) for line in log.splitlines() if "request_unreadable" in line]
     assert told[-1]["kind"] == "InvalidRequestLine"
     assert "Somchai" not in log
-    assert "127.0.0.1" not in log.partition("Booting worker")[2]
+    assert "127.0.0.1" not in log.partition('"serving"')[2].partition("\n")[2]

@@ -28,7 +28,7 @@ def test_help_answers_without_the_engine() -> None:
     script = (
         "import sys; from click.testing import CliRunner; from web.cli import cli;"
         "assert CliRunner().invoke(cli, ['--help']).exit_code == 0;"
-        "print([name for name in ('sqlalchemy', 'SpiffWorkflow', 'flask', 'rich', 'gunicorn') if name in sys.modules])"
+        "print([name for name in ('sqlalchemy', 'SpiffWorkflow', 'flask', 'rich', 'waitress') if name in sys.modules])"
     )
 
     answer = subprocess.run([sys.executable, "-c", script], capture_output=True, text=True, check=True)

@@ -1,4 +1,4 @@
-"""`saanphaen serve`: the pages, by gunicorn with threads."""
+"""`saanphaen serve`: the pages, by waitress in several processes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,7 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
     Timers and reminders need `saanphaen worker` beside it. Started by root, it works as the account of the service.
     """
     from web.cli.opening import begin_service, read_settings
-    from web.cli.server import serve
+    from web.cli.serve.application import serve
     from web.cli.worker import end_with_parent
 
     settings = read_settings(signs=True)

@@ -1,0 +1,55 @@
+"""The application as it is served: every process opens its own engine, so that no connection is shared by a fork."""
+
+from __future__ import annotations
+
+import socket
+from collections.abc import Iterator
+from contextlib import contextmanager
+from functools import partial
+
+from flask import Flask
+
+from web import create_app
+from web.assets import manifest
+from web.cli.serve.processes import listening, run_processes
+from web.config import Settings
+from web.databases import shown
+from web.directory import OrganizationDirectory
+from web.log_setup import log
+from workflows.demo import DemoRefused, is_demo
+from workflows.install import open_engine
+
+
+def make_application(settings: Settings) -> Flask:
+    """Open the engine of the installation and make the application on it.
+
+    Raises:
+        DatabaseUnavailable: The database does not answer, or is of another revision.
+        DemoRefused: Demo mode on a database that the demo did not make.
+        AssetsMissing: The front end has not been built.
+    """
+    manifest()
+    engine = open_engine(settings.database_url, patience=settings.database_patience)
+    if settings.demo and not is_demo(engine):
+        raise DemoRefused
+    return create_app(settings, engine=engine, people=OrganizationDirectory())
+
+
+def serve(settings: Settings, *, workers: int, threads: int, door: int | None = None) -> None:
+    """Serve until a signal ends it; what would stop every process is told before the first one starts.
+
+    A socket that listens already is used as the `door`, by its number.
+    """
+    make_application(settings).extensions["saanphaen"].engine.close()
+    advice = "Stop what uses it, or set SAANPHAEN_PORT."
+    listener = listening(settings.host, settings.port, advice) if door is None else socket.socket(fileno=door)
+    log.info("serving", database=shown(settings.database_url), host=settings.host, port=settings.port)
+    opened = partial(_opened, settings)
+    run_processes(opened, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
+
+
+@contextmanager
+def _opened(settings: Settings) -> Iterator[Flask]:
+    app = make_application(settings)
+    yield app
+    app.extensions["saanphaen"].engine.close()  # SQLite's journal is written back by who goes last
