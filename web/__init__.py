@@ -37,6 +37,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         plans,
         privacy,
         processes,
+        refused,
         rights,
         signers,
         staffing,
@@ -102,7 +103,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, health, metrics):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
-    for part in (for_two, signers, effects):
+    for part in (for_two, signers, effects, refused):
         part.register(app)
     enforce_access(app)
     return app

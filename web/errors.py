@@ -39,6 +39,7 @@ RETRY_AFTER = "10"
 MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
 WHY_SIGNED_OUT = "saanphaen_why_signed_out"  # the room of accounts leaves a function there that has better words
+COMES_BACK = "saanphaen_comes_back"  # web.refused leaves a function there that answers with the page of a form
 
 
 @dataclass(frozen=True, slots=True)
@@ -177,6 +178,7 @@ def status_of(error: Exception) -> int:
 def install_errors(app: Flask) -> None:
     """Answer every error by its page."""
     app.extensions.setdefault(WHY_SIGNED_OUT, lambda: None)
+    app.extensions.setdefault(COMES_BACK, lambda _error, _status: None)
     app.register_error_handler(EngineError, _on_rejection)
     app.register_error_handler(DomainError, _on_rejection)
     app.register_error_handler(TooMuchText, _on_too_much_text)
@@ -199,7 +201,21 @@ def _on_rejection(error: Exception) -> Response:
     else:
         log.info("command_rejected", **told)
     text = UNREADABLE_TEXT if isinstance(error, StateUnreadable) else DATABASE_TEXTS.get(reason)
+    if text is None and (page := _page_of_form(error, status)):
+        return page
     return error_page(status, text, may_be_saved=isinstance(error, EngineError) and "may_be_saved" in error.facts)
+
+
+def _page_of_form(error: Exception, status: int) -> Response | None:
+    """Return the page from which a refused form was sent, with the refusal and all that was typed."""
+    if request.method != "POST" or status >= HTTPStatus.INTERNAL_SERVER_ERROR or _wants_json():
+        return None
+    page: Response | None = current_app.extensions[COMES_BACK](error, status)
+    return page
+
+
+def _wants_json() -> bool:
+    return request.accept_mimetypes.best_match(["text/html", "application/json"]) == "application/json"
 
 
 def _on_too_much_text(error: TooMuchText) -> Response:
@@ -215,7 +231,7 @@ def _on_database(error: DBAPIError) -> Response:
     if not is_away and not isinstance(error, IntegrityError):
         return _on_accident(error)  # a statement of ours is wrong: no waiting mends that
     log.error("database_failed", kind=type(error).__name__, disconnected=error.connection_invalidated)
-    return error_page(503 if is_away else 409)
+    return error_page(503) if is_away else _page_of_form(error, 409) or error_page(409)
 
 
 def _on_unfit_number(error: OverflowError | ValueError) -> Response:
@@ -248,6 +264,8 @@ def _on_http(error: HTTPException) -> Response:
         answer = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
         answer.headers[PROBLEM] = "session"
         return answer
+    if error.code in _REFUSED and (page := _page_of_form(error, error.code)):
+        return page
     return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
 
 
@@ -291,14 +309,15 @@ def error_page(
     if may_be_saved:
         words = replace(words, safe=_MAY_BE_SAVED, todo=_LOOK_FIRST)
     reference = g.get("request_id", "-")
-    if request.accept_mimetypes.best_match(["text/html", "application/json"]) == "application/json":
+    if _wants_json():
         problem = {"type": "about:blank", "status": status, "title": str(words.happened), "detail": str(words.todo)}
         answer = make_response({**problem, "reference": reference}, status)
         answer.mimetype = "application/problem+json"
     else:
         is_signed_out = status == HTTPStatus.UNAUTHORIZED
         goes_again = is_ours or (is_signed_out and text is None) or too_long is not None
-        sent = find_sent_form() if goes_again or is_signed_out or status in _REFUSED else None
+        is_refused = status in _REFUSED or (status in _DENIED and request.referrer is not None)
+        sent = find_sent_form() if goes_again or is_signed_out or is_refused else None
         page = _rendered(
             "error.html",
             words=words,

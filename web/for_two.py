@@ -6,20 +6,19 @@ from collections.abc import Callable, Mapping, Sequence
 from enum import StrEnum
 from typing import Final, TypeVar
 
-from flask import Flask, current_app, flash, g, redirect, request, session, url_for
-from flask.ctx import RequestContext
+from flask import Flask, current_app, flash, g, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.datastructures import MultiDict
-from werkzeug.test import EnvironBuilder
 from werkzeug.wrappers import Response
 
 from engine import Actor, UnitOfWork
 from web.access import opens
 from web.composition import Reading, composition, directory, reading, transact
+from web.inner_requests import inner_request
 from web.sent_forms import CARRIED
 from workflows.organization.last_administrator import stands_alone
 from workflows.organization.second_person import ALWAYS, acts_for_two
@@ -154,15 +153,11 @@ def do_as_sent(asked: ActAsked) -> ResponseReturnValue:
     sent = asked.sent
     path = url_for(sent.endpoint, **sent.arguments)
     form = MultiDict((name, value) for name, values in sent.form.items() for value in values)
-    path = path.removeprefix(request.script_root)
-    environ = EnvironBuilder(path, request.url_root, method="POST", data=form, environ_base=_known()).get_environ()
-    app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 (the proxy's own)
-    mine = session._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001
-    context = RequestContext(app, environ, session=mine)  # messages for the reader go to the reader's session
+    view = current_app.view_functions[sent.endpoint]
     setattr(g, _APPROVES, asked)
     try:
-        with context:
-            answer: ResponseReturnValue = app.ensure_sync(app.view_functions[sent.endpoint])(**sent.arguments)
+        with inner_request(path, form):
+            answer: ResponseReturnValue = current_app.ensure_sync(view)(**sent.arguments)
             return answer
     finally:
         g.pop(_APPROVES)
@@ -185,7 +180,3 @@ def _lead_there(waits: WaitsForAnother) -> Response:
 def _sent() -> Sent:
     form = {name: values for name, values in request.form.to_dict(flat=False).items() if name not in CARRIED}
     return Sent(str(request.endpoint), dict(request.view_args or {}), form)
-
-
-def _known() -> dict[str, str]:
-    return {name: str(request.environ[name]) for name in ("REMOTE_ADDR", "HTTP_COOKIE") if name in request.environ}

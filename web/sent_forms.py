@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
@@ -30,7 +31,7 @@ _NOT_KEPT = frozenset(
         "own_factor",
     }
 )
-_PROVES_IN_WORDS = "plans.observations"  # its field of this name holds how a remark is answered
+_ADDRESS_OR_NUMBER = re.compile(r"[^@]+@[^@]+\.\w+|https?://.+|[\d.]+/\d+")
 _PASSWORDS = frozenset({"password", "new_password"})
 
 
@@ -43,13 +44,18 @@ class SentForm:
 
     @property
     def texts(self) -> list[str]:
-        """What reads as written by a person, who may want to copy it: no codes of choices, no tokens."""
-        return [value for _name, value in self.entries if " " in value.strip() or not value.isascii()]
+        """What a person may want to copy."""
+        return [value for _name, value in self.entries if is_written(value)]
 
     def place_of(self, text: str) -> int | None:
         """Return which of the entries holds a text: that which is nearest to it in length."""
         places, length = range(len(self.entries)), len(tidy(text))
         return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - length), default=None)
+
+
+def is_written(value: str) -> bool:
+    """Tell whether an entry reads as written by a person: no code of a choice, no token."""
+    return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
 
 
 def find_sent_form() -> SentForm | None:
@@ -68,8 +74,7 @@ def find_sent_form() -> SentForm | None:
     if not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
-    dropped = CARRIED - {PROOF} if request.blueprint == _PROVES_IN_WORDS else CARRIED
     return SentForm(
-        [(name, value) for name, value in request.form.items(multi=True) if name not in dropped],
+        [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
         {name: names for name, names in files.items() if names},
     )

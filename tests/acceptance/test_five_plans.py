@@ -149,7 +149,7 @@ def _draft(year: Year, unit: str) -> None:
 
 def _answer_remarks(year: Year) -> None:
     office = drafters(RETURNED)
-    page = year.clerks.send(office, year.page(RETURNED, "observations"), "/close", {"proof": "หน้า 42"})
+    page = year.clerks.send(office, year.page(RETURNED, "observations"), "/close", {"answer": "หน้า 42"})
     year.seen["no reason"] = page = year.clerks.send(office, page, "/carry")
     year.clerks.send(office, page, "/carry", {"reason": "โครงการยังไม่แล้วเสร็จ"})
 

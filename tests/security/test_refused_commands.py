@@ -20,7 +20,7 @@ WITHOUT_A_FORM = {
     "beginning.go_on",  # without its link the page's heading says that none was found
 }
 COMMANDS = [route for route in ROUTES if route.method == "POST" and route.endpoint not in WITHOUT_A_FORM]
-WRITTEN = ("reason", "note", "proof", "basis", "title", "name", "new_label", "order_ref", "number")
+WRITTEN = ("reason", "note", "answer", "basis", "title", "name", "new_label", "order_ref", "number")
 USUAL = ("reason", "note", "v:reason", "v:note")  # sent to every command
 BEGINNING, END = "ต้นข้อความ", "ท้ายข้อความ"
 TOO_LONG = f"{BEGINNING} {'x' * 60_000} {END}"

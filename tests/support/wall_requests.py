@@ -221,7 +221,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "operations.repair": {"name": "budget", "kind": "number", "value": "1", "reason": "x"},
         "plans.files.upload": {"file": (io.BytesIO(PDF), "a.pdf"), "role": "plan"},
         "plans.observations.carry": {"reason": "รอผลสำรวจ"},
-        "plans.observations.close": {"edition": "1", "proof": "หน้า 3"},
+        "plans.observations.close": {"edition": "1", "answer": "หน้า 3"},
         "privacy.file": {"reason": "x"},
         "privacy.take_out": {"reason": "x", "sure": "1"},
         "preferences.language": {"language": "en"},

@@ -284,7 +284,7 @@ def _plans(world: Walls) -> None:
             remark = Observation(
                 document_id=document.id, decision_id=None, unit=document.unit, body=Body.CENTRAL_TEAM,
                 text=f"ข้อสังเกต {name}", owner=f"province_strategy@{document.unit}", raised_on=None,
-                due_fiscal_year=2572, state=ObservationState.OPEN, raised_at=now, proof="",
+                due_fiscal_year=2571, state=ObservationState.OPEN, raised_at=now, proof="",
             )  # fmt: skip
             session.add(remark)
             session.flush()

@@ -17,12 +17,11 @@ from web.typed_text import whole
 from workflows.plans import commands
 from workflows.plans.answerers import answerers_in
 from workflows.plans.cycles import plan_key
-from workflows.plans.errors import ObservationClosed, ObservationNotDue, PlanNotFound
+from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
 
 remarks = Blueprint("observations", __name__)
 LONGEST_PROOF = 5_000
-_IN_A_MESSAGE = 300  # characters: messages travel in a cookie
 
 
 @remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
@@ -30,11 +29,8 @@ _IN_A_MESSAGE = 300  # characters: messages travel in a cookie
 def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     """Close a remark."""
     key = plan_key(cycle, unit)
-    closing = Closing(
-        observation_id,
-        request.form.get("edition", "")[:10],
-        whole(clean_text(request.form.get("proof", "")), LONGEST_PROOF),
-    )
+    answer = request.form.get("answer") or request.form.get("proof", "")  # as pages of earlier versions call it
+    closing = Closing(observation_id, request.form.get("edition", "")[:10], whole(clean_text(answer), LONGEST_PROOF))
     with reading() as read:
         document = _owned(read, key, observation_id)
         remark = read.session.get_one(Observation, observation_id)
@@ -51,6 +47,9 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
     try:
         transact(act)
     except ObservationClosed:
+        with reading() as read:
+            if read.session.get_one(Observation, observation_id).proof != closing.proof:
+                raise  # a colleague was faster: the page comes back with what was typed
         flash(_("Somebody has closed this remark already; their proof stands."), "due")
     else:
         flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
@@ -72,14 +71,8 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
             view, typed = build_view(read, current_user, document), Closing(observation_id, carries=True)
             page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
             return make_response(page, 422)
-    try:
-        transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
-    except (ObservationClosed, ObservationNotDue):
-        if len(reason) > _IN_A_MESSAGE:
-            raise  # that page shows all of it
-        flash(_("This remark is no longer due here, so your reason was not recorded: %(reason)s", reason=reason), "due")
-    else:
-        flash(_("The remark is carried on to the next edition; those who decide read your reason."), "done")
+    transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
+    flash(_("The remark is carried on to the next edition; those who decide read your reason."), "done")
     return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
 
 

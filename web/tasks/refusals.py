@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
 from http import HTTPStatus
 from typing import Final
 
@@ -12,27 +11,19 @@ from flask_babel import ngettext
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
 from web.errors import TEXTS, status_of
 from web.formatting import date_time
-from web.known_days import told_notice
 from web.page_forms import mark
+from web.refused.words import fields_of, own_words
 from web.task_forms import BoundForm, Control
 from web.tasks.enclosures import edition_choice, told_missing, told_reason, told_twice
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
 from workflows.plans.doubles import NamedTwice
 from workflows.plans.enclosures import Demand, EnclosuresMissing
-from workflows.plans.errors import EditionCannotAnswer, PlanNotFound
+from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
 from workflows.plans.showing import Difference, ShownChanged
-from workflows.plans.values import as_day
 
 UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """What the engine says of answers that it cannot take."""
-_ABOUT: Final[Mapping[str, tuple[str, ...]]] = {
-    "notice_too_short": ("meeting_date",),
-    "calendar_refused": ("calendar",),
-    "observation_required": ("observations", "outcomes"),
-    "reason_required": ("comment", "answers", "outcomes"),
-}
-"""By its code, the keys of the fields at which a refusal is mended; the first that a form has."""
 
 
 def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> list[str]:
@@ -51,9 +42,9 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
 
 def _field_of(refused: DomainError, form: BoundForm) -> Control | None:
     asked = [one for one in form.walk() if one.field.has_value and not (one.hidden or one.row or one.field.scope)]
-    keys = _ABOUT.get(refused.code, ())
+    keys = fields_of(refused)
     if isinstance(refused, EnclosuresMissing) and Demand.REQUIRED not in refused.missing.values():
-        keys = _ABOUT["reason_required"]
+        keys = fields_of(ReasonRequired())
     named = next((one for key in keys for one in asked if one.field.key == key), None)
     is_about_files = isinstance(
         refused, EnclosuresMissing | NamedTwice | FileRefused | PlanNotFound | EditionCannotAnswer
@@ -72,8 +63,6 @@ def _told(refused: DomainError, form: BoundForm | None) -> list[str]:
     facts = refused.facts
     if refused.code == "file_refused" and "edition" in facts:
         return [_("Edition %(number)s has no files yet. Add them, then send again.", number=facts["edition"])]
-    if refused.code == "notice_too_short":
-        return [told_notice(int(str(facts["days"])), as_day(facts["first"]))]
     if refused.code == "reason_required" and "why" in facts and "edition" in facts:
         return [told_reason(refused, form)]
     return _told_plainly(refused)
@@ -82,22 +71,8 @@ def _told(refused: DomainError, form: BoundForm | None) -> list[str]:
 def _told_plainly(refused: DomainError) -> list[str]:
     if isinstance(refused, NamedTwice):
         return [told_twice(refused.names)]
-    known = {
-        "observation_required": _(
-            "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
-        ),
-        "input_too_late": _(
-            "The cluster has signed: this input cannot go into this edition. Keep it for the next one."
-        ),
-        "edition_cannot_answer": _(
-            "This edition was sent back or is older than a remark, so it cannot answer it. "
-            "Send a later edition, or carry the remark on with a reason."
-        ),
-        "reason_required": _("This outcome needs its reason."),
-        "calendar_refused": _("Every step needs its date. Fill in those that are missing."),
-    }
-    if refused.code in known:
-        return [known[refused.code]]
+    if words := own_words(refused):
+        return [words]
     if status_of(refused) != HTTPStatus.CONFLICT:
         return [_("The process cannot go on with these answers. Look them over, or tell the administrator.")]
     text = TEXTS[status_of(refused)]

@@ -1,0 +1,83 @@
+"""A refusal that no view expects comes back on the page of its form: at its field, with all that was typed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import wraps
+from pathlib import Path
+from typing import Any
+
+import pytest
+from flask import url_for
+from lxml import html
+from lxml.html import HtmlElement
+
+from tests.support.product import Product
+from web.refused.refilling import refilled
+from web.refused.words import Refusal
+from web.sent_forms import SentForm
+from workflows.organization.errors import OfficeExists
+
+PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>
+<form method="post" action="/a"><input type="hidden" name="row" value="1"><textarea name="why"></textarea></form>
+<details><form method="post" action="/a"><input type="hidden" name="row" value="2">
+  <input type="hidden" name="seen" value="new"><textarea name="why"></textarea>
+  <label for="t">ชื่อ</label><input id="t" name="title" value="ของเพื่อน"><input type="checkbox" name="on" checked>
+  <select name="kind"><option value="a" selected>ก</option><option value="b">ข</option></select>
+</form></details></main>"""
+SENT = [("row", "2"), ("seen", "old"), ("why", "\r\nหนึ่ง\x0bสอง\x01 </textarea>"), ("title", "mine"), ("kind", "b")]
+WHY = "\n\nหนึ่ง\nสอง </textarea>"  # browsers drop the first line end
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(sqlite_url, tmp_path)
+    yield product
+    product.close()
+
+
+def back(product: Product, refusal: Refusal, action: str = "/a") -> HtmlElement:
+    with product.app.test_request_context():
+        return html.fromstring(refilled(PAGE, "/page?tab=1", action, SentForm(SENT, {"f": ["แผน.pdf"]}), refusal))
+
+
+def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_has_saved(product: Product) -> None:
+    page = back(product, Refusal("ไม่ได้"))
+    neighbour, form = page.forms
+    sent = {"row": "2", "seen": "old", "why": WHY, "title": "mine", "kind": "b", "proof_from": "/page?tab=1"}
+    assert (dict(form.form_values()), neighbour.fields["why"]) == (sent, "")
+    assert "แผน.pdf" in page.xpath("string(//details[@open]//*[@data-refused])")
+    assert page.xpath("//a/@href | //*[@id='refused-typed']") == ["/page?tab=2"]
+
+    page = back(product, Refusal("มีผู้แก้ไขก่อน", is_outdated=True))
+    assert dict(page.forms[1].form_values()) == sent | {"seen": "new", "title": "ของเพื่อน", "kind": "a", "on": "on"}
+    assert page.get_element_by_id("refused-typed").text == "ชื่อ: mine\n\nข"
+
+    page = back(product, Refusal("ไม่ได้"), "/gone")
+    assert page.xpath("string(//*[@id='messages']//textarea)") == WHY[1:]
+
+
+def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, monkeypatch: pytest.MonkeyPatch) -> None:
+    def refuses(**_arguments: Any) -> None:
+        raise OfficeExists(field="name_th")
+
+    admin = product.browser(product.holder("system_admin@TH").actor.id, "system_admin@TH")
+    with product.app.test_request_context():
+        address = url_for("staffing.create_office", unit="TH-52")
+    views = product.app.view_functions
+    monkeypatch.setitem(views, "staffing.create_office", wraps(views["staffing.create_office"])(refuses))
+    typed = {"v:kind": "agency", "v:name_th": "สำนักงานคลัง"}
+
+    for _time in range(2):
+        answer = admin.post(address, typed, headers={"Referer": f"http://localhost{address}"})
+        page = html.fromstring(answer.text)
+        (field,) = page.xpath("//*[contains(@class, 'has-error')]")
+        assert answer.status_code == 422
+        assert "จังหวัดมีหน่วยงานชื่อนี้อยู่แล้ว" in field.text_content()
+        assert field.xpath(".//input[@aria-invalid]/@value") == ["สำนักงานคลัง"]
+        assert page.xpath("//*[@data-refused]//a/@href") == [f"#{field.xpath('string(.//input/@id)')}"]
+        typed = dict(next(field.iterancestors("form")).form_values())
+        assert typed["v:kind"] == "agency"
+
+    foreign = admin.post(address, typed | {"proof_from": ""}, headers={"Referer": "http://elsewhere.example/"})
+    assert "data-refused" not in foreign.text
