@@ -242,6 +242,7 @@ CYCLE_KINDS: dict[str, LazyString] = {
 }
 STANDINGS: dict[str, LazyString] = {
     "late": _l("Late"),
+    "came_late": COUNTED_CAUSES["came_late"],
     "due_soon": _l("Due soon"),
     "on_time": _l("On time"),
     "waiting": _l("Nothing open"),

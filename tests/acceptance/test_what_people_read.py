@@ -137,6 +137,11 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
     assert [one for one in shown if words not in one] == []
     assert "1 งาน · พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
+    assert "ในจำนวนนี้ 1 งานพ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
+    (cycle,) = set(re.findall(r'href="(/cycles/FY[\w-]+)"', story.browser(NESDC).get("/cycles").text))
+    counts = part(story, cycle, r'<p class="cluster board-counts.*?</p>')
+    assert "เกินกำหนด 2 หน่วยงาน" in counts  # Chiang Mai and the cluster, by their own committees
+    assert "พ้นกำหนดก่อนงานมาถึง 1 หน่วยงาน" in counts
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own

@@ -35,4 +35,14 @@ def test_what_was_typed_a_moment_ago_goes_into_the_united_task(sqlite_url: str, 
         expect(desk.locator("[data-agendas]")).to_have_count(0)
         expect(desk.locator("[name='v:meeting_no']")).to_have_value("7/2569")
         assert len(bodies.task("regional_review").variables["plans"]) == 2
+
+        desk.locator("[name='v:meeting_no']").fill("8/2569")
+        saved = []
+        desk.on("request", lambda sent: saved.append(sent.url.rpartition("/")[2]) if sent.method == "POST" else None)
+        with desk.expect_navigation():
+            desk.get_by_role("button", name="คืนงาน").click()
+        assert saved[0] == "draft"  # while the task is still one's own
+        bodies.post(bodies.task("regional_review"), "/claim", {})
+        desk.goto(f"{site}/tasks/{bodies.task('regional_review').id}")
+        expect(desk.locator("[name='v:meeting_no']")).to_have_value("8/2569")
     product.close()

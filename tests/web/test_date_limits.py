@@ -25,6 +25,7 @@ from web.processes.trial_forms import answered
 from web.task_forms import BoundForm, FieldType, TaskForm, parse_form
 from web.task_forms.limits import Days, KnownDay
 from web.task_forms.values import show_value
+from web.tasks.older_forms import schema_of
 from web.variables import feel_text, read_value
 from workflows import definitions
 
@@ -133,6 +134,21 @@ def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:
     ]
 
     assert unlimited == []
+
+
+@pytest.mark.usefixtures("english")
+def test_the_form_of_a_run_from_before_the_limits_asks_about_them() -> None:
+    stored = next(Path(__file__).parents[1].glob("fixtures/releases/1a77777/files/*/plan-committee.form")).read_bytes()
+
+    def said(form_id: str, content: bytes, day: dt.date) -> list[bool]:
+        made = TaskForm(schema_of(form_id, content), evaluate=evaluate, today=TODAY)
+        bound = made.submit({}, {name: [text] for name, text in parts("meeting_date", day).items()})
+        return [one.asked for one in bound.walk() if one.field.key == "meeting_date" and one.error]
+
+    tomorrow = TODAY + dt.timedelta(days=1)
+    assert said("plan-committee", stored, TODAY) == said("an-own-form", stored, tomorrow) == []
+    assert said("plan-committee", stored, tomorrow) == said("plan-committee", stored, TODAY.replace(2016)) == [True]
+    assert said("plan-committee", definitions.form("plan-committee") or b"", tomorrow) == [False]
 
 
 def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> None:

@@ -46,3 +46,22 @@ def test_what_an_administrator_asks_for_is_listed_before_the_button_and_keeps_th
     history = planner.get(f"/plans/{key}?tab=history").text
     assert "ส่งโดยไม่มี: แบบ" in history
     assert "จ.1 อยู่ระหว่างรวบรวม" in history
+
+
+def test_planner_and_committee_are_told_what_the_signature_will_ask_for(product: Product) -> None:
+    key, told = to_the_draft(product), "ฉบับนี้ยังไม่มี แบบ จ.1 และแบบ จ.1-1, รายงานผลการสำรวจ"
+
+    def page_of(step: str) -> str:
+        task = product.task(key, step)
+        browser = product.browser(product.holder(task.candidate_groups[0]).actor.id, task.candidate_groups[0])
+        browser.post(f"/tasks/{task.id}/claim")
+        return browser.get(f"/tasks/{task.id}").text
+
+    assert told in page_of("draft")
+    product.act(key, "draft", {"edition": 1})  # it goes on without
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
+    assert told in page_of("committee_resolution")

@@ -29,6 +29,7 @@ ICONS = {
 }
 STANDING_ICONS = {
     Standing.LATE: "exclamation-circle-fill",
+    Standing.CAME_LATE: "exclamation-triangle",
     Standing.DUE_SOON: "clock",
     Standing.ON_TIME: "hourglass-split",
     Standing.WAITING: "three-dots",
@@ -37,6 +38,7 @@ STANDING_ICONS = {
 }
 CHIPS = {
     Standing.LATE: "chip-late",
+    Standing.CAME_LATE: "chip-due",
     Standing.DUE_SOON: "chip-due",
     Standing.ON_TIME: "chip-brand",
     Standing.DONE: "chip-done",

@@ -42,6 +42,11 @@ class Group:
         return sum(row.late for row in self.rows) + sum(group.late for group in self.groups)
 
     @property
+    def came_late(self) -> int:
+        """How many of those came after their date."""
+        return sum(row.came_late for row in self.rows) + sum(group.came_late for group in self.groups)
+
+    @property
     def open(self) -> int:
         """How many due dates of it run."""
         return sum(row.open for row in self.rows) + sum(group.open for group in self.groups)

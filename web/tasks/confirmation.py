@@ -25,14 +25,21 @@ _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the sa
 _MENDING: Final = "draft"  # the stage in which a unit corrects its plan, or answers a rejection
 
 
-def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
-    """Return the confirmation of a task; `decided` are the editions on which it has decided."""
+def confirmation(read: Reading, task: Task, decided: Sequence[Shown], outcome: str | None) -> str:
+    """Return the confirmation of a task.
+
+    Args:
+        read: Where it looks for what comes next.
+        task: What is finished.
+        decided: The editions on which it has decided.
+        outcome: The word that was chosen; None where the form was sent before, maybe with another.
+    """
     name = task.name
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
     steps = (_next_body(read, task) if decided else "") or _next_tasks(read, task)
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
-    if outcome := _outcome(read, task):
+    if outcome := _recorded_outcome(read, task) if outcome is None else outcome:
         told = _(
             "“%(name)s”: the outcome “%(outcome)s” is recorded. Reference %(id)s.",
             name=name,
@@ -45,7 +52,7 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown]) -> str:
     return str(_("“%(name)s” is finished. Reference %(id)s. Next: %(steps)s.", name=name, id=task.id, steps=steps))
 
 
-def _outcome(read: Reading, task: Task) -> str:
+def _recorded_outcome(read: Reading, task: Task) -> str:
     """Return the outcome in the word that was chosen, as the history has it; empty where the task has none."""
     if task.form_id is None:
         return ""

@@ -16,7 +16,7 @@ from web.task_forms.bound import Control
 from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
 from workflows.plans.doubles import named_twice, rival_books
-from workflows.plans.enclosures import Demand, SendingStep, missing_at
+from workflows.plans.enclosures import Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
 from workflows.plans.reach import READS, Stage, reader_of
 from workflows.plans.sendings import left_behind, reason_asked, stays_in_consultation
@@ -124,7 +124,18 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
             asked = reason_asked(read.session, document, edition)
         lines += [told_reason(asked, form) if asked else _newer(read, document, edition), _doubles(read, edition)]
+        lines.append(
+            _ahead([role for role in missing_ahead(read.session, step, document, edition) if role not in missing])
+        )
     return " ".join(filter(None, lines)), asked is not None or Demand.REASON in missing.values()
+
+
+def _ahead(roles: Sequence[FileRole]) -> str:
+    names = ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in roles)
+    told = _(
+        "Not with this edition yet: %(names)s. It can go on, but they are asked for when it is signed.", names=names
+    )
+    return str(told) if roles else ""
 
 
 def _newer(read: Reading, document: Document, edition: Edition) -> str:

@@ -31,6 +31,7 @@ from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
 from web.tasks.kept import given_in, is_unsent, not_recorded
+from web.tasks.older_forms import schema_of
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
 from workflows.calendar import late_from
@@ -105,7 +106,7 @@ def read_form(read: Reading, task: Task) -> TaskForm | None:
     """
     if not task.form_id:
         return None
-    schema = parse_form(read.deployments.form(task.definition_id, task.form_id))
+    schema = schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id))
     panels = composition().panels
     return TaskForm(
         schema,

@@ -24,6 +24,7 @@ from engine import (
     TaskState,
     UnitOfWork,
 )
+from web import labels
 from web.access import opens, signed_in
 from web.approving import waiting_acts, waiting_proposals, waiting_repairs
 from web.composition import Reading, composition, directory, reading, unit_of_work
@@ -188,23 +189,24 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
     comment, sends = values.get("comment"), chosen_edition(bound)
-    said = comment if isinstance(comment, str) else None
+    said, words = comment if isinstance(comment, str) else None, bound.words if bound else None
 
-    def finish(uow: UnitOfWork) -> None:
+    def finish(uow: UnitOfWork) -> bool:
         if decides or sends is not None:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
                 seen = read_shown(request.form.get("shown", ""))
                 ensure_shown(uow.session, uow.tasks.hold(task_id), seen, sends=sends)
-        uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=bound.words if bound else None)
+        uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
             kept, version = form.keep_declared(typed), drafts.sent_version(request.form)
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
             drafts.save_draft(uow.session, task_id, kept, **by)
         else:
             drafts.drop_draft(uow.session, task_id)
+        return bool(uow.happened)  # nothing does where the same form has come before
 
     try:
-        transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
+        is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
     except NotShown as unseen:
         return _not_finished(task_id, bound, effects=unseen.effects)
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
@@ -220,7 +222,8 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
-        flash(confirmation(read, task, decides), "done")
+        chosen = labels.outcome_word({"outcome": outcome, "words": words}) if is_new else None
+        flash(confirmation(read, task, decides, chosen), "done")
         return following
 
 

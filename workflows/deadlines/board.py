@@ -44,7 +44,12 @@ class Cell:
     first_due: dt.datetime
     open: int
     late: int
-    came_late: bool = False  # all that are late came after their date
+    after_date: int = 0  # how many of the late ones came after their date
+
+    @property
+    def came_late(self) -> bool:
+        """Tell whether all that are late came after their date."""
+        return 0 < self.late == self.after_date
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,6 +68,11 @@ class Row:
     def late(self) -> int:
         """How many of them have passed."""
         return sum(cell.late for cell in self.cells.values())
+
+    @property
+    def came_late(self) -> int:
+        """How many of those had passed before their task came."""
+        return sum(cell.after_date for cell in self.cells.values())
 
     @property
     def worst(self) -> int:
@@ -148,7 +158,7 @@ def standing(due: dt.datetime, came: dt.datetime, now: dt.datetime, days_off: Da
 
 def _cell(column: str, found: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
     lateness, days = standing(found.due, found.since, now, days_off)
-    return Cell(column, lateness, days, found.due, found.open, found.late, 0 < found.late == found.came_late)
+    return Cell(column, lateness, days, found.due, found.open, found.late, found.came_late)
 
 
 def _used(rows: Iterable[Row]) -> Iterable[Stage]:

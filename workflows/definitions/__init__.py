@@ -21,6 +21,12 @@ def bundle(process_id: str) -> dict[str, bytes]:
     return _files(_FOLDER, process_id)
 
 
+def form(form_id: str) -> bytes | None:
+    """Return a form of the shipped processes; None where none of them has one of this name."""
+    found = next((file for file in _FOLDER.glob("*.form") if file.stem == form_id), None)
+    return found.read_bytes() if found is not None else None
+
+
 def ready_piece(name: str) -> dict[str, bytes]:
     """Return the files of a piece that is put into other processes: its diagram first, then its forms."""
     return _files(_FOLDER / "pieces", name)

@@ -35,6 +35,7 @@ class SendingStep:
 
 
 SIGNING: Final = "sign_submission"
+_COMMITTEE: Final = "committee_resolution"
 INVITING: Final = "sign_invitation"
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
@@ -144,6 +145,18 @@ def missing_at(
     there = set(session.scalars(select(PlanFile.role).where(PlanFile.document_id == document.id, place).distinct()))
     asked = {role: rule.demand for role, rule in rules_of(session, step).items()}
     return {role: demand for role, demand in asked.items() if demand is not Demand.FREE and role not in there}
+
+
+def missing_ahead(session: Session, step: SendingStep, document: Document, edition: Edition) -> tuple[FileRole, ...]:
+    """Return what the signature will ask for and an edition lacks, for the steps before it: told, never refused.
+
+    Minutes are written after the meetings that are still to come.
+    """
+    if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, _COMMITTEE):
+        return ()
+    return tuple(
+        role for role in missing_at(session, signing_of(document), document, edition) if role is not FileRole.MINUTES
+    )
 
 
 def ensure_enclosed(

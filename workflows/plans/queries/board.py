@@ -45,6 +45,7 @@ class Standing(StrEnum):
     """How a unit stands in one word, the most pressing first."""
 
     LATE = "late"
+    CAME_LATE = "came_late"  # whatever is past its date was so before it came
     DUE_SOON = "due_soon"
     ON_TIME = "on_time"
     WAITING = "waiting"  # nothing of it is open now
@@ -346,9 +347,11 @@ def _with_skipped(cells: Sequence[BoardCell], *, ended: bool) -> tuple[BoardCell
 
 
 def _standing(cells: Sequence[BoardCell], document: Document | None) -> Standing:
+    if any(cell.state is CellState.LATE and not cell.came_late for cell in cells):
+        return Standing.LATE
     states = {cell.state for cell in cells}
     for state, standing in (
-        (CellState.LATE, Standing.LATE),
+        (CellState.LATE, Standing.CAME_LATE),
         (CellState.DUE_SOON, Standing.DUE_SOON),
         (CellState.ON_TIME, Standing.ON_TIME),
     ):

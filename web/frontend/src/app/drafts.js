@@ -37,6 +37,7 @@ export function startDrafts() {
     const next = following.get(form);
     if (!event.detail.successful) {
       following.delete(form); // the page stays, with what is typed and why it was not saved
+      next?.other.closest("dialog")?.close();
       return;
     }
     kept.set(form, sending.get(form));
@@ -45,10 +46,11 @@ export function startDrafts() {
       return;
     }
     following.delete(form);
-    if (!form.querySelector(".draft-state [role=alert]")) next?.other.requestSubmit(next.button);
+    if (form.querySelector(".draft-state [role=alert]")) next?.other.closest("dialog")?.close();
+    else next?.other.requestSubmit(next.button);
   });
 
-  // Uniting tasks takes along the draft that the server has: that is saved first.
+  // Uniting, handing over and giving back take along the draft that the server has: that is saved first.
   document.addEventListener(
     "submit",
     (event) => {
