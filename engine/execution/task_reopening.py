@@ -25,7 +25,7 @@ from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.incidents import resolve_settled
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import Columns
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.stepper import save_state
 from engine.execution.transaction import Run, Transaction
 from engine.interpreter.contract import CloseReason, StateChange, WaitClosed, WaitKind

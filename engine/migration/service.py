@@ -11,7 +11,7 @@ from engine.bpmn.model import Process
 from engine.errors import InstanceNotFound, InvalidArgument
 from engine.execution.reserved import led_past
 from engine.execution.rows import Columns, instance_view
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.migration import mapping
 from engine.migration.apply import carry_out, undo

@@ -14,7 +14,7 @@ from engine.execution.jobs import offer_failed_work
 from engine.execution.open_rows import OpenRows
 from engine.execution.reserved import in_the_way
 from engine.execution.rows import instance_view
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in

@@ -10,7 +10,7 @@ from sqlalchemy import and_, or_, select
 from engine.bpmn.model import ElementKind
 from engine.errors import InstanceNotFound
 from engine.execution import stepper
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.services.authority import check_choice
 from engine.services.idempotency import Commands
@@ -24,7 +24,6 @@ from engine.views import AdHocChoice, Instance
 
 if TYPE_CHECKING:
     from engine.bpmn.model import Process
-    from engine.interpreter.process import LoadedProcess
 
 _D: Final = DefinitionRow.__table__.c
 _H: Final = HistoryRow.__table__.c
@@ -132,7 +131,7 @@ class OptionalWork:
         named: tuple[str, str],
         arguments: Mapping[str, object],
         details: Mapping[str, object],
-        act: Callable[[LoadedProcess], None],
+        act: stepper.Act,
         idempotency_key: str | None,
     ) -> Instance:
         """Do one act in an ad-hoc sub-process; `named` are the command and its line in the history."""

@@ -14,7 +14,7 @@ from engine.events import TaskDueChanged
 from engine.execution.candidates import move_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.open_waits import stands_for_due
-from engine.execution.run import lock_runs
+from engine.execution.run_locks import lock_runs
 from engine.execution.transaction import Run, Transaction, save_runs
 from engine.states import JobKind, JobState
 from engine.store import JobRow, TaskRow

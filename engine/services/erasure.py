@@ -17,7 +17,7 @@ from sqlalchemy import ColumnElement, Table, bindparam, func, literal, or_, sele
 
 from engine.audit.trail import GENESIS, Line, digest
 from engine.audit.verification import ERASED
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.services.authority import check
 from engine.store import Base, HistoryRow

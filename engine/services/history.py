@@ -13,7 +13,7 @@ from engine.audit.trail import GENESIS
 from engine.audit.verification import Marks, Progress
 from engine.errors import InstanceNotFound
 from engine.execution.rows import AnyRow
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
 from engine.services.history_search import HistoryFilter, lines_wanted
 from engine.services.ids import number

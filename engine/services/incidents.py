@@ -10,7 +10,7 @@ from engine.errors import IncidentNotFound, StateConflict
 from engine.execution.incidents import resolve_incident
 from engine.execution.jobs import ANOTHER_ROUND, insert_immediate
 from engine.execution.rows import AnyRow, incident_view, instance_view
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check
 from engine.services.ids import number

@@ -16,7 +16,7 @@ from engine.execution.event_fields import run_facts
 from engine.execution.jobs import hold_jobs
 from engine.execution.reserved import expect_free
 from engine.execution.rows import instance_view
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.stepper import LoadedProcess, StepFailed
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check, check_start

@@ -12,7 +12,7 @@ from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
 from engine.execution import stepper
 from engine.execution.external_work import as_they_are
 from engine.execution.rows import job_view
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check

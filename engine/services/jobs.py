@@ -12,7 +12,7 @@ from engine.errors import InstanceNotFound
 from engine.execution.external_work import as_they_are
 from engine.execution.jobs import read_payload, take_job
 from engine.execution.rows import Columns
-from engine.execution.run import lock_run, lock_run_or_skip
+from engine.execution.run_locks import lock_run, lock_run_or_skip
 from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
 from engine.services.job_kinds import run_alone, run_in_instance

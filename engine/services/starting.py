@@ -12,7 +12,7 @@ from engine.errors import InvalidArgument, ProcessNotFound
 from engine.events import InstanceStarted
 from engine.execution import stepper
 from engine.execution.event_fields import run_facts
-from engine.execution.run import insert_run
+from engine.execution.run_locks import insert_run
 from engine.execution.subjects import note_subject
 from engine.execution.transaction import Run, Transaction
 from engine.search_text import storable

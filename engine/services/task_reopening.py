@@ -7,7 +7,7 @@ from contextlib import contextmanager
 
 from engine.errors import EngineError, NotAuthorized, TaskAlreadyClaimed, TaskFollowed, TaskNotFound
 from engine.execution import task_reopening
-from engine.execution.run import lock_run
+from engine.execution.run_locks import lock_run
 from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Run, Transaction
 from engine.ports import Actor

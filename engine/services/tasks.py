@@ -31,7 +31,7 @@ from engine.execution import stepper
 from engine.execution.candidates import drop_candidates, move_candidates
 from engine.execution.event_fields import run_facts, task_facts
 from engine.execution.rows import read_names, task_view, write_names
-from engine.execution.run import RunOf
+from engine.execution.run_locks import RunOf
 from engine.execution.stepper import StepFailed
 from engine.execution.task_ids import one_ahead
 from engine.execution.transaction import Run, Transaction

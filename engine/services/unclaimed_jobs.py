@@ -12,7 +12,7 @@ from sqlalchemy.dialects import postgresql, sqlite
 
 from engine.execution.incidents import open_incident, resolve_incident
 from engine.execution.rows import Columns
-from engine.execution.run import lock_run_or_skip
+from engine.execution.run_locks import lock_run_or_skip
 from engine.execution.transaction import Transaction
 from engine.states import IncidentState, JobState
 from engine.store import CommandRow, IncidentRow, JobRow
