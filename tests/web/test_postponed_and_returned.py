@@ -161,3 +161,27 @@ def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies
     sent = fields_of(bodies.page(task, address), r"decision=\d+") | {"v:reason": "พิมพ์ผิด", "v:meeting_no": "1" * 41}
 
     assert "40" in text_of(bodies.post(task, address, sent).text, "//*[@data-error-summary]")
+
+
+def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_answers(bodies: Bodies) -> None:
+    screened(bodies)
+    bodies.body("regional_review", "agree")
+    bodies.body("policy_resolution", "agree")
+    unit, plan = bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"
+
+    def reject_and(answer: str, reason: str) -> str:
+        bodies.body("cabinet_resolution", "approve", TH_52={"decision": "reject", "comment": "ขัดกับแผนชาติ"})
+        task = bodies.task("answer_rejection", "TH-52")
+        assert bodies.send(task, {"v:outcome": answer, "v:comment": reason}).status_code == 303
+        return text_of(unit.get(plan).text, "//*[@role='note']")
+
+    assert "ขัดกับแผนชาติ" not in reject_and("object", "เป็นคนละพื้นที่")
+    assert "คณะรัฐมนตรี มีมติไม่เห็นชอบแผน" in reject_and("revise", "")
+
+    task = bodies.task("correct", "TH-52")
+    assert bodies.send(task, {}).status_code == 422, "the rejected edition is not proposed"
+    refused = bodies.send(task, {"v:edition": "1"})
+    assert "ฉบับที่ 1" in text_of(refused.text, "//*[@data-error-summary]")
+    assert "ขัดกับแผนชาติ" in text_of(refused.text, "//*[@role='note']")
+    history = text_of(unit.get(f"{plan}?tab=history").text, "//main//ol")
+    assert [one in history for one in ("ขอให้ทบทวนมติ", "เป็นคนละพื้นที่", "แก้ไขแล้วเสนอใหม่")] == [True] * 3

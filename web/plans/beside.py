@@ -33,6 +33,7 @@ from workflows.plans.queries import SubjectName, edition_choices, file_choices, 
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import standing_return
 from workflows.plans.states import Outcome
+from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import seen_plans
 
@@ -114,7 +115,7 @@ def decided_panel(read: Reading, task: Task) -> Panel | None:
 def returned_panel(read: Reading, task: Task) -> Panel | None:
     """Why the plan is back, above the form of those who write it."""
     view = _view(read, task)
-    if view is None or not view.may_draft or view.page.returned is None:
+    if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
         return None
     return Panel("returned", str(_("Why the plan is back")), "plans/_panel_returned.html", {"view": view}, first=True)
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -45,12 +45,17 @@ class Happening:
 
 
 def history_of(
-    page: PlanPage, calendar: Sequence[DueView], submissions: Sequence[HandedIn], circulars: Sequence[Circular]
+    page: PlanPage,
+    calendar: Sequence[DueView],
+    submissions: Sequence[HandedIn],
+    circulars: Sequence[Circular],
+    answers: Mapping[str, tuple[str, str]],
 ) -> list[Happening]:
-    """Return what has happened, the latest first."""
+    """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
     decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
-    found = [*decided, *_inputs(page), *_steps(page), *_repairs(page), *_editions(page), *sent, *_moved_dates(calendar)]
+    steps = [*_steps(page, answers), *_repairs(page)]
+    found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
     return sorted(found, key=lambda happening: happening.at, reverse=True)
 
 
@@ -120,7 +125,7 @@ def _left_out(page: PlanPage) -> Iterator[Happening]:
             )  # fmt: skip
 
 
-def _steps(page: PlanPage) -> Iterator[Happening]:
+def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]]) -> Iterator[Happening]:
     # Deciding is a step too: it was done in the transaction that recorded the decision, and is told once.
     told = {(decision.at, decision.actor) for decision in page.decisions}
     sent = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
@@ -128,6 +133,7 @@ def _steps(page: PlanPage) -> Iterator[Happening]:
         if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor) in told:
             continue
         sending = sent.get((step.done_at, step.actor or "", step.element_id))
+        word, reason = answers.get(step.task_id, ("", ""))
         yield Happening(
             at=step.done_at,
             icon="check-lg" if sending is None else "send",
@@ -138,7 +144,8 @@ def _steps(page: PlanPage) -> Iterator[Happening]:
             if step.outcome in {None, Outcome.SIGN}
             else str(step.outcome),  # its name says that it is signed
             late_days=step.working_days_late,
-            comment=sending.reason if sending is not None else "",
+            word=word,
+            comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
             missing=_names(sending),

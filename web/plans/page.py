@@ -18,6 +18,7 @@ from web.holders import whom
 from web.identity import SignedIn
 from web.names_then import NamesThen
 from web.plans.history import history_of
+from web.plans.rejections import answers_to_rejections
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
@@ -205,6 +206,10 @@ def render_page(
     codes = {entry.code for entry in shown}
     runs = runs_of(read, document) if "diagram" in codes else []
     circulars = circulars_to(read, view.page.summary.instance_id)
+    happenings = []
+    if "history" in codes:
+        answers = answers_to_rejections(read, view.page)
+        happenings = history_of(view.page, view.dates, view.submissions, circulars, answers)
     return render_template(
         "plans/plan.html",
         circular=circulars[-1] if circulars else None,
@@ -213,7 +218,7 @@ def render_page(
         plan=view.page.summary,
         open_tab=tab,
         shown=shown,
-        happenings=history_of(view.page, view.dates, view.submissions, circulars) if "history" in codes else [],
+        happenings=happenings,
         most=MOST_HAPPENINGS,
         sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
         runs=runs,

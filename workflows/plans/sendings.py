@@ -16,7 +16,7 @@ from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep, ensu
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.papers import SENT, papers_of
-from workflows.plans.states import EditionState, FileRole, Outcome, StepState, Subject
+from workflows.plans.states import DocumentState, EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import points_of, text
 
 
@@ -146,15 +146,15 @@ def sent_last(session: Session, document: Document) -> int | None:
 
 
 def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
-    """Return the last decision by which a body has returned an edition; None where none has."""
+    """Return the last decision by which a body has returned an edition, or not approved it; None where none has."""
     return session.scalar(_returns(document).where(Decision.edition_number == edition.number).limit(1))
 
 
 def standing_return(session: Session, document: Document) -> Decision | None:
     """Return the decision that sent a plan back, until its writers have sent an edition on again."""
     last = session.scalar(_returns(document).limit(1))
-    if last is None:
-        return None
+    if last is None or (last.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
+        return None  # a unit that objects, or lets its plan end, sends nothing
     sent = select(Sending.id).where(Sending.document_id == document.id, Sending.answers == last.id).limit(1)
     # Before sendings were kept, the path says that it went on.
     by_writers = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
@@ -187,7 +187,7 @@ def _reason(event: engine.events.TaskCompleted) -> str:
 def _returns(document: Document) -> Select[Decision]:
     return (
         select(Decision)
-        .where(Decision.document_id == document.id, Decision.outcome == Outcome.RETURN)
+        .where(Decision.document_id == document.id, Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)))
         .where(Decision.subject == Subject.PLAN, STANDS)
         .order_by(Decision.id.desc())
     )

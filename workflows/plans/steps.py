@@ -82,6 +82,8 @@ _CLUSTER: Final = (
 STAGES: Final[Mapping[Level, tuple[Stage, ...]]] = {Level.PROVINCE: _PROVINCE, Level.CLUSTER: _CLUSTER}
 BOARD_STAGES: Final = (*_PROVINCE[:6], _CLUSTER[2], *_PROVINCE[6:])
 """The columns of the board: every stage once, in the order of the path."""
+ANSWERS_REJECTION: Final = "answer_rejection"
+"""The task in which a unit revises a plan that was not approved, objects, or lets it end."""
 STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in BOARD_STAGES}
 
 

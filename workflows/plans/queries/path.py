@@ -17,13 +17,12 @@ from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, StepState
-from workflows.plans.steps import Stage, stages_of
+from workflows.plans.steps import ANSWERS_REJECTION, Stage, stages_of
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
 _AFTER_MENDING = {"correct": "submission", "amend": "committee"}
 """Where a plan that was returned goes from the step in which it is mended, unless its substance changes."""
-_OBJECTING = "answer_rejection"
 _WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submission": True}
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
@@ -170,7 +169,7 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
     for step in at_work:
         if step.element_id in _AFTER_MENDING:
             return replace(by_code[_AFTER_MENDING[step.element_id]], due=None, may_consult_first=True)
-        if step.element_id == _OBJECTING:
+        if step.element_id == ANSWERS_REJECTION:
             return replace(by_code[REVIEW], due=None)
     here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
     following = path[here + 1] if here + 1 < len(path) else None

@@ -116,6 +116,7 @@ class ReturnView:
     capacity: str
     at: dt.datetime
     remarks: tuple[str, ...]
+    is_rejection: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -233,7 +234,16 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
     if found is None:
         return None
     remarks = tuple(remarks_of(session, found))
-    return ReturnView(found.body, found.comment, found.edition_number, found.actor, found.capacity, found.at, remarks)
+    return ReturnView(
+        found.body,
+        found.comment,
+        found.edition_number,
+        found.actor,
+        found.capacity,
+        found.at,
+        remarks,
+        found.outcome == Outcome.REJECT,
+    )
 
 
 def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:

@@ -1,0 +1,24 @@
+"""How a unit has answered a rejection: in its own word and with its reason, which only the run of the plan keeps."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web import labels
+from web.composition import Reading
+from workflows.plans.queries import PlanPage
+from workflows.plans.steps import ANSWERS_REJECTION
+
+_LAST_STEPS: Final = 200  # few follow a rejection
+
+
+def answers_to_rejections(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
+    """Return the word and the reason of each answer, by its task."""
+    run = page.summary.instance_id
+    if run is None or all(step.element_id != ANSWERS_REJECTION for step in page.steps):
+        return {}
+    return {
+        str(one.details.get("task")): (labels.outcome_word(one.details), str(one.details.get("comment") or ""))
+        for one in read.history.latest(str(run), limit=_LAST_STEPS, kinds=("task_completed",))
+        if one.element_id == ANSWERS_REJECTION
+    }
