@@ -138,6 +138,16 @@ def test_each_kind_of_caller_is_waited_for_as_long_as_it_may_need(
     house.answered(in_hand)
 
 
+def test_a_stop_does_not_wait_long_for_who_has_nothing_to_ask(house: House, monkeypatch: pytest.MonkeyPatch) -> None:
+    house.open()
+    house.answered(house.get("/quick"))
+    house.until(lambda: not house.server.lines()[0].requests)
+    house.call(b"")
+    house.server.close_door()
+
+    assert [lines_after(house, seconds, monkeypatch) for seconds in (1, 4, 10)] == [2, 1, 0]
+
+
 def test_of_too_many_slow_uploads_the_longest_silence_ends(house: House, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(serving, "_MOST_UPLOADS", 1)
     house.open()

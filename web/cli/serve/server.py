@@ -6,6 +6,7 @@ waitress gives a thread only to a request that has arrived whole, and sends answ
 from __future__ import annotations
 
 import logging
+import math
 import resource
 import select
 import socket
@@ -34,9 +35,10 @@ _MOST_UPLOADS: Final = 32  # large and slow requests that are on their way to on
 _LARGE: Final = 64 * 1024  # bytes
 _SLOW: Final = 10  # seconds
 _KEPT_ALIVE: Final = 5  # seconds between two requests, and in which who was answered last may close the line
+_LAST_CALL: Final = 2  # seconds for another request on a line, once the server is stopped
 _LONGEST_HEAD: Final = 30  # seconds until the head of a request is there
 _LONGEST_SILENCE: Final = 60  # seconds without a byte, of who sends a body or takes an answer
-_PULSE: Final = 0.2  # seconds after which an idle process looks for signals
+_PULSE: Final = 0.2  # seconds after which a process looks for signals, and at the time
 _HESITATES: Final = 0.0002  # seconds for each who is there already, so that an emptier process is quicker
 _MANY: Final = 5  # from here on it makes no difference
 
@@ -46,7 +48,7 @@ class Server:
 
     def __init__(self, app: Flask, door: socket.socket, *, workers: int, threads: int, in_turn: bool) -> None:
         self.app = app
-        self.is_closing = False
+        self.closed_at = math.inf  # when the door was closed
         self._door = door
         self._hesitates = _HESITATES if workers > 1 else 0
         self._swept_at = 0.0
@@ -78,10 +80,10 @@ class Server:
         return list(self._waitress.active_channels.values())
 
     def look_after_lines(self) -> None:
-        """Wait a moment for something to read or to send, and do it; once a second, close lines whose time is over."""
+        """Wait a moment for something to read or to send, and do it; now and then, close lines whose time is over."""
         wasyncore.loop(_PULSE, use_poll=True, map=self._watched, count=1)
-        now = time.time()  # noqa: TID251 - as waitress keeps it
-        if abs(now - self._swept_at) >= 1:
+        now = _now()
+        if abs(now - self._swept_at) >= _PULSE:
             self._swept_at = now
             for line in self._waited_for():
                 if line.is_overdue(now):
@@ -91,7 +93,7 @@ class Server:
 
     def close_door(self) -> None:
         """Let in who has come that far and nobody else; from now on every answer says that its line is closed."""
-        self.is_closing = True
+        self.closed_at = _now()
         for _ in range(BACKLOG):
             if not select.select([self._door], [], [], 0)[0]:
                 break
@@ -125,7 +127,7 @@ class Answer(WSGITask):  # type: ignore[misc]  # waitress has no types
 
     @override
     def build_response_header(self) -> Any:
-        if self.channel.owner.is_closing or self.channel.total_outbufs_len:
+        if self.channel.owner.closed_at < math.inf or self.channel.total_outbufs_len:
             self.request.headers["CONNECTION"] = "close"
         return super().build_response_header()
 
@@ -151,9 +153,10 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
             until = self.last_activity + _LONGEST_SILENCE
         elif self.request:
             until = self.request.begun_at + _LONGEST_HEAD
-        else:  # browsers also open lines ahead of need
-            is_new = self.last_activity == self.creation_time and not self.owner.is_closing
-            until = self.last_activity + (_LONGEST_HEAD if is_new else _KEPT_ALIVE)
+        elif self.last_activity == self.creation_time:  # browsers open lines ahead of need
+            until = min(self.creation_time + _LONGEST_HEAD, self.owner.closed_at + _KEPT_ALIVE)
+        else:
+            until = min(self.last_activity + _KEPT_ALIVE, self.owner.closed_at + _LAST_CALL)
         return bool(until < now)
 
     def is_slow_upload(self, now: float) -> bool:
@@ -183,6 +186,10 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
                 self.will_close, self._discarded = False, 0
                 return
         self.cut()
+
+
+def _now() -> float:
+    return time.time()  # noqa: TID251 - as waitress keeps it
 
 
 def _room_for_lines() -> int:
