@@ -17,7 +17,7 @@ from workflows.outcomes import OUTCOMES_ALIKE, Outcomes
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
-from workflows.shared_results import RESULT_SHARED, shared_results
+from workflows.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -123,6 +123,7 @@ DOMAIN_RULES: Final = {
         REQUIRED_STEP_AVOIDED,
         RESULT_GONE,
         RESULT_SHARED,
+        ANSWERS_NOT_COLLECTED,
     )
 }
 """Rule by code: for pages that say it in Thai."""
@@ -245,6 +246,10 @@ def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes])
         _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
         for process in definitions.processes
         for step, other, names in shared_results(process, answers)
+    ] + [
+        _problem(definitions, step, ANSWERS_NOT_COLLECTED, value="`, `".join(names))
+        for process in definitions.processes
+        for step, names in not_collected(process, answers)
     ]
 
 

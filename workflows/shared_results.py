@@ -18,6 +18,13 @@ RESULT_SHARED: Final = Rule(
     "Give this step a form with questions of its own, or keep its result under another name.",
     Severity.WARNING,
 )
+ANSWERS_NOT_COLLECTED: Final = Rule(
+    "answers_not_collected",
+    "Several people answer `{value}` in this step, but nothing collects their answers: only the last one counts for"
+    " what follows.",
+    "Name a list that collects the answers, and what it takes of each.",
+    Severity.WARNING,
+)
 _REMARK: Final = "comment"  # it stands with its task
 _JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 _ONE_WAY: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
@@ -41,6 +48,16 @@ def shared_results(
                 if other is not None and step not in told:
                     told.add(step)
                     yield process.elements[step], other, sorted(gives[step].keys() & gives[other].keys() or [name])
+
+
+def not_collected(process: Process, answers: Mapping[str, Collection[str]]) -> Iterator[tuple[Element, list[str]]]:
+    """Yield the tasks that several people do side by side, with the results of which only the last one's stay."""
+    for step in process.elements.values():
+        several = step.multi_instance
+        if step.user_task is None or several is None or several.sequential or several.output_collection:
+            continue
+        if not step.outputs and (names := _results(step, answers)):  # mappings may add them up
+            yield step, sorted(names)
 
 
 def _givers(process: Process, answers: Mapping[str, Collection[str]]) -> dict[str, dict[str, str]]:

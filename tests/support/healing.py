@@ -52,12 +52,15 @@ ASKS = ext(_for("governor@TH-52") + FORM.replace('"f"', '"h"'))
 SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
     f'<bpmn:userTask id="{name}">{ASKS}</bpmn:userTask>' for name in "tx"
 )
+EACH = ext('<zeebe:loopCharacteristics inputCollection="=xs" inputElement="one"/>')
+FOR_EACH = f"<bpmn:multiInstanceLoopCharacteristics>{EACH}</bpmn:multiInstanceLoopCharacteristics>"
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
     ("outcomes_alike", "x", settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', '"g"'))),
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
+    ("answers_not_collected", "x", node("userTask", ASKS + FOR_EACH)),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
     ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
     ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
@@ -148,6 +151,7 @@ ANSWERS: dict[str, Sequence[Any]] = {
     **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language"), ("=true",)),
     "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
     "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],
+    "answers_not_collected": ["all", ["multiInstance-outputElement", "=a"]],
     "script_missing": SCRIPT, "foreign_script": SCRIPT, "multi_instance_source": ["=a"], "cardinality": ["=a"],
 }  # fmt: skip
 """By rule: what is put into the field that opens (None: another choice), `[field, value]`, or an entry of the menu."""

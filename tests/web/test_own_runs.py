@@ -5,12 +5,13 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 from click.testing import CliRunner, Result
 
-from engine import NotAuthorized
+from engine import NotAuthorized, ProcessEngine
 from engine.validation import validate
 from tests.support.bpmn import Builder, process
 from tests.support.product import Product
@@ -40,12 +41,8 @@ FORMS = {
 
 
 @pytest.fixture(scope="module")
-def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    return tmp_path_factory.mktemp("runs")
-
-
-@pytest.fixture(scope="module")
-def product(folder: Path) -> Iterator[Product]:
+def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
+    folder = tmp_path_factory.mktemp("runs")
     product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
     yield product
     product.close()
@@ -133,6 +130,18 @@ def test_steps_side_by_side_that_give_the_same_result_are_found() -> None:
     assert [one for key in ORDER for one in found(bundle(key))] == []
 
 
+def test_answers_of_several_that_nothing_collects_are_found() -> None:
+    def found(files: dict[str, bytes]) -> list[str]:
+        problems = validate(files, rules=install.rules()).problems
+        return [one.facts["value"] for one in problems if one.rule == "answers_not_collected"]
+
+    def asked(**more: str) -> dict[str, bytes]:
+        return process("p").start().user_task("a", groups=PLANS, form="say", each="=xs", **more).end().file() | FORMS
+
+    assert (found(asked()), found(asked(collect="all", result="=opinion"))) == (["opinion"], [])
+    assert [one for key in ORDER for one in found(bundle(key))] == []
+
+
 def test_each_of_two_reviewers_gives_their_own_answer_and_both_are_read(product: Product) -> None:
     run = _start(product, _side_by_side(), "both", "ถนน")
     _do(product, run, "wait")
@@ -196,13 +205,23 @@ def test_who_has_started_a_matter_hears_that_it_is_back_and_that_it_is_over(prod
     assert re.search("พิจารณา: เห็นชอบ.*ขาดแผนที่", _as(product, ADMIN).get("/notifications").text, re.DOTALL)
 
 
-def test_commands_start_a_process_and_send_a_signal(product: Product, folder: Path) -> None:
+@pytest.fixture
+def engine(tmp_path: Path) -> Iterator[ProcessEngine]:
+    """An installation on the clock of the machine, as commands have it."""
+    with closing(install.open_engine(f"sqlite:///{tmp_path}/test.db", deploy=True)) as opened:
+        yield opened
+
+
+def test_commands_start_a_process_and_send_a_signal(engine: ProcessEngine, tmp_path: Path) -> None:
     def run(*words: str, given: str = "") -> Result:
-        settings = {"SAANPHAEN_DATABASE_URL": f"sqlite:///{folder}/test.db", "SAANPHAEN_DATA_DIR": str(folder / "data")}
+        settings = {
+            "SAANPHAEN_DATABASE_URL": f"sqlite:///{tmp_path}/test.db",
+            "SAANPHAEN_DATA_DIR": str(tmp_path / "data"),
+        }
         return CliRunner(env=settings).invoke(cli, words, input=given)
 
     built = process("flood").start().catch("wait", signal="น้ำท่วม").user_task("go", groups=PLANS, form="none").end()
-    product.engine.deploy(built.file() | FORMS)
+    engine.deploy(built.file() | FORMS)
     start = ("start", "flood", "--subject", "เฝ้าระวัง", "--once", "1", "--variables", "-")
 
     assert run(*start, given="{}").exit_code == 2  # its roles are at a province
@@ -210,7 +229,7 @@ def test_commands_start_a_process_and_send_a_signal(product: Product, folder: Pa
     assert [run(*start, "--unit", "TH-52", given='{"depth": 2}').exit_code for _ in range(2)] == [0, 0]
     assert run("signal", "น้ำท่วม", "--variables", "-", given='{"river": "วัง"}').exit_code == 0
 
-    (found,) = product.engine.instances(process_id="flood")
-    known = product.engine.variables(found.id)
+    (found,) = engine.instances(process_id="flood")
+    known = engine.variables(found.id)
     assert (known["depth"], known["river"], known["matter"]) == (2, "วัง", "เฝ้าระวัง")
-    assert product.engine.tasks(instance_id=found.id)[0].candidate_groups == (STRATEGY,)
+    assert engine.tasks(instance_id=found.id)[0].candidate_groups == (STRATEGY,)

@@ -241,6 +241,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
     "result_shared": _FORM,
+    "answers_not_collected": _field("multiInstance-outputCollection"),
     "result_gone": _BY_PLACE,
     "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),

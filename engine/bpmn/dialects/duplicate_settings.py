@@ -27,6 +27,7 @@ _SAME: Final[Mapping[str, frozenset[str]]] = {
         | {"calledElementTenantId"}
         | {"inheritVariables", "sameDeployment", "variableMappingClass", "variableMappingDelegateExpression"}
     ),
+    "assignmentDefinition": frozenset({"assignee", "candidateGroups", "candidateUsers"}),
     "ioMapping": frozenset({"inputOutput"}),
     "loopCharacteristics": frozenset({"collection", "elementVariable", "variableAggregation"}),
     "versionTag": frozenset({"versionTag"}),

@@ -87,6 +87,7 @@ JAVA = '<c:inputOutput><c:inputParameter name="n">{}</c:inputParameter></c:input
         (_task("businessRuleTask", WORK + "<s:calledDecisionId>d</s:calledDecisionId>"), True),
         (_task("userTask", OWNER, 'c:assignee="${who}" c:candidateGroups="a"'), False),
         (_task("userTask", OWNER, 'c:assignee="somebody"'), True),
+        (_task("userTask", OWNER, 'c:candidateUsers="somebody"'), True),
         (_task("userTask", "", 'c:assignee="a" f:assignee="b"'), True),
         (_task("userTask", FORM, 'c:formKey="embedded:app:form.html"'), True),
         (_task("userTask", MAPPED + JAVA.format("${v}")), False),
@@ -105,8 +106,8 @@ def test_of_two_engines_ours_counts_and_a_difference_is_told(data: bytes, differ
 
 def test_what_ours_says_is_what_is_done() -> None:
     _, served = elements(_task("serviceTask", WORK, 'c:type="external" c:topic="mail"'))
-    _, owned = elements(_task("userTask", OWNER + MAPPED + JAVA.format("other"), 'c:assignee="somebody"'))
+    _, owned = elements(_task("userTask", OWNER + MAPPED + JAVA.format("other"), 'c:assignee="b" c:candidateUsers="b"'))
 
     assert (served["x"].work.type, served["x"].work.retries) == (literal("w"), literal("3"))
-    assert owned["x"].user_task.assignee == feel("who")
+    assert (owned["x"].user_task.assignee, owned["x"].user_task.candidate_users) == (feel("who"), None)
     assert [mapping.source for mapping in owned["x"].inputs] == [feel("v")]
