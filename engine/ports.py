@@ -311,3 +311,4 @@ class Ports:
     change_rules: Sequence[ChangeRule] = ()
     need_grounds: Collection[str] = ()  # codes of warnings with the fact `name` that a proposal passes only on grounds
     version_rules: Sequence[VersionRule] = ()
+    not_approved: Collection[str] = ()  # codes of warnings with which no proposal passes

@@ -33,6 +33,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.DUE_MOVED: _l("A due date has moved"),
     MessageKind.PROPOSAL_WAITS: _l("A change of a process, or a repair, waits for your approval"),
     MessageKind.PROPOSAL_DECIDED: _l("What you have proposed was decided on"),
+    MessageKind.DRAFT_COMMENT: _l("A comment at a step of a draft, or its answer"),
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
     MessageKind.NOBODYS_TASK: _l("A task waits for a position in which nobody is"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),

@@ -56,7 +56,7 @@ from workflows.plans.states import Level
 from workflows.plans.submissions import check_submission
 from workflows.recounts import Recounting
 from workflows.required_steps import NEED_GROUNDS, lawful_steps, required_steps
-from workflows.rules import definition_rules, known_offices
+from workflows.rules import NOT_APPROVED, definition_rules, known_offices
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
@@ -186,6 +186,7 @@ def open_with(
         change_rules=(known_offices, required_steps),
         version_rules=(lost_results,),
         need_grounds=NEED_GROUNDS,
+        not_approved=NOT_APPROVED,
         messages=messages(),
         listeners=(
             check_submission,

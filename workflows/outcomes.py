@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
+import json
+from collections import deque
 from collections.abc import Iterator, Mapping, Sequence
+from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
-from engine import Expression, FeelError, Rule, Severity, compile_expression, link_targets
+from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -18,10 +21,31 @@ OUTCOMES_ALIKE: Final = Rule(
     "Draw a gateway behind the task with a way for each, or take an outcome out of its form.",
     Severity.WARNING,
 )
+OUTCOME_WITHOUT_WAY: Final = Rule(
+    "outcome_without_way",
+    "Expected a way of its own for `{name}`, but after it the same happens as after {outcomes}.",
+    "Draw a gateway behind the task with a way for each, or take an outcome out of its form.",
+    Severity.WARNING,
+)
 _OUTCOME: Final = "outcome"
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 Form = Mapping[str, Any]
 Values = dict[str, Any]
+
+
+class Stance(StrEnum):
+    """What whoever chooses an outcome expects of it."""
+
+    ON = "on"
+    NO = "no"
+    BACK = "back"
+
+
+def stance_of(code: str, words: str) -> Stance:
+    """Tell by its usual code, or by its words, whether an outcome sends a matter back, refuses it or lets it go on."""
+    if code in {"return", "revise"} or any(said in words for said in ("ส่งกลับ", "ตีกลับ", "ส่งคืน")):
+        return Stance.BACK
+    return Stance.NO if code == "reject" or words.startswith(("ไม่เห็นชอบ", "ไม่อนุมัติ", "ไม่ผ่าน")) else Stance.ON
 
 
 class Outcomes:
@@ -33,11 +57,24 @@ class Outcomes:
         self._tables = tables
         self._links = link_targets(process)
 
-    def alike(self, task: Element) -> list[list[str]]:
-        """Return the words of those outcomes of a task that nothing tells apart, in their groups."""
+    def findings(self, task: Element) -> Iterator[tuple[Rule, dict[str, str]]]:
+        """Yield each outcome that goes the way of one that means something else; else those that only go one way."""
         field = next(filter(_is_outcome, self._asked(task)), None)
         if field is None or self._is_one_of_several(task):
-            return []
+            return
+        for group in self._alike(task, field):
+            mildest = min(map(_stance, group), key=list(Stance).index)
+            harmless = {mildest, Stance.NO} if self._is_last(task) else {mildest}  # the answer itself is the result
+            same = ", ".join(f"`{_words(one)}`" for one in group if _stance(one) in harmless)
+            others = [one for one in group if _stance(one) not in harmless]
+            for one in others:
+                way = {"stance": str(_stance(one)), "condition": _condition(task, field, one)}
+                yield OUTCOME_WITHOUT_WAY, {"name": _words(one), "outcomes": same, **way}
+            if len(group) - len(others) > 1:
+                yield OUTCOMES_ALIKE, {"outcomes": same}
+
+    def _alike(self, task: Element, field: Form) -> list[list[Form]]:
+        """Return those outcomes of a task that nothing tells apart, in their groups."""
         options = [one for one in field["values"] if isinstance(one, Mapping)]
         cases = [_brought(task, {field["key"]: one.get("value")}) for one in options]
         names = {name for case in cases for name in case if case[name] != cases[0].get(name)}
@@ -50,10 +87,17 @@ class Outcomes:
                     marks = [f"{mark}{_value(text, case)!r}," for mark, case in zip(marks, cases, strict=True)]
             if len(set(marks)) == len(marks):
                 return []
-        groups: dict[str, list[str]] = {}
+        groups: dict[str, list[Form]] = {}
         for mark, option in zip(marks, options, strict=True):
-            groups.setdefault(mark, []).append(str(option.get("label") or option.get("value")))
-        return [words for words in groups.values() if len(words) > 1]
+            groups.setdefault(mark, []).append(option)
+        return [group for group in groups.values() if len(group) > 1]
+
+    def _is_last(self, task: Element) -> bool:
+        """Tell whether the process ends with a task."""
+        process = self._process
+        targets = (process.flows[flow].target for flow in task.outgoing if flow in process.flows)
+        ends = (name in process.elements and process.elements[name].kind is ElementKind.END_EVENT for name in targets)
+        return task.scope == process.id and all(ends)
 
     def _asked(self, element: Element) -> Sequence[Form]:
         return self._fields.get(element.user_task.form_id or "", ()) if element.user_task is not None else ()
@@ -92,6 +136,28 @@ class Outcomes:
             yield from _expressions(dataclasses.replace(element, outputs=()) if asks else element)
         if not (is_behind and any(map(_is_outcome, self._asked(element)))):
             yield from _expressions(tuple(self._process.flows.get(flow) for flow in element.outgoing))
+
+
+def _words(option: Form) -> str:
+    return str(option.get("label") or option.get("value"))
+
+
+def _stance(option: Form) -> Stance:
+    return stance_of(str(option.get("value")), _words(option))
+
+
+def _condition(task: Element, field: Form, option: Form) -> str:
+    """Return what holds behind a task after an outcome; empty where no one way behind it could ask for that."""
+    if len(task.outgoing) != 1:
+        return ""
+    waiting = deque(_brought(task, {field["key"]: option.get("value")}).items())
+    while waiting:
+        name, value = waiting.popleft()
+        if value == option.get("value"):
+            return f"={name} = {json.dumps(value, ensure_ascii=False)}"
+        if isinstance(value, dict):
+            waiting.extend((f"{name}.{part}", inner) for part, inner in value.items())
+    return ""
 
 
 def _fields(form: Form) -> Iterator[Form]:

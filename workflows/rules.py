@@ -8,12 +8,13 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
+from workflows.answer_roles import ANSWER_WITHOUT_ROLE, OTHER_ANSWER_WITHOUT_ROLE, ROLES_ALIKE, answer_findings
 from workflows.calendar import BUDDHIST_ERA
 from workflows.lost_results import RESULT_GONE, answers_in
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.vacancies import existing
-from workflows.outcomes import OUTCOMES_ALIKE, Outcomes
+from workflows.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
 from workflows.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
@@ -43,16 +44,6 @@ NOBODY_MAY_TAKE_IT: Final = Rule(
     "nobody_may_take_it",
     "Expected a role or a person for this task, but it has none.",
     "Choose who may take it.",
-)
-ANSWER_WITHOUT_ROLE: Final = Rule(
-    "answer_without_role",
-    "Expected a role for each answer by which this task is given, but answer number {row} has none.",
-    "Choose who takes it after that answer.",
-)
-OTHER_ANSWER_WITHOUT_ROLE: Final = Rule(
-    "other_answer_without_role",
-    "Expected a role in the row “For any other answer, or none”, but it has none.",
-    "Choose one there too, so that the task reaches somebody where the question was left unanswered.",
 )
 TASK_WITHOUT_FORM: Final = Rule(
     "task_without_form",
@@ -107,6 +98,8 @@ DOMAIN_RULES: Final = {
         UNKNOWN_OFFICE,
         ROLE_NOT_THERE,
         OUTCOMES_ALIKE,
+        OUTCOME_WITHOUT_WAY,
+        ROLES_ALIKE,
         NOBODY_MAY_TAKE_IT,
         ANSWER_WITHOUT_ROLE,
         OTHER_ANSWER_WITHOUT_ROLE,
@@ -127,6 +120,8 @@ DOMAIN_RULES: Final = {
     )
 }
 """Rule by code: for pages that say it in Thai."""
+NOT_APPROVED: Final = frozenset({OUTCOME_WITHOUT_WAY.code, ROLES_ALIKE.code, RESULT_GONE.code})
+"""Warnings of what runs, but cannot do what it says: no proposal passes with them."""
 
 FIELD_TYPES = frozenset(
     {
@@ -145,7 +140,6 @@ FIELD_TYPES = frozenset(
 )
 MAX_FORM_DEPTH = 8
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
-_ANSWER = re.compile(r" then (null else)?")
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
@@ -180,7 +174,8 @@ class KnownRoles:
             problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
             settings = element.user_task
             if settings is not None and settings.assignee is None:
-                nobody = _for_nobody(settings.candidate_groups)
+                groups = settings.candidate_groups
+                nobody = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
                 problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
         return problems
 
@@ -232,9 +227,9 @@ def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]
     for process in definitions.processes:
         outcomes = Outcomes(process, forms, tables)
         problems += [
-            _problem(definitions, element, OUTCOMES_ALIKE, outcomes=", ".join(f"`{word}`" for word in words))
+            _problem(definitions, element, rule, **facts)
             for element in process.elements.values()
-            for words in outcomes.alike(element)
+            for rule, facts in outcomes.findings(element)
         ]
     return problems
 
@@ -352,18 +347,6 @@ def _without_unit(element: Element) -> list[str]:
     else:
         names = [name.strip() for name in groups.text.split(",")]
     return [name for name in names if name and not name.partition("@")[2]]
-
-
-def _for_nobody(groups: Expression | None) -> Iterator[tuple[Rule, dict[str, str]]]:
-    """Yield that a task has no role, or each answer by which it is chosen that has none."""
-    if groups is None:
-        yield NOBODY_MAY_TAKE_IT, {}
-        return
-    for row, is_empty in enumerate(_ANSWER.findall(_feel(groups)), 1):
-        if is_empty:
-            yield ANSWER_WITHOUT_ROLE, {"row": str(row)}
-    if _feel(groups).rstrip().endswith(" else null"):
-        yield OTHER_ANSWER_WITHOUT_ROLE, {}
 
 
 def _feel(expression: Expression) -> str:

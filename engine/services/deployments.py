@@ -103,8 +103,8 @@ class Deployments:
         return list(self._validate(files).problems)
 
     def check_proposed(self, files: Files) -> list[Problem]:
-        """Ask the gate as approval does: a way that stops refuses, and so does what needs grounds (`ChangeRule`)."""
-        refusing = OPEN_WAYS.union(self._tx.ports.need_grounds)
+        """Ask the gate as approval does: a way that stops refuses, and so do the warnings that the host names."""
+        refusing = OPEN_WAYS.union(self._tx.ports.need_grounds, self._tx.ports.not_approved)
         return [
             dataclasses.replace(problem, severity=Severity.ERROR) if problem.rule in refusing else problem
             for problem in self.check(files)

@@ -12,12 +12,13 @@ from engine.validation import Known, validate
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.broken_rules import E, S
 from tests.support.browser import edit_new_draft, look
-from tests.support.healing import ANSWERS, BESIDE, OTHER_FILES, UNTRIED, examples
+from tests.support.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, examples
 from tests.support.web import Office
 from web.processes.gate_texts import told_all
 from web.processes.remedies import REMEDIES, with_remedies
 from workflows.definitions import ORDER, messages
 from workflows.install import rules
+from workflows.lost_results import lost_results
 from workflows.rules import DOMAIN_RULES, known_offices
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -63,6 +64,9 @@ def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
     result = validate(files, known=KNOWN, rules=rules() if of_domain else ())
     if not of_domain:
         return list(result.problems)
+    if rule == "result_gone":
+        in_force = validate(IN_FORCE).definitions[0].processes[0], IN_FORCE
+        return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
     with office.engine.reading() as read:
         return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
 
@@ -98,4 +102,4 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
                 wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
 
     assert not wrong, "\n".join(wrong)
-    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == UNTRIED
+    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == set()

@@ -37,14 +37,21 @@ TWO_OUTCOMES = (
 BESIDE = {
     "f.form": b'{"id": "f", "type": "default", "components": []}',
     "d.dmn": DECISION.encode(),
-    "g.form": TWO_OUTCOMES,
     "h.form": b'{"id": "h", "type": "default", "components": [{"type": "textfield", "key": "a", "label": "a"}]}',
+    **{
+        f"{form}.form": TWO_OUTCOMES.replace(b'"g"', f'"{form}"'.encode()).replace(b"return", second)
+        for form, second in (("g-agreed", b"agree"), ("g-back", b"return"), ("g-down", b"reject"))
+    },
 }
 FORM = '<zeebe:formDefinition formId="f"/>'
 
 
 def _for(groups: str) -> str:
     return f'<zeebe:assignmentDefinition candidateGroups="{groups}"/>'
+
+
+def _asking(form: str) -> bytes:
+    return settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', f'"{form}"'))
 
 
 WHOLE = _for("governor@TH-52") + FORM
@@ -54,13 +61,26 @@ SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
 )
 EACH = ext('<zeebe:loopCharacteristics inputCollection="=xs" inputElement="one"/>')
 FOR_EACH = f"<bpmn:multiInstanceLoopCharacteristics>{EACH}</bpmn:multiInstanceLoopCharacteristics>"
+GIVES = b'<zeebe:ioMapping><zeebe:output source="=1" target="total"/></zeebe:ioMapping>'
+IN_FORCE = {
+    "p.bpmn": bpmn_file(
+        XOR.replace("Gateway ", 'Gateway default="x_b" ').replace(line("s", "x"), line("s", "y", "x"))
+        + f'<bpmn:userTask id="y"><bpmn:extensionElements>{WHOLE}{GIVES.decode()}</bpmn:extensionElements></bpmn:userTask>'
+        + flow("x", "a", "=total = 1") + flow("x", "b") + line("a", "e") + line("b", "e")
+    )
+}  # fmt: skip
+"""The version with which an example is compared."""
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
-    ("outcomes_alike", "x", settings("userTask", _for("governor@TH-52") + FORM.replace('"f"', '"g"'))),
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
     ("answers_not_collected", "x", node("userTask", ASKS + FOR_EACH)),
+    ("outcomes_alike", "x", _asking("g-agreed")),
+    ("outcome_without_way", "x", _asking("g-back")),
+    ("outcome_without_way", "x", _asking("g-down").replace(line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode())),
+    ("roles_alike", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM)),
+    ("result_gone", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
     ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
     ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
@@ -138,7 +158,6 @@ MORE: list[tuple[str, str | None, bytes]] = [
 ]  # fmt: skip
 OTHER_FILES = {"duplicate_process": {"0.bpmn": bpmn_file(S + E + line("s", "e"), process_id="twice")}}
 """By rule: what else the bundle holds."""
-UNTRIED = {"result_gone"}  # needs a version in force; the same button as feel_syntax
 SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
@@ -148,7 +167,7 @@ ANSWERS: dict[str, Sequence[Any]] = {
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
     "buddhist_year": ["2027-01-01T00:00:00+07:00"],
-    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language"), ("=true",)),
+    **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language", "result_gone"), ("=true",)),
     "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
     "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],
     "answers_not_collected": ["all", ["multiInstance-outputElement", "=a"]],

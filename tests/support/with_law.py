@@ -15,10 +15,10 @@ LAW = "พ.ร.ฎ. พ.ศ. 2565 มาตรา 14"
 
 
 def files_of(plan: Any, *, drawn: bool = False) -> dict[str, bytes]:
-    """Return a plan that is built with its form."""
+    """Return a plan that is built with its form, which has no outcome that would need a way."""
     return {
         "plan.bpmn": with_layout(plan.xml()) if drawn else plan.xml(),
-        "decide.form": json.dumps(DECIDE_FORM).encode(),
+        "decide.form": json.dumps({**DECIDE_FORM, "components": DECIDE_FORM["components"][:1]}).encode(),
     }
 
 

@@ -24,6 +24,7 @@ from workflows.organization.doers import PLANNING
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
 from workflows.plans.movers import By, Mover
+from workflows.rules import NOT_APPROVED
 
 ADMIN, STRATEGY, SUBJECT = "system_admin@TH", "province_strategy@TH-52", "ขอเปลี่ยนพื้นที่โครงการฝาย"
 BY_ANSWER = '=if large = true then "governor@" + unit else "deputy_governor@" + unit'
@@ -49,7 +50,7 @@ FORMS = {
 
 def _found(built: Builder, rule: str) -> list[tuple[str | None, str]]:
     problems = validate(built.file() | FORMS, rules=install.rules()).problems
-    return [(one.element_id, *one.facts.values()) for one in problems if one.rule == rule]
+    return [(one.element_id, next(iter(one.facts.values()))) for one in problems if one.rule == rule]
 
 
 @pytest.fixture(scope="module")
@@ -175,13 +176,17 @@ def test_outcomes_that_no_way_tells_apart_are_found() -> None:
 
     def parted(built: Builder, name: str = "outcome") -> list[tuple[str | None, str]]:
         built.exclusive("x").flow_if(f'={name} = "approve"').end("yes").at("x").otherwise().end("no")
-        return _found(built, "outcomes_alike")
+        return _found(built, "outcome_without_way")
 
-    both = [("t0", "`เห็นชอบ`, `ส่งกลับแก้ไข`")]
-    assert _found(tasks("two").end(), "outcomes_alike") == both
+    both = [("t0", "ส่งกลับแก้ไข")]
+    assert _found(tasks("two").end(), "outcome_without_way") == both
     assert parted(tasks("two")) == parted(tasks("two", "ask")) == []
+    assert [len(_found(built.end(), "outcome_without_way")) for built in (tasks("three"), tasks("three", "ask"))] == [
+        1,
+        2,
+    ]
     assert parted(tasks("two", "two")) == both  # the way asks for the second one's
-    assert parted(tasks("three")) == [("t0", "`ส่งกลับแก้ไข`, `ไม่เห็นชอบ`")]
+    assert parted(tasks("three")) == [("t0", "ส่งกลับแก้ไข")]
     assert parted(tasks("two", outputs={"said.word": "=outcome"}), "said.word") == []
     assert parted(tasks("two", outputs={"said.word": "=outcome"})) == both
 
@@ -190,7 +195,11 @@ def test_the_shipped_processes_have_neither_finding() -> None:
     problems = [one for key in ORDER for one in validate(bundle(key), rules=install.rules()).problems]
 
     assert set(ORDER) == PLANNING
-    assert [(one.element_id, one.facts) for one in problems if one.rule in {"outcomes_alike", "role_not_there"}] == []
+    assert [
+        (one.element_id, one.facts)
+        for one in problems
+        if one.rule in {"outcomes_alike", "role_not_there", *NOT_APPROVED}
+    ] == []
 
 
 def test_a_plan_whose_position_does_not_exist_leads_to_its_repair(product: Product, monkeypatch) -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import json
 import re
 import shutil
 from collections.abc import Iterator
@@ -13,14 +12,15 @@ import pytest
 from engine import Actor
 from tests.support.bpmn import process
 from tests.support.product import Product
-from tests.support.web import DECIDE_FORM, Browser
+from tests.support.web import Browser
+from tests.support.with_law import files_of
 from workflows.notifications import MessageKind, page
 from workflows.organization.directory import holders_of_any
 from workflows.organization.roles import ADMIN
 
 PLANNER = "province_strategy@TH-52"
 SMALL = process("small", "งานย่อย").start().user_task("work", groups=PLANNER, form="decide").end()
-FILES = {**SMALL.file(), "decide.form": json.dumps(DECIDE_FORM).encode()}
+FILES = files_of(SMALL)
 
 
 @pytest.fixture
@@ -112,3 +112,22 @@ def test_what_is_taken_back_and_proposed_again_is_told_again(product: Product, a
         uow.proposals.propose(draft, revision=uow.drafts.get(draft).revision, note="อีกครั้ง")
 
     assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, False), (MessageKind.PROPOSAL_WAITS, True)]
+
+
+def test_the_author_is_told_of_a_comment_and_who_asked_of_its_answer(
+    product: Product, administrators: tuple[str, str]
+) -> None:
+    draft = f"/processes/drafts/{propose(product, administrators[0])}"
+    author, second = (product.browser(one, ADMIN) for one in administrators)
+
+    second.post(f"{draft}/comments", {"step": "work", "text": "ทำไมต้องมี"})
+    asked = [told(product, one).count((MessageKind.DRAFT_COMMENT, False)) for one in administrators]
+    assert re.search("“งานย่อย” รอคำตอบ: ทำไมต้องมี", author.get("/notifications").text)
+    (comment,) = re.findall(r'name="comment" value="(\d+)"', author.get(draft).text)
+    author.post(f"{draft}/comments", {"comment": comment, "text": "ตามระเบียบ"})
+
+    assert (asked, [told(product, one).count((MessageKind.DRAFT_COMMENT, False)) for one in administrators]) == (
+        [1, 0],
+        [0, 1],
+    )
+    assert "มีคำตอบแล้ว: ตามระเบียบ" in second.get("/notifications").text

@@ -12,8 +12,9 @@ from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
 from web.processes.gate_texts import told_all
+from web.processes.known_values import KnownValue
 from web.processes.lanes import lanes_of
-from web.processes.result_roles import read_by_result, write_by_result
+from web.processes.result_roles import proposed, read_by_result, who_of, write_by_result
 from workflows.definitions import bundle
 from workflows.install import rules
 from workflows.organization.titles import position_title
@@ -146,3 +147,48 @@ def test_a_comment_holds_up_the_approval_until_it_is_answered(admin: Browser, se
     assert second.post(f"{draft}/approve", {"revision": 2}).status_code == 303
     assert "ตามระเบียบ" in admin.get(draft).text
     assert admin.post(f"{draft}/comments", {"step": "first", "text": "ช้าไป"}).status_code == 422
+
+
+def test_who_approves_a_new_process_sees_its_diagram_and_who_does_what(
+    admin: Browser, second: Browser, office: Office
+) -> None:
+    _key, draft = _draft(office, _two_steps("nesdc@TH"))
+    admin.post(f"{draft}/propose", {"revision": 1, "v:note": "ใหม่"})
+
+    page = second.get(draft).text
+
+    (address,) = re.findall(r'data-diagram="([^"]+)"', page)
+    assert "BPMNShape" in second.get(address).text
+    steps = page.partition("data-new-steps")[2].partition("</ol>")[0]
+    assert re.search("พิจารณา.*ใครทำ: ผู้ว่าราชการจังหวัด.*ทำต่อ.*ใครทำ: [^<]*สศช", steps, re.DOTALL)
+
+
+def test_no_answer_is_given_a_role_unasked(office: Office) -> None:
+    value = KnownValue("who", "ใคร", "choice", (("a", "รองผู้ว่าราชการจังหวัด"), ("b", "อื่น")))
+    with office.app.test_request_context():
+        first = proposed(value, who_of("governor"))
+
+    assert (list(first.cases.values()), first.otherwise) == ([who_of("deputy_governor"), ""], who_of("governor"))
+
+
+def test_the_list_makes_lanes_and_moves_steps_between_them(admin: Browser, office: Office) -> None:
+    key, draft = _draft(office, _two_steps('="deputy_governor@" + unit'))
+
+    def after(act: str, **sent: str) -> tuple[list[str], list[str]]:
+        with office.engine.reading() as read:
+            revision = read.drafts.get(key).revision
+        assert admin.post(f"{draft}/steps/{act}", {"revision": revision, **sent}).status_code == 303
+        with office.engine.reading() as read:
+            files = read.drafts.files(key)
+        diagram = DiagramSteps(files["two.bpmn"])
+        assert validate(files).problems == ()
+        assert all(f'bpmnElement="{lane}"'.encode() in files["two.bpmn"] for lane in diagram.lanes())
+        return diagram.inner_lanes(), [step.lane for step in diagram.steps()]
+
+    head, deputy = "ผู้ว่าราชการจังหวัด", "รองผู้ว่าราชการจังหวัด"
+    assert after("lane", step="first", lane=head) == ([head], [head] * 4)
+    assert f"แต่ผู้รับผิดชอบคือ {deputy}" in admin.get(f"{draft}/steps").text
+    assert after("lanes") == ([head, deputy], [head, head, deputy, head])
+    assert re.search(f'value="{deputy}" selected', admin.get(f"{draft}/step?step=second").text)
+    assert after("lane", step="second", lane=head) == ([head], [head] * 4)
+    assert admin.post(f"{draft}/steps/lane", {"revision": 4, "step": "second", "lane": " "}).status_code == 422

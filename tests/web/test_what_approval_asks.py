@@ -8,10 +8,10 @@ from collections.abc import Iterator
 import pytest
 from sqlalchemy import select
 
-from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized
+from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
 from tests.support.bpmn import process
 from tests.support.product import Product
-from tests.support.web import GOVERNOR
+from tests.support.web import DECIDE_FILE, GOVERNOR
 from tests.support.with_law import FIRST, SECOND, files_of, lawful
 from tests.web.test_four_eyes import revision
 from workflows.notifications import MessageKind, page
@@ -36,6 +36,22 @@ def test_a_way_that_stops_is_deployed_with_a_warning_and_never_proposed(product:
     assert "way_stops" in {one.rule for one in product.engine.deploy(files).warnings}
     with pytest.raises(DeploymentRejected, match="way stops"), product.engine.unit_of_work(ADMIN) as uow:
         uow.proposals.submit(files, note="n", grounds=CHANGE)
+
+
+def test_what_cannot_do_what_it_says_is_deployed_with_warnings_and_never_proposed(product: Product) -> None:
+    alike = '=if total = true then "nesdc@TH" else if total = false then "nesdc@TH" else "nesdc@TH"'
+    before, after = process("idle").start().script("sum", "=true", "total"), process("idle").start()
+    files = [
+        {**one.user_task("decide", groups=alike, form="decide").end().file(), DECIDE_FILE[0]: DECIDE_FILE[1]}
+        for one in (before, after)
+    ]
+
+    warned = {one.rule for one in product.engine.deploy(files[0]).warnings}
+    with pytest.raises(DeploymentRejected) as refused, product.engine.unit_of_work(ADMIN) as uow:
+        uow.proposals.submit(files[1], note="n")
+
+    assert warned == {"outcome_without_way", "roles_alike"}
+    assert {one.rule for one in refused.value.problems if one.severity is Severity.ERROR} == {*warned, "result_gone"}
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:

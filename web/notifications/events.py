@@ -1,4 +1,4 @@
-"""Events in words: opinions have their answers, tasks have gone from their reader."""
+"""Events in words: opinions have their answers, drafts their comments, tasks have gone from their reader."""
 
 from __future__ import annotations
 
@@ -27,6 +27,14 @@ def say_answered(facts: Mapping[str, object], unit: str) -> str:
     counted = mapping(facts.get("answers"))
     answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
     return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
+
+
+def say_comment(facts: Mapping[str, object], _unit: str) -> str:
+    """Return a comment at a step of a draft, or its answer."""
+    said = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
+    if facts.get("result") == "answered":
+        return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **said))
+    return str(_("A comment at “%(step)s” of “%(draft)s” waits for an answer: %(note)s", **said))
 
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:

@@ -177,6 +177,7 @@ def _why(read: Reading, message: Message) -> str:
             "You are told because a second administrator has to approve changes of processes."
         ),
         MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
+        MessageKind.DRAFT_COMMENT: _("You are told because you have worked on this draft, or commented on it."),
         MessageKind.NOBODYS_TASK: _("You are told because you can appoint people to this position."),
         MessageKind.PLAN_RESULT: _("You are told because your office takes part in this plan."),
         MessageKind.OPINION_ANSWERED: _("You are told because your office has given opinions on this draft."),

@@ -252,7 +252,7 @@ def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
         facts |= _EVENTS.get(kind, {})
         if kind in OF_PROCESSES:
             names = [_("Making a provincial plan")]
-            facts = {"note": _("Time for a second reading"), "result": "approved"}
+            facts = {"note": _("Time for a second reading"), "result": "approved", "step": _("Hold the public hearing")}
         if kind in OF_ACCOUNTS:
             facts = {"account": current_user.login, "until": due.isoformat(), "by": current_user.person_id}
         if kind in IN_ONES_NAME:

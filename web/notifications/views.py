@@ -169,7 +169,7 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
         return url_for("operations.asked_act", number=facts["act"])
     if "request" in facts:
         return url_for("processes.repair_request", request_id=facts["request"])
-    return url_for("processes.draft", draft_id=facts["draft"])
+    return url_for("processes.draft", draft_id=facts["draft"], _anchor="comments" if "step" in facts else None)
 
 
 def _administers() -> bool:

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.formatting import bangkok_date, came_late_words, due_day, weekday_date
-from web.notifications.events import say_answered, say_taken_back
+from web.notifications.events import say_answered, say_comment, say_taken_back
 from web.notifications.in_ones_name import say_acted_for, say_way_in
 from web.notifications.new_tasks import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.results import name_result, say_result
@@ -294,6 +294,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.DUE_MOVED: _due_moved,
     MessageKind.PROPOSAL_WAITS: _proposal_waits,
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
+    MessageKind.DRAFT_COMMENT: say_comment,
     MessageKind.LEFT_OUT: _left_out,
     MessageKind.NOBODYS_TASK: _nobodys_task,
     MessageKind.PLAN_RESULT: say_result,

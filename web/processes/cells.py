@@ -17,7 +17,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import GridColumn
-from web.processes.conditions import COMPARISONS
+from web.processes.bounds import bounds_in
 from web.processes.known_values import Known
 from web.task_forms.figures import BAHT, plain_figures, unit_in, with_commas
 from web.task_forms.values import plain_digits
@@ -36,7 +36,9 @@ _DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
 _WRITTEN_DAY: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
 _VALUES: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
 _SPANS: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUES.items()}
-_RANGES: Final = {kind: re.compile(rf"\[\s*({value})\s*\.\.\s*({value})\s*\]") for kind, value in _VALUES.items()}
+_RANGES: Final = {
+    kind: re.compile(rf"([\[(\]])\s*({value})\s*\.\.\s*({value})\s*([\])\[])") for kind, value in _VALUES.items()
+}
 _RESULTS: Final = {kind: re.compile(value) for kind, value in _VALUES.items()}
 _TESTS: Final = {
     kind: re.compile(rf"{test}(?:\s*,\s*{test})*")
@@ -44,6 +46,7 @@ _TESTS: Final = {
         (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])") for kind, value in _VALUES.items()
     )
 }
+_OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
 _SIGNS: Final = (("≥", ">="), ("≤", "<="))
 _EARLIEST_BUDDHIST: Final = 2400
 
@@ -85,9 +88,9 @@ def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) 
     text = " ".join(text.split())
     if text in _ANYTHING:
         return ""
-    if kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text):
-        span = _RANGES[kind].fullmatch(text)
-        text = f"{span[1]}–{span[2]}" if span else text
+    span = _RANGES[kind].fullmatch(text) if is_test and kind in _VALUES else None
+    if span or (kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text)):
+        text = _shown_range(*span.groups()) if span else text
         for sign, written in _SIGNS:
             text = text.replace(written, sign)
         return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{int(day[1]) + BUDDHIST_ERA}", text)
@@ -110,10 +113,10 @@ def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORD
         items = [item.strip() for item in typed.split(",")] if is_test else [typed]
         return ", ".join(_quoted(values.get(item, item)) for item in items if item)
     plain = _plain(typed, kind, unit)
-    span = _SPANS[kind].fullmatch(plain) if is_test else None
-    if span is not None:
-        return f"[{span[1]}..{span[2]}]"
-    return plain if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain) else _quoted(typed)
+    if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
+        return plain
+    tests = [_written_bounds(one, kind, unit) for one in _OR.split(typed)]
+    return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
 
 
 def value_of(
@@ -145,12 +148,27 @@ def _shown_texts(text: str, words: Words, *, is_test: bool) -> str:
     return ", ".join(words.get(item, item) for item in items)
 
 
+def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
+    if opens + closes == "[]":
+        return f"{low}–{high}"
+    return f"{'>=' if opens == '[' else '>'} {low} {_('and')} {'<=' if closes == ']' else '<'} {high}"
+
+
+def _written_bounds(typed: str, kind: str, unit: str) -> str:
+    """Return as FEEL the limits that are said in words or by a dash; empty where they cannot be read."""
+    bounds = bounds_in(" ".join(plain_digits(typed).split()))
+    values = _plain("–".join(value for _sign, value in bounds), kind, unit)
+    if len(bounds) == 1:
+        return f"{bounds[0][0]} {values}".strip() if _RESULTS[kind].fullmatch(values) else ""
+    span = _SPANS[kind].fullmatch(values)
+    if span is None:
+        return ""
+    return f"{'[' if bounds[0][0] == '>=' else '('}{span[1]}..{span[2]}{']' if bounds[1][0] == '<=' else ')'}"
+
+
 def _plain(typed: str, kind: str, unit: str) -> str:
-    """Return numbers and days as FEEL writes them, with its signs for what is said in words: `มากกว่า 30`."""
+    """Return numbers and days as FEEL writes them, with its signs."""
     text = plain_digits(typed)
-    for sign in ("<", "<=", ">", ">="):
-        said = str(_(COMPARISONS[sign]))
-        text = f"{sign} {text.removeprefix(said).strip()}" if text.startswith(said) else text
     for sign, written in _SIGNS:
         text = text.replace(sign, written)
     if kind == DATE:

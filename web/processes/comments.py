@@ -19,6 +19,8 @@ from web.processes.diagrams import steps_by_file
 from web.processes.models import DraftComment
 from web.processes.parts import by_itself
 from web.task_forms.values import clean_text
+from workflows.notifications import MessageKind
+from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
 
 MOST_COMMENTS: Final = 200
 LONGEST: Final = 2000
@@ -121,7 +123,10 @@ def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
     if len(rows) >= MOST_COMMENTS:
         raise _Refused(_("This draft has %(number)s comments, and takes no more.", number=MOST_COMMENTS))
     said = {"element_id": step, "step": steps[step][1], "text": text, "answer": ""}
-    uow.session.add(DraftComment(draft_id=draft_id, **said, asked_by=uow.actor.id, asked_at=uow.now))
+    comment = DraftComment(draft_id=draft_id, **said, asked_by=uow.actor.id, asked_at=uow.now)
+    uow.session.add(comment)
+    uow.session.flush()
+    _tell(uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text)
 
 
 def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
@@ -129,8 +134,25 @@ def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
     if row is not None and (row.answer, row.answered_by) == (text, uow.actor.id):
         return
     waiting = update(DraftComment).filter_by(id=row.id if row else 0, answered_at=None).returning(DraftComment.id)
-    if not uow.session.scalar(waiting.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
+    if not row or not uow.session.scalar(waiting.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
         raise _Refused(_("Somebody has answered this comment meanwhile. Your words stand below as a new comment."))
+    about = _about(row)
+    settle_proposal(
+        uow.session, approvers(uow.session, uow.now), about=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT
+    )
+    _tell(uow, row, {row.asked_by}, "answered", text)
+
+
+def _tell(uow: UnitOfWork, comment: DraftComment, people: set[str], what: str, text: str) -> None:
+    """Tell those of some people who can still open the draft, but not whoever has written."""
+    told = (people & approvers(uow.session, uow.now)) - {uow.actor.id}
+    draft = uow.drafts.get(comment.draft_id)
+    facts = {"draft": draft.id, "name": draft.title, "step": comment.step, "note": text, "result": what}
+    tell_of_proposal(uow.session, MessageKind.DRAFT_COMMENT, told, facts, about=_about(comment), what=what, now=uow.now)
+
+
+def _about(comment: DraftComment) -> str:
+    return f"comment:{comment.id}:"
 
 
 def _shown(draft_id: int, typed: Mapping[str, str], refused: str = "") -> str:

@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Way
+from engine import Step, Way
 from web.composition import Reading
 from web.formatting import bangkok_date, long_date
 from web.page_forms import add_error, choice_field, page_form, schema, text_field
@@ -28,6 +28,7 @@ from web.processes.conditions import (
     read_condition,
     write_condition,
 )
+from web.processes.first_answers import first_answer
 from web.processes.known_values import ANY, KnownValue
 from web.task_forms import BoundForm
 from web.task_forms.figures import with_commas
@@ -45,8 +46,10 @@ _CHOSEN: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is 
 class ConditionForm:
     """The form of one condition: of a way on, or of something in a step."""
 
-    def __init__(self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None = None) -> None:
-        self._read, self._text, self._way = read, text, way
+    def __init__(
+        self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None, steps: Sequence[Step]
+    ) -> None:
+        self._read, self._text, self._way, self._steps = read, text, way, steps
         self._values = {value.name: value for value in values}
         self._clicked = read_condition(text) or Condition(())
         self._known: dict[str, object] = {}
@@ -156,9 +159,9 @@ class ConditionForm:
 
     def _first(self, value: KnownValue) -> Clause:
         """Return a clause about a value that holds something, to be changed by whoever added it."""
-        firsts = {"yes-no": _YES, "number": "0", "date": bangkok_date(self._read.now).isoformat()}
-        if value.kind == "choice" and value.choices:
-            return Clause(value.name, "=", value.choices[0][0])
+        firsts = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
+        if value.kind == "yes-no" or (value.kind == "choice" and value.choices):
+            return Clause(value.name, "=", first_answer(value, self._way, self._steps), value.kind)
         if value.kind in firsts:
             return Clause(value.name, "=", firsts[value.kind], value.kind)
         return Clause(value.name, FILLED)

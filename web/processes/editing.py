@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
+from contextlib import suppress
 from pathlib import PureWindowsPath
 from typing import Final
 
@@ -13,6 +14,7 @@ from werkzeug.exceptions import BadRequest
 from werkzeug.wrappers import Response
 
 from engine import (
+    DeploymentRejected,
     Draft,
     DraftChanged,
     DraftNotEditable,
@@ -21,6 +23,8 @@ from engine import (
     LimitExceeded,
     Problem,
     UnitOfWork,
+    in_utf_8,
+    with_layout,
 )
 from web.access import requires_role
 from web.composition import Reading, directory, reading, transact
@@ -150,7 +154,10 @@ def draft_diagram(draft_id: int) -> Response:
     with reading() as read:
         files = read.drafts.files(draft_id)
         name = chosen_diagram(files, request.args.get("file", ""))
-        return answer_file(with_present_names(files[name], present_names()), name)
+        drawn = files[name]
+        with suppress(DeploymentRejected):  # the check says so
+            drawn = in_utf_8(with_layout(drawn, name), name)
+        return answer_file(with_present_names(drawn, present_names()), name)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")

@@ -24,7 +24,7 @@ OURS: Final = (
     "A new message", "Name of the message", "It is about", "Edit this form", "Make a new form", "Edit this table",
     "Make a new table", "Open the field", "Choose another kind", "Take it out",
     "Urgency, from 0 to 100", "Draw a way", "Mend it", "To the files", "Name the change of the law",
-    "Draw a line to …", "Draw a line from …", "Let it end here", "Draw the end", "Draw the beginning",
+    "Draw a line to …", "Draw a line from …", "Let it end here", "Draw the end", "Draw the beginning", "Draw its way",
     "End instead of going round", "Make one of the two", "Step without a name", "days", "working days", "times",
     "Write a number, for example 7. Until then {value} holds.",
     "Write a whole number from {min} to {max}. Until then {value} holds.",

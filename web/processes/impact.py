@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from engine import Bundle, Draft, InstanceState, Process, ProcessDefinition
+from engine import Bundle, DiagramSteps, Draft, InstanceState, Process, ProcessDefinition
 from web.composition import Reading
 from web.processes.bundle_changes import changes_between, marks_of
+from web.processes.choices import choices_of
 from web.processes.comparison import Sentence
+from web.processes.known_values import KnownValues
+from web.processes.step_lines import StepLine, step_lines
 
 
 @dataclass(frozen=True, slots=True)
@@ -29,6 +32,7 @@ class Touched:
     changes: Sequence[Sentence]
     staying: Sequence[RunsOfVersion]  # which stay on their version
     calling: Sequence[RunsOfVersion]  # of other processes that call this one, from then on the new version
+    steps: Sequence[StepLine]  # of a new process, which is read whole
 
     @property
     def marks(self) -> dict[str, list[str]]:
@@ -66,7 +70,14 @@ def _touched(read: Reading, bundle: Bundle, versions: Sequence[tuple[RunsOfVersi
         changes=changes_between(read, read.deployments.bundle(newest.id), bundle) if newest is not None else (),
         staying=[runs for runs, process in versions if process.id == key],
         calling=[runs for runs, process in versions if _calls(process, key)],
+        steps=_steps(read, bundle) if newest is None else (),
     )
+
+
+def _steps(read: Reading, bundle: Bundle) -> list[StepLine]:
+    files = {name: file.content for name, file in bundle.files.items()}
+    steps = [one for one in DiagramSteps(files[bundle.file], bundle.file).steps() if one.id in bundle.process.elements]
+    return step_lines(steps, (), choices_of(read, files), KnownValues([bundle.process], files))
 
 
 def _calls(process: Process, key: str) -> bool:

@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections import deque
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from typing import Final, TypedDict
@@ -17,10 +16,12 @@ from web.composition import Reading
 from web.labels import OUTCOMES
 from web.processes.choices import WORK, Choice
 from web.processes.decisions import decisions_in
+from web.processes.step_order import StepOrder, steps_before
 from web.processes.work_results import RESULTS
 from web.task_forms import parse_form
 from web.task_forms.figures import unit_in
 from web.task_forms.schema import Field, FieldType, FormSchemaError
+from workflows.outcomes import Stance, stance_of
 from workflows.plans.states import CycleKind, Level
 
 ANY: Final = "any"
@@ -60,6 +61,17 @@ class KnownValue:
     columns: tuple[KnownValue, ...] = ()  # of rows
     unit: str = ""  # of a number
     limits: tuple[Decimal | None, Decimal | None] = (None, None)  # the least and the most that it can be
+    is_whole: bool = False  # a number without decimals
+
+    @property
+    def against(self) -> list[str]:
+        """The choices that send a matter back, then those that refuse it."""
+        return [
+            code
+            for stance in (Stance.BACK, Stance.NO)
+            for code, words in self.choices
+            if stance_of(code, words) is stance
+        ]
 
 
 Known = Mapping[str, KnownValue]
@@ -74,6 +86,8 @@ class ToldValue(TypedDict):
     kind: str
     choices: list[Choice]
     unit: str
+    against: list[str]
+    is_given: bool  # by a step, not at the beginning
 
 
 class ToldValues(TypedDict):
@@ -94,6 +108,9 @@ class KnownValues:
         self._all_asked = all_asked
         self._forms = form_ids(files)
         self._decisions = {decision.id: decision for decision in decisions_in(files)}
+        self._parsed: dict[str, Sequence[Field]] = {}
+        self._gives: dict[str, tuple[KnownValue, ...]] = {}
+        self._sources: dict[str, _Sources] = {}
 
     def at(self, element_id: str) -> tuple[KnownValue, ...]:
         """Return what is known when a step is done, what it gives itself included; all where the step is new."""
@@ -110,8 +127,9 @@ class KnownValues:
         if process is None:
             given = (self._given(process.elements[name]) for name, process in self._process_of.items())
             return _merged(value for values in given for value in values)
-        earlier = (process.elements[name] for name in steps_before(process, element_id) if name != element_id)
-        return _merged(value for element in earlier for value in self._given(element))
+        if process.id not in self._sources:
+            self._sources[process.id] = _Sources(process, self._given)
+        return self._sources[process.id].before(element_id)
 
     def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
         """Return what a step asks for, by the names that its form gives it; all values where it asks for nothing."""
@@ -121,11 +139,7 @@ class KnownValues:
 
     def filled_in(self, form_id: str) -> list[str]:
         """Return what a form asks for, by the labels of its fields; nothing where it cannot be read."""
-        try:
-            form = parse_form(self._files[self._forms[form_id]])
-        except (KeyError, FormSchemaError):
-            return []
-        return [field.label for field in form.walk() if field.has_value and field.label]
+        return [field.label for field in self._fields(form_id) if field.has_value and field.label]
 
     def before_decision(self, decision_id: str) -> tuple[KnownValue, ...]:
         """Return what is known when a run comes to the steps that make a decision; all where none does."""
@@ -160,7 +174,12 @@ class KnownValues:
         }
         return {"values": [_told(value) for value in numbers], "places": places, "before": before}
 
-    def _given(self, element: Element) -> Iterator[KnownValue]:
+    def _given(self, element: Element) -> tuple[KnownValue, ...]:
+        if element.id not in self._gives:
+            self._gives[element.id] = tuple(self._brought(element))
+        return self._gives[element.id]
+
+    def _brought(self, element: Element) -> Iterator[KnownValue]:
         """Yield what is known behind a step: its results, or what its output mappings make of them."""
         if element.multi_instance is not None:  # each of several has its own; only the list of them comes out
             return
@@ -183,18 +202,19 @@ class KnownValues:
         step = element.name or ""
         form_id = element.user_task.form_id if element.user_task is not None else None
         if form_id in self._forms:
-            yield from self._of_form(form_id, step)
+            yield from self._of_fields(self._fields(form_id), step)
         if element.decision is not None and element.decision.result_variable:
             yield from self._of_decision(element.decision.decision_id.text, element.decision.result_variable, step)
         if element.script is not None and element.script.result_variable:
             yield KnownValue(element.script.result_variable, element.script.result_variable, step=step)
 
-    def _of_form(self, form_id: str, step: str) -> Iterator[KnownValue]:
-        try:
-            form = parse_form(self._files[self._forms[form_id]])
-        except FormSchemaError:  # the check says so
-            return
-        yield from self._of_fields(form.walk(), step)
+    def _fields(self, form_id: str) -> Sequence[Field]:
+        if form_id not in self._parsed:
+            try:
+                self._parsed[form_id] = tuple(parse_form(self._files[self._forms[form_id]]).walk())
+            except (KeyError, FormSchemaError):  # the check says so
+                self._parsed[form_id] = ()
+        return self._parsed[form_id]
 
     def _of_fields(self, fields: Iterable[Field], step: str) -> Iterator[KnownValue]:
         for field in fields:
@@ -212,6 +232,7 @@ class KnownValues:
                     columns,
                     unit,
                     (field.minimum, field.maximum),
+                    field.decimal_digits == 0,
                 )
 
     def _of_decision(self, decision_id: str, name: str, step: str) -> Iterator[KnownValue]:
@@ -230,6 +251,28 @@ class KnownValues:
             yield KnownValue(path, label or name, kind, choices, step)
 
 
+class _Sources:
+    """The steps of a process that give each value, so that no task has to walk through all that lies before it."""
+
+    def __init__(self, process: Process, given: Callable[[Element], Iterable[KnownValue]]) -> None:
+        self._order = StepOrder(process)
+        self._steps: dict[KnownValue, int] = {}  # that give the same
+        self._given: dict[tuple[KnownValue, int], tuple[int, int, KnownValue]] = {}
+        for place, name in enumerate(self._order.steps):
+            for number, value in enumerate(given(process.elements[name])):
+                alike = replace(value, step="")
+                self._steps[alike] = self._steps.get(alike, 0) | 1 << place
+                self._given[alike, place] = (-place, number, value)
+
+    def before(self, step: str) -> tuple[KnownValue, ...]:
+        """Return what earlier steps give, the latest first; of those that give the same the first and last say all."""
+        earlier, found = self._order.before(step), list[tuple[int, int, KnownValue]]()
+        for alike, steps in self._steps.items():
+            if own := steps & earlier:
+                found += [self._given[alike, one.bit_length() - 1] for one in (own, own & -own)]
+        return _merged(value for _place, _number, value in sorted(found, key=lambda one: one[:2]))
+
+
 def known_in(read: Reading, draft_id: int) -> KnownValues:
     """Return the values of a draft as it is now."""
     return KnownValues([bundle.process for bundle in read.drafts.bundles(draft_id)], read.drafts.files(draft_id))
@@ -245,41 +288,6 @@ def _beginning() -> Iterator[KnownValue]:
     yield KnownValue("level", _("Whose plan it is"), "choice", tuple((str(key), word) for key, word in levels.items()))
     yield KnownValue("fiscal_year", _("Fiscal year of the cycle"), "number")
     yield KnownValue("cluster_key", _("The plan of the province's cluster"))
-
-
-def steps_before(process: Process, element_id: str) -> Sequence[str]:
-    """Return the steps that may be done when a run has come through a step, the nearest first, with what is in them."""
-    found: dict[str, None] = {}
-    waiting = deque([element_id])
-    while waiting:
-        name = waiting.popleft()
-        if name in found:
-            continue
-        found[name] = None
-        if name != element_id:
-            found |= dict.fromkeys(_inside(process, name))
-        waiting.extend(_ahead(process, process.elements[name]))
-    return tuple(found)
-
-
-def _ahead(process: Process, element: Element) -> list[str]:
-    """Return the steps right before one: of a boundary event those before its host, which is not done yet."""
-    if element.attached_to is not None:
-        element = process.elements[element.attached_to]
-    while not element.incoming and element.scope in process.elements:  # the first ones in a sub-process
-        element = process.elements[element.scope]
-    return [process.flows[way].source for way in element.incoming if way in process.flows]
-
-
-def _inside(process: Process, scope: str) -> Iterator[str]:
-    """Yield what lies in a sub-process; what each of several does for itself is not known outside."""
-    waiting = [scope]
-    while waiting:
-        name = waiting.pop()
-        if process.elements[name].multi_instance is None:
-            inner = process.children.get(name, ())
-            yield from inner
-            waiting += inner
 
 
 def _asks(element: Element) -> bool:
@@ -316,7 +324,8 @@ def _one(same: Sequence[KnownValue]) -> KnownValue:
     )
     unit = first.unit if len({value.unit for value in same}) == 1 else ""
     limits = first.limits if len({value.limits for value in same}) == 1 else (None, None)
-    return KnownValue(first.name, label, kind, choices, "", first.columns if kind == "rows" else (), unit, limits)
+    columns = first.columns if kind == "rows" else ()
+    return KnownValue(first.name, label, kind, choices, "", columns, unit, limits, all(one.is_whole for one in same))
 
 
 def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[KnownValue]:
@@ -334,7 +343,16 @@ def _renamed(value: KnownValue | None, name: str, element: Element) -> Iterator[
 
 def _told(value: KnownValue) -> ToldValue:
     choices: list[Choice] = [{"value": code, "label": label} for code, label in value.choices]
-    return {"value": value.name, "label": value.label, "kind": value.kind, "choices": choices, "unit": value.unit}
+    is_given = all(one.name != value.name for one in _beginning())
+    return ToldValue(
+        value=value.name,
+        label=value.label,
+        kind=value.kind,
+        choices=choices,
+        unit=value.unit,
+        against=value.against,
+        is_given=is_given,
+    )
 
 
 def _kind_of(field: Field) -> str:

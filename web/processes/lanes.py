@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from typing import TypedDict
 
 from flask_babel import gettext as _
 
-from engine import Element, Process
+from engine import Element, Process, Step
 from web.ladder_words import lane_words, present_names, role_words
 from web.processes.blueprint import blueprint
+from web.processes.choices import Choice, Choices
 from web.processes.written import read_who, usual_unit, write_who
 from workflows.organization.lanes import role_named
 from workflows.organization.roles import ROLES
@@ -56,6 +57,32 @@ def lanes_of(processes: Iterable[Process], names: Iterable[str] = ()) -> Lanes:
         if role != owner["role"]
     ]
     return {"owners": owners, "strays": strays}
+
+
+def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choice]]:
+    """Return where a step can be put: the lanes that there are, and a new one for each role that has none."""
+    names = present_names()
+    have = {role_named(lane, names) for lane in lanes}
+    there: list[Choice] = [{"value": lane, "label": lane_words(lane)} for lane in lanes]
+    new: list[Choice] = [
+        {"value": one["label"], "label": one["label"]} for one in choices["roles"] if one["value"] not in have
+    ]
+    return {
+        words: found for words, found in ((str(_("Lanes that there are")), there), (str(_("Add a lane")), new)) if found
+    }
+
+
+def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
+    """Return for each task of one role the lane of that role: its own, another one, or a new one."""
+    whos = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
+    tasks = [(step, who) for step, who in whos if who is not None and who[0] in ROLES]
+    owners = {lane: _owner(lane, [who for step, who in tasks if step.lane == lane]) for lane in lanes}
+    role_of = {lane: owner["role"] for lane, owner in owners.items() if owner}
+    lane_of = {role: lane for lane, role in reversed(role_of.items())}
+    return {
+        step.id: step.lane if role_of.get(step.lane) == role else lane_of.get(role) or role_words(role)
+        for step, (role, _unit) in tasks
+    }
 
 
 def _tasks(processes: Iterable[Process]) -> Iterator[tuple[Element, tuple[str, str]]]:

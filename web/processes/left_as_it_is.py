@@ -8,7 +8,7 @@ from flask_babel import gettext as _
 
 from engine import Expression, Instance, Task, TaskFilter
 from web.composition import Reading, directory, evaluate
-from web.processes.known_values import steps_before
+from web.processes.step_order import steps_before
 from web.run_words import element_names
 
 MOST_TASKS = 200

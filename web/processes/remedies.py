@@ -57,6 +57,7 @@ _FORM: Final = _field("form")
 _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
 _SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
+_OWN_WAY: Final = Remedy(Act.DRAW, ("outcome",))
 _BY_ROW: Final = Remedy(Act.FIELD, part="row")
 
 
@@ -238,6 +239,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "unknown_office": _field("unit", "role"),
     "role_not_there": _field("unit", "role"),
     "outcomes_alike": _FORM,
+    "outcome_without_way": _OWN_WAY,
+    "roles_alike": _field("role-1", "role"),
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
     "result_shared": _FORM,
@@ -311,6 +314,9 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
         of = (f"role-{facts.get('row')}", "role")
     elif found.part:
         of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
+    elif found is _OWN_WAY:
+        way = (*of, facts["stance"], facts["condition"], facts["name"])
+        act, of = (act, way) if facts["condition"] else (_FORM.act, _FORM.of)
     if problem.file.endswith((".dmn", ".form")):
         act = Act.FILES
     return {"act": act, "of": of, "then": found.then, "at": facts.get(found.at) or problem.element_id}

@@ -61,11 +61,11 @@ def results_in(known: Iterable[KnownValue]) -> list[KnownValue]:
 
 
 def proposed(value: KnownValue, before: str) -> ByResult:
-    """Return a first choice: an answer that names a role is for that one, all others are for who did it before."""
+    """Return a first choice: an answer that names a role is for that one, no answer for who did it before."""
     roles = {one: role.code for role in present_names().roles.values() for one in (role.name_th, role.name_en)}
     named = {answer: who_of(roles.get(words.strip(), "")) for answer, words in answers_of(value).items()}
     usual = write_who(*who) if (who := read_who(before)) else next(filter(None, named.values()), "")
-    return ByResult(value.name, {answer: who or usual for answer, who in named.items()}, usual)
+    return ByResult(value.name, named, usual)
 
 
 def who_of(role: str) -> str:

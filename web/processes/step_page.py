@@ -18,7 +18,7 @@ from web.processes.diagrams import diagrams_in
 from web.processes.editing import changed_by, chosen_diagram
 from web.processes.gate_texts import ToldProblem, told_all
 from web.processes.known_values import KnownValue, KnownValues, known_in
-from web.processes.lanes import lanes_of
+from web.processes.lanes import lane_choices, lanes_of
 from web.processes.pieces import EVENTS, READY, STEPS
 from web.processes.result_roles import results_in
 from web.processes.step_form import open_form, submit_form
@@ -40,6 +40,7 @@ class StepsPage:
     choices: Choices
     known: KnownValues
     readable: bool
+    lanes: Sequence[str]  # by name
 
     @property
     def editable(self) -> bool:
@@ -113,6 +114,7 @@ class StepsPage:
             lines=lines,
             refused=refused,
             sent=sent or {},
+            lanes=lane_choices(self.lanes, self.choices),
             kinds={_("Single steps"): STEPS, _("Ready to run"): READY},
             after=places_after(line),
             places=places_for(line, self.lines),
@@ -130,7 +132,7 @@ class StepsPage:
         if way is None and place not in line.step.asks:
             return None
         text = way.condition if way is not None else line.step.settings.get(place, "")
-        return ConditionForm(self.read, text, self.known.at(line.step.id), way)
+        return ConditionForm(self.read, text, self.known.at(line.step.id), way, [one.step for one in self.lines])
 
     def asked(
         self, line: StepLine, place: str, form: BoundForm, *, refused: str = "", lines: Sequence[DifferentLine] = ()
@@ -179,14 +181,14 @@ def open_page(read: Reading, draft_id: int, file: str, *, checked: bool = True) 
     draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
     name = chosen_diagram(files, file)
     try:
-        steps = DiagramSteps(files[name], name).steps()
-        readable = True
+        diagram = DiagramSteps(files[name], name)
+        steps, lanes, readable = diagram.steps(), diagram.inner_lanes(), True
     except DeploymentRejected:
-        steps, readable = (), False
+        steps, lanes, readable = (), [], False
     choices = choices_of(read, files)
     problems = told_all(read.deployments.check_proposed(files), files) if checked else []
     known = known_in(read, draft_id)
     lines = step_lines(steps, [problem for problem in problems if problem.file == name], choices, known)
     told = {id(problem) for line in lines for problem in line.problems}
     rest = [problem for problem in problems if id(problem) not in told]
-    return StepsPage(read, draft, name, diagrams_in(files), lines, rest, choices, known, readable=readable)
+    return StepsPage(read, draft, name, diagrams_in(files), lines, rest, choices, known, readable=readable, lanes=lanes)

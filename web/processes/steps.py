@@ -28,12 +28,14 @@ from web.composition import reading, transact
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.draft_changes import changes_of, in_short
 from web.processes.editing import chosen_diagram
+from web.processes.lanes import lanes_by_role
 from web.processes.parts import beside, by_itself, origin
 from web.processes.pieces import EVENTS, PIECES
 from web.processes.step_form import settings_from
 from web.processes.step_page import open_page, seal_of
 from web.processes.typed_together import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
 from web.task_forms import BoundForm
+from web.task_forms.values import clean_text
 from web.typed_text import whole
 
 Sent = Mapping[str, str]
@@ -52,6 +54,7 @@ REFUSALS: Final[dict[str, LazyString]] = {
     "itself": _l("A step cannot follow itself."),
     "twice": _l("There is such a way already."),
     "event": _l("Only at something that takes time can something else happen meanwhile."),
+    "roles": _l("No task has a role yet. First say who does the tasks."),
 }
 
 
@@ -105,6 +108,19 @@ def _arrange(steps: DiagramSteps, _sent: Sent) -> str:
     return ""
 
 
+def _lane(steps: DiagramSteps, sent: Sent) -> str:
+    steps.put_into_lanes({sent.get("step", ""): whole(clean_text(sent.get("lane", "")), LONGEST_NAME)})
+    return ""
+
+
+def _lanes(steps: DiagramSteps, _sent: Sent) -> str:
+    lanes = lanes_by_role(steps.steps(), steps.inner_lanes())
+    if not lanes:
+        raise ChangeRefused(why="roles")
+    steps.put_into_lanes(lanes)
+    return ""
+
+
 ACTS: Final[dict[str, Act]] = {
     "add": Act(_add, _l("Added. Now say what has to be known of it.")),
     "move": Act(_move, _l("Moved.")),
@@ -113,6 +129,8 @@ ACTS: Final[dict[str, Act]] = {
     "remove": Act(_remove, _l("Taken out. What came before it leads on to what came after it.")),
     "attach": Act(_attach, _l("Added. Now say what has to be known of it.")),
     "arrange": Act(_arrange, _l("The drawing was arranged anew.")),
+    "lane": Act(_lane, _l("Moved.")),
+    "lanes": Act(_lanes, _l("Each task stands in the lane of its role.")),
 }
 
 
@@ -170,7 +188,7 @@ def save_step(draft_id: int) -> Response | tuple[str, int]:
     return _changed(draft_id, sent, Act(change, done), form=bound)
 
 
-@blueprint.post("/processes/drafts/<int:draft_id>/steps/<any(add, move, connect, part, remove, attach, arrange):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/steps/<any({', '.join(ACTS)}):act>")
 @requires_role(ADMINISTRATOR)
 def change_steps(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Change which steps there are and how they follow each other."""

@@ -1,4 +1,4 @@
-"""What the rules of a table do not show: its result when none fits, values that never come, rules never reached.
+"""What the rules of a table do not show: what none fits and its result then, values that never come, dead rules.
 
 The constants of a column divide its values into a few groups, so that trying one of each is as good as trying all.
 Of a cell that asks for more than constants nothing is claimed.
@@ -21,8 +21,10 @@ from flask_babel import gettext as _
 from engine import FeelError, Grid, GridColumn, compile_unary_tests
 from web.processes.cells import DATE, NUMBER, TEXT, YES_NO, shown_cell
 from web.processes.known_values import Known, KnownValue
+from web.processes.table_gaps import Axis, gap_words
 
 _MOST_TRIES: Final = 30_000
+_MOST_GAPS: Final = 5
 _NOW: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _TEXTS: Final = re.compile(r'"(?:[^"\\]|\\["\\])*"')
 _DAYS: Final = re.compile(r'(?:date\(\s*|@)"(\d{4}-\d\d-\d\d)"(?:\s*\))?')
@@ -60,7 +62,7 @@ def otherwise_of(grid: Grid) -> str:
 
 
 def remarks_on(grid: Grid, known: Known) -> list[Remark]:
-    """Return the values that a column's source never has, and the rules that never decide."""
+    """Return the values that a column's source never has, the rules that never decide, and what no rule fits."""
     found: list[Remark] = []
     try:
         found.extend(_Table(grid, known).remarks())
@@ -75,6 +77,7 @@ class _Table:
         self._rules = [rule for rule in grid.rules if len(rule.inputs) == len(grid.inputs)]
         self._sources = [known.get(column.text) for column in grid.inputs]
         self._tries = 0
+        self._axes: list[Axis] = []
 
     def remarks(self) -> Iterator[Remark]:
         columns = [self._column(place, column) for place, column in enumerate(self._grid.inputs)]
@@ -100,6 +103,26 @@ class _Table:
             elif policy == "UNIQUE" and self._is_covered(widest, rivals):
                 message = _("Rule %(number)s never decides: another one always fits, too.", number=number)
                 yield Remark(message, _("Correct its cells, or take it out."), rule.id)
+        looked_at = {column.text for column in self._grid.inputs}
+        if policy not in _LISTING and len(sure) == len(cells) > 0 and len(looked_at) == len(columns):
+            yield from self._gaps(list(sure.values()))
+
+    def _gaps(self, rules: Sequence[Sequence[Fits]]) -> Iterator[Remark]:
+        """Yield what no rule fits; where the table has a result for that, only what lies between its rules."""
+        left = self._uncovered([axis.expected for axis in self._axes], rules)
+        if any(one.otherwise for one in self._grid.outputs):
+            left = [
+                [*part[:at], between, *part[at + 1 :]]
+                for part in left
+                for at, axis in enumerate(self._axes)
+                if (between := axis.inner(part[at]))
+            ]
+        said = list(dict.fromkeys(gap_words(self._axes, part) for part in left if all(part)))
+        remedy = _("Add a rule for this, or widen one; else the result for when no rule fits holds.")
+        for words in said[:_MOST_GAPS]:
+            yield Remark(_("No rule fits this case: %(case)s", case=words), remedy)
+        if len(said) > _MOST_GAPS:
+            yield Remark(_("More cases that no rule fits: %(number)s", number=len(said) - _MOST_GAPS), remedy)
 
     def _column(self, place: int, column: GridColumn) -> tuple[Fits, dict[str, Fits | None]]:
         """Return all values of a column, and for each of its cells those that fit; None where that is not known."""
@@ -112,12 +135,20 @@ class _Table:
         if column.values and column.values in plain and (allowed := _fitting(column.values, values)):
             values = [value for number, value in enumerate(values) if number in allowed or value is None]
         whole = frozenset(range(len(values)))
+        marks = {Decimal(one) for cell in plain for one in _NUMBERS.findall(cell)} if kind == NUMBER else set()
+        name = column.label or (source.label if source else column.text)
+        named = {one for cell in plain for one in _texts_in(cell)} if kind == TEXT else set()
+        self._axes.append(Axis(name, kind, values[:-1], source, frozenset({*marks, *named})))
         return whole, {
             text: whole if text in {"", "-"} else _fitting(text, values) if text in plain else None for text in texts
         }
 
     def _is_covered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> bool:
-        """Tell whether other rules together fit all cases of a rule: each takes its part away from what is left."""
+        """Tell whether other rules together fit all cases of a rule."""
+        return not self._uncovered(rule, rivals)
+
+    def _uncovered(self, rule: Sequence[Fits], rivals: Sequence[Sequence[Fits]]) -> list[list[Fits]]:
+        """Return the cases of a rule that no other one fits: each takes its part away from what is left."""
         left = [list(rule)]
         for rival in rivals:
             if any(own.isdisjoint(other) for own, other in zip(rule, rival, strict=True)):
@@ -125,8 +156,8 @@ class _Table:
             self._spend(len(left))
             left = [rest for part in left for rest in _without(part, rival)]
             if not left:
-                return True
-        return False
+                break
+        return left
 
     def _spend(self, tries: int) -> None:
         self._tries += tries
@@ -170,19 +201,19 @@ def _values(cells: Sequence[str], kind: str, source: KnownValue | None) -> list[
     if kind == TEXT:
         named = {one for cell in cells for one in _texts_in(cell)}
         is_chosen = source is not None and source.kind == "choice" and source.choices
-        found = [*dict(source.choices)] if source and is_chosen else [*named, "".join(named) + "…"]
+        found = [*dict(source.choices)] if source and is_chosen else [*sorted(named), "".join(named) + "…"]
     elif kind == NUMBER:
         least, most = source.limits if source else (None, None)
         limits = {limit for limit in (least, most) if limit is not None}
         marks = sorted({Decimal(one) for cell in cells for one in _NUMBERS.findall(cell)} | limits) or [Decimal(0)]
         every = [marks[0] - 1, *marks, *((low + high) / 2 for low, high in pairwise(marks)), marks[-1] + 1]
-        found = [one for one in every if (least is None or one >= least) and (most is None or one <= most)]
+        found = [one for one in sorted(every) if (least is None or one >= least) and (most is None or one <= most)]
     elif kind == DATE:
         days = {dt.date.min}
         for written in (one for cell in cells for one in _DAYS.findall(cell)):
             with suppress(ValueError, OverflowError):
                 days.update(dt.date.fromisoformat(written) + dt.timedelta(days=away) for away in (-1, 0, 1))
-        found = [*days]
+        found = [*sorted(days)]
     return [*found, None]
 
 

@@ -20,9 +20,10 @@ from web.processes.condition_form import condition_words, quoted_expression
 from web.processes.decisions import decisions_in
 from web.processes.diagrams import names_in
 from web.processes.form_changes import form_title, labels_in
-from web.processes.known_values import Known, KnownValue, KnownValues, steps_before
+from web.processes.known_values import Known, KnownValue, KnownValues
 from web.processes.result_roles import ByResult, answers_of, read_by_result
 from web.processes.step_names import kind_words
+from web.processes.step_order import steps_before
 from web.processes.written import CYCLE, OTHER, Due, read_due, read_wait, read_who
 from workflows.organization.doers import OFFICE
 from workflows.organization.roles import ROLES, UnitKind

@@ -25,7 +25,8 @@ class MessageKind(StrEnum):
 
     Those about a change of a process have `draft` (its number), `name`, `note`, `result` (what happened to it),
     `effective` (the moment from which it holds, where that is still to come) and `group`; those about a repair have
-    `request` instead of `draft`, about another act for two `act`.
+    `request` instead of `draft`, about another act for two `act`. `draft_comment` has the `step`, and as its `result`
+    `asked` or `answered`.
 
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
 
@@ -64,6 +65,7 @@ class MessageKind(StrEnum):
     DUE_MOVED = "due_moved"  # a day off was announced or withdrawn: tasks are due on another day
     PROPOSAL_WAITS = "proposal_waits"  # a change of a process, or a repair, waits for this person's approval
     PROPOSAL_DECIDED = "proposal_decided"  # what this person has proposed is approved, returned, in force
+    DRAFT_COMMENT = "draft_comment"  # a step of this person's draft has a comment, or their comment its answer
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
     NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
@@ -108,7 +110,7 @@ class WayIn(StrEnum):
     OPENED = "opened"  # whatever opened it before does so again
 
 
-OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED})
+OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT})
 """The kinds that only administrators are told."""
 
 OF_OFFICE_HOURS: Final = frozenset(

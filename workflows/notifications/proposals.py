@@ -68,12 +68,19 @@ def tell_of_proposal(
     notify(session, notices, now=now)
 
 
-def settle_proposal(session: Session, people: Collection[str], *, about: str, now: dt.datetime) -> None:
+def settle_proposal(
+    session: Session,
+    people: Collection[str],
+    *,
+    about: str,
+    now: dt.datetime,
+    kind: MessageKind = MessageKind.PROPOSAL_WAITS,
+) -> None:
     """Take back what asks for a decision that nobody has to make any more: read in the list, and not sent later."""
     asked = select(_N.id).where(
         _N.person_id.in_(people),
         _N.key.startswith(about, autoescape=True),
-        _N.kind == str(MessageKind.PROPOSAL_WAITS),
+        _N.kind == str(kind),
     )
     take_back(session, asked, reason=SETTLED, now=now)
 

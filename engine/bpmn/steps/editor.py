@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import Final, NoReturn
 
 from lxml import etree
@@ -13,10 +13,11 @@ from engine.bpmn.limits import Limits
 from engine.bpmn.model import EventKind
 from engine.bpmn.parse_context import text_of
 from engine.bpmn.steps.document import Document, ids_in
+from engine.bpmn.steps.lanes import put_into_lanes
 from engine.bpmn.steps.messages import message_settings, write_message
 from engine.bpmn.steps.piece import read_piece
 from engine.bpmn.steps.settings import list_result, write_setting
-from engine.bpmn.steps.step import Step, steps_in
+from engine.bpmn.steps.step import Step, inner_lanes, steps_in
 from engine.bpmn.vocabulary import (
     ACTIVITIES,
     BPMN,
@@ -70,6 +71,26 @@ class DiagramSteps:
         """Return the names of the lanes by their ids; those that have none are left out."""
         found = self._document.root.iter(LANE)
         return {str(xml.get("id")): str(xml.get("name")) for xml in found if xml.get("id") and xml.get("name")}
+
+    def inner_lanes(self) -> list[str]:
+        """Return the lanes in which steps can stand, as `Step.lane` calls them."""
+        lanes = (lane for process in self._document.root.iterchildren(PROCESS) for lane in inner_lanes(process))
+        return list(dict.fromkeys(lane.get("name") or str(lane.get("id")) for lane in lanes))
+
+    def put_into_lanes(self, lanes: Mapping[str, str]) -> None:
+        """Put steps into the lanes of these names, which are made where they are missing, and draw all anew.
+
+        A step that is in no lane goes with the one before it; a lane that is left empty is taken out.
+        """
+        steps = [step for step in self.steps() if not step.depth]
+        if not all(lanes.values()) or lanes.keys() - {step.id for step in steps if not step.attached_to}:
+            _refuse("unknown")
+        changed = {step.scope for step in steps if lanes.get(step.id, step.lane) != step.lane}
+        for process in list(self._document.root.iterchildren(PROCESS)):
+            if process.get("id") in changed:
+                put_into_lanes(self._document, process, [one for one in steps if one.scope == process.get("id")], lanes)
+        if changed:
+            self.lay_out()
 
     def insert(self, piece: bytes, place: str, *, name: str = "") -> str:
         """Put a piece on a way between two steps, or behind a step by a new way.

@@ -14,6 +14,9 @@ from engine.bpmn.steps.settings import conditions_of, settings_of
 from engine.bpmn.vocabulary import (
     CONDITION_EXPRESSION,
     EVENT_DEFINITIONS,
+    FLOW_NODE_REF,
+    LANE,
+    LANE_SET,
     NODE_KINDS,
     PROCESS,
     SEQUENCE_FLOW,
@@ -46,6 +49,7 @@ class Step:
     settings: Mapping[str, str] = field(default_factory=dict)  # role, form, due, work, process, …
     ways: tuple[Way, ...] = ()
     asks: tuple[str, ...] = ()  # settings that are conditions: `condition`, `until`, `again`
+    lane: str = ""  # the innermost, by its name, else by its id
 
 
 def steps_in(root: etree._Element) -> tuple[Step, ...]:
@@ -53,18 +57,28 @@ def steps_in(root: etree._Element) -> tuple[Step, ...]:
     ways: dict[str, list[etree._Element]] = {}
     for flow in root.iter(SEQUENCE_FLOW):
         ways.setdefault(reference(flow.get("sourceRef")), []).append(flow)
+    lanes = (lane for process in root.iterchildren(PROCESS) for lane in inner_lanes(process))
+    lane_of = {
+        text_of(xml): lane.get("name") or str(lane.get("id")) for lane in lanes for xml in lane.iter(FLOW_NODE_REF)
+    }
     found: list[Step] = []
     waiting = [(xml, 0) for xml in reversed(list(root.iterchildren(PROCESS)))]
     while waiting:
         xml, depth = waiting.pop()
         if xml.tag != PROCESS:
-            found.append(_step(xml, depth - 1, ways.get(str(xml.get("id")), ())))
+            found.append(_step(xml, depth - 1, ways.get(str(xml.get("id")), ()), lane_of))
         inside = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
         waiting += [(child, depth + 1) for child in reversed(_ordered(inside, ways))]
     return tuple(found)
 
 
-def _step(xml: etree._Element, depth: int, ways: Iterable[etree._Element]) -> Step:
+def inner_lanes(process: etree._Element) -> list[etree._Element]:
+    """Return the lanes of a process that hold no others."""
+    lanes = (lane for lane_set in process.iterchildren(LANE_SET) for lane in lane_set.iter(LANE))
+    return [lane for lane in lanes if next(lane.iterdescendants(LANE), None) is None]
+
+
+def _step(xml: etree._Element, depth: int, ways: Iterable[etree._Element], lane_of: Mapping[str, str]) -> Step:
     parent = xml.getparent()
     event = next((kind for tag, kind in EVENT_DEFINITIONS.items() if xml.find(tag) is not None), EventKind.NONE)
     default = xml.get("default")
@@ -79,6 +93,7 @@ def _step(xml: etree._Element, depth: int, ways: Iterable[etree._Element]) -> St
         settings=settings_of(xml) | message_settings(xml),
         ways=tuple(_way(flow, default) for flow in ways),
         asks=conditions_of(xml),
+        lane=lane_of.get(str(xml.get("id")), ""),
     )
 
 

@@ -51,7 +51,36 @@ def table(*rows: tuple[str, str], policy: str = "FIRST", otherwise: str = "") ->
     ],
 )
 def test_values_that_never_come_and_rules_that_are_never_reached(grid: Grid, expected: list[tuple[str, str]]) -> None:
-    assert [(one.rule, one.column) for one in remarks_on(grid, KNOWN)] == expected
+    assert [(one.rule, one.column) for one in remarks_on(grid, KNOWN) if "rule fits" not in one.message] == expected
+
+
+def amounts(*cells: str, label: str = "วงเงิน", kind: str = "number", otherwise: str = "") -> Grid:
+    rules = tuple(GridRule(str(number), (cell,), ("1",)) for number, cell in enumerate(cells))
+    looked_at, result = GridColumn("a", label, "amount", kind), GridColumn("o", otherwise=otherwise)
+    return Grid("t", "t", "FIRST", "", (looked_at,), (result,), rules)
+
+
+@pytest.mark.parametrize(
+    ("grid", "gaps"),
+    [
+        (amounts("<= 500000", "> 500000"), []),
+        (amounts("[0..500000]", "> 500000"), []),
+        (amounts("< 500000", "> 500000"), ["“วงเงิน” 500,000"]),
+        (amounts("<= 500000", ">= 500001"), ["“วงเงิน” is more than 500,000 and is less than 500,001"]),
+        (amounts("<= 30", ">= 31", label="จำนวนวัน"), []),
+        (amounts("<= 30", ">= 32", label="จำนวนวัน"), ["“จำนวนวัน” is more than 30 and is less than 32"]),
+        (amounts("[1..5]", "(7..9]"), ["“วงเงิน” is less than 1 or is more than 5 and is at most 7 or is more than 9"]),
+        (amounts("[1..5]", "(7..9]", otherwise="0"), ["“วงเงิน” is more than 5 and is at most 7"]),
+        (amounts("> 5", otherwise="0"), []),
+        (amounts("> 5", "< limit"), []),
+        (amounts('< date("2027-10-01")', '>= date("2027-10-01")', kind="date"), []),
+        (amounts("true", kind="boolean"), ["“วงเงิน” no"]),
+        (table(("<= 10", "-"), ("> 10", '"yes"')), ["“Days” is more than 10 · “Result” No"]),
+        (table(("<= 10", "-"), policy="COLLECT"), []),
+    ],
+)
+def test_what_no_rule_fits_is_told(grid: Grid, gaps: list[str]) -> None:
+    assert [one.message.removeprefix("No rule fits this case: ") for one in remarks_on(grid, KNOWN)] == gaps
 
 
 def test_the_result_when_no_rule_fits() -> None:

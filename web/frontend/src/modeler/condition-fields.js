@@ -3,6 +3,7 @@ import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { guessed, readCondition, writeCondition } from "./conditions.js";
 import { readNumber } from "./numbers.js";
 import { NOTHING, inWords, withPresent } from "./pickers.js";
+import { flowsOut, leadsBack } from "./ways.js";
 
 const COMPARISONS = { "=": "is", "!=": "is not", "<": "is less than", "<=": "is at most", ">": "is more than", ">=": "is at least", empty: "is empty", filled: "is filled in" };
 const ONLY_SAME = ["=", "!=", "empty", "filled"];
@@ -29,10 +30,24 @@ export function writeText({ modeling, bpmnFactory }, element, { owner, property 
   else modeling.updateModdleProperties(element, owner, { [property]: text ? bpmnFactory.create("bpmn:FormalExpression", { body: text }) : undefined });
 }
 
-/** Begin a clause about a value with something that holds, to be changed by whoever added it. */
-export function firstClause({ value: variable, kind, choices }) {
-  if (kind === "choice" && choices.length) return { variable, comparison: "=", value: choices[0].value, kind };
-  const value = { "yes-no": "true", number: "0", date: new Date().toISOString().slice(0, 10) }[kind];
+// What the other ways from the beginning of a way ask.
+const askedBeside = (way) => (way?.source ? flowsOut(way.source) : []).filter((flow) => flow !== way).flatMap((flow) => readCondition(textOf(conditionPlace(flow)))?.clauses ?? []);
+
+/** Choose what a way most likely asks: what the ways beside it ask, else the nearest decision, choice or other value. */
+export function likelyValue(values, way) {
+  const beside = askedBeside(way).map(({ variable }) => variable);
+  const own = values.filter(({ is_given: isGiven }) => isGiven);
+  return values.find(({ value }) => beside.includes(value)) ?? own.find(({ against }) => against.length) ?? own.find(({ kind }) => kind === "choice" || kind === "yes-no") ?? values[0];
+}
+
+/** Begin a clause about a value with the answer that its way most likely means (as first_answers.py does), to be changed by whoever added it. */
+export function firstClause({ value: variable, kind, choices, against = [] }, way) {
+  const answers = kind === "yes-no" ? [{ value: "true" }, { value: "false" }] : kind === "choice" ? choices : [];
+  const taken = askedBeside(way).filter((clause) => clause.variable === variable && clause.comparison === "=").map(({ value }) => value);
+  const named = answers.filter(({ label }) => label && label === way?.businessObject.name?.trim()).map(({ value }) => value);
+  const likely = [...named, ...(way?.source && leadsBack(way) ? (kind === "yes-no" ? ["false"] : against) : []), ...answers.map(({ value }) => value)];
+  if (answers.length) return { variable, comparison: "=", value: likely.find((one) => !taken.includes(one)) ?? likely[0], kind };
+  const value = { number: "0", date: new Date().toISOString().slice(0, 10) }[kind];
   return value ? { variable, comparison: "=", value, kind } : { variable, comparison: "filled", value: "", kind: "text" };
 }
 
@@ -42,7 +57,7 @@ export function clauseFields(place, values, translate) {
   const write = (services, element, condition) => writeText(services, element, place, writeCondition(condition));
   const change = (number, made) => (services, element, value) => {
     const { joint, clauses } = read();
-    write(services, element, { joint, clauses: clauses.flatMap((clause, at) => (at === number ? made(clause, value) : [clause])) });
+    write(services, element, { joint, clauses: clauses.flatMap((clause, at) => (at === number ? made(clause, value, element) : [clause])) });
   };
   const named = new Map(values.map((value) => [value.value, value]));
   const { clauses } = read();
@@ -55,7 +70,7 @@ export function clauseFields(place, values, translate) {
         label: "Value",
         kind: "select",
         get: () => read().clauses[number]?.variable ?? "",
-        set: change(number, (_clause, value) => (value ? [firstClause(named.get(value) ?? known)] : [])),
+        set: change(number, (_clause, value, element) => (value ? [firstClause(named.get(value) ?? known, element)] : [])),
         options: () => [{ value: "", label: translate("– take this condition away –") }, ...withPresent(values, variable)],
       },
       {
@@ -84,7 +99,7 @@ export function clauseFields(place, values, translate) {
     label: "Add a condition about",
     kind: "select",
     get: () => "",
-    set: (services, element, value) => value && write(services, element, { joint: read().joint, clauses: [...read().clauses, firstClause(named.get(value))] }),
+    set: (services, element, value) => value && write(services, element, { joint: read().joint, clauses: [...read().clauses, firstClause(named.get(value), element)] }),
     options: () => [NOTHING, ...values],
   });
   return fields;

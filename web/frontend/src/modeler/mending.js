@@ -45,9 +45,9 @@ export function mender(modeler, again) {
       else get("modeling").removeElements([shape]);
     },
     connect: (shape, [way], _event, _id, other) => draw[way](shape, shapeOf(other)),
-    draw(shape, [name], _event, id) {
+    draw(shape, [name, ...said], _event, id) {
       const undrawn = shape === root() && flows().find((flow) => flow.id === id);
-      if (!undrawn) return draw[name](shape);
+      if (!undrawn) return draw[name](shape, ...said);
       dropUndrawn(id);
       return draw[name](draw.to(shapeOf(undrawn.sourceRef.id), shapeOf(undrawn.targetRef.id)));
     },

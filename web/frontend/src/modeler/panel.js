@@ -1,6 +1,6 @@
 // The panel beside the diagram: every field is a picker in the officer's own words; the rest of the standard stands below it.
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
-import { clauseFields, conditionPlace, firstClause, textOf, writeText } from "./condition-fields.js";
+import { clauseFields, conditionPlace, firstClause, likelyValue, textOf, writeText } from "./condition-fields.js";
 import { readCondition, writeCondition } from "./conditions.js";
 import { dueFields } from "./due-fields.js";
 import { messageFields, messageHolder, startsProcess, waitFields, waitKind } from "./event-fields.js";
@@ -70,7 +70,7 @@ export function panelModule({ choices, levels, known, pages, file }) {
       get: () => way,
       set: (services, target, value) => {
         if (way === "default") services.modeling.updateProperties(target.source, { default: undefined });
-        if (value === "simple") writeText(services, target, place, writeCondition({ joint: "and", clauses: [firstClause(values[0])] }));
+        if (value === "simple") writeText(services, target, place, writeCondition({ joint: "and", clauses: [firstClause(likelyValue(values, target), target)] }));
         else writeText(services, target, place, "");
         if (value === "default") services.modeling.updateProperties(target.source, { default: flow });
       },

@@ -1,10 +1,9 @@
 // Remedies that draw: each leaves a diagram in which every way begins and ends, and is one step of undo.
 import { getBusinessObject, is, isAny } from "bpmn-js/lib/util/ModelUtil";
+import { conditionPlace, textOf, writeText } from "./condition-fields.js";
+import { flowsIn, flowsOut, reach } from "./ways.js";
 
 const GAP = 110;
-const isFlow = (line) => is(line, "bpmn:SequenceFlow");
-const flowsOut = (shape) => (shape.outgoing ?? []).filter(isFlow);
-const flowsIn = (shape) => (shape.incoming ?? []).filter(isFlow);
 const definitionOf = (shape) => getBusinessObject(shape).get("eventDefinitions")?.[0];
 const isOutside = (shape) => getBusinessObject(shape).get("triggeredByEvent") || getBusinessObject(shape).get("isForCompensation");
 const has = (shape, type) => is(definitionOf(shape), type);
@@ -101,6 +100,24 @@ export function redrawer(modeler, flows) {
       modeling.removeElements([...flowsIn(shape), ...flowsOut(shape)]);
       return modeling.removeElements([shape]);
     },
+    // A way of its own for an outcome: back to the task before, or to an end; all others go on as they did.
+    outcome(task, stance, condition, name) {
+      const asksTheSame = (flow) => flow.businessObject === flow.source.businessObject.default || textOf(conditionPlace(flow)).startsWith(`${condition.split(" = ")[0]} = `);
+      let gateway = flowsOut(task)[0].target;
+      if (!(is(gateway, "bpmn:ExclusiveGateway") && flowsIn(gateway).length === 1 && flowsOut(gateway).every(asksTheSame))) {
+        gateway = made("bpmn:ExclusiveGateway");
+        get("commandStack").execute("steps.between", { source: task, shape: gateway });
+        modeling.updateProperties(gateway, { default: flowsOut(gateway)[0].businessObject });
+      }
+      const earlier = [...reach(task, (one) => flowsIn(one).map(({ source }) => source))].find((one) => one !== task && is(one, "bpmn:UserTask")) ?? task;
+      const flow = stance === "back" ? connect(gateway, earlier) : flowsIn(end(gateway))[0];
+      if (stance === "back") {
+        const y = Math.min(earlier.y, task.y) - GAP / 7;
+        modeling.updateWaypoints(flow, [{ x: middle(gateway).x, y: gateway.y }, { x: middle(gateway).x, y }, { x: middle(earlier).x, y }, { x: middle(earlier).x, y: earlier.y }]);
+      }
+      writeText({ modeling, bpmnFactory: get("bpmnFactory") }, flow, conditionPlace(flow), condition);
+      modeling.updateLabel(flow, name);
+    },
     merge: (shape) => replace(shape, "bpmn:ExclusiveGateway"),
     dissolve(shape) {
       for (const flow of flowsOut(shape).length === 1 ? flowsIn(shape) : []) leadTo(flow, flowsOut(shape)[0].target);
@@ -177,10 +194,4 @@ export function redrawer(modeler, flows) {
   }
 
   return { draw, partners, whole: (change) => get("commandStack").execute("findings.mend", { change }) };
-}
-
-function reach(shape, next) {
-  const found = new Set([shape]);
-  for (const one of found) for (const other of next(one)) found.add(other);
-  return found;
 }

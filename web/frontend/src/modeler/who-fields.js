@@ -34,11 +34,11 @@ export function whoFields(element, translate, choices, levels, values) {
     return units.length > 1 || only(units) === OFFICE ? [role, unit] : [role];
   }
 
-  // An answer that names a role is for that one, all others are for who did it before.
+  // An answer that names a role is for that one, no answer for who did it before; all others are asked for.
   function proposed(value, before) {
     const named = answersOf(value, translate).map(([answer, words]) => [answer, whoOf(choices.roles.find(({ label }) => label === words.trim())?.value ?? "")]);
     const otherwise = read(before) ? writeWho(read(before)) : (named.find(([, who]) => who)?.[1] ?? "");
-    return writeByResult({ value: value.value, cases: named.map(([answer, who]) => [answer, who || otherwise]), otherwise });
+    return writeByResult({ value: value.value, cases: named, otherwise });
   }
 
   function caseFields(chosen) {
