@@ -51,7 +51,7 @@ def choose(instance_id: str) -> Response:
 
 
 def _has_a_part(instance_id: str) -> bool:
-    """Tell whether a task of a run is for the present position; others do not learn that there is such a run."""
+    """Tell whether optional work of a run is for the present position; others do not learn that there is such a run."""
     with reading() as read:
         try:
             run = read.instances.get(instance_id)

@@ -142,9 +142,7 @@ class Authority:
         Raises:
             NotAuthorized: The actor may not.
         """
-        # What names no element is over, which the engine says to whoever has a part in the run.
-        scope = element_id if element_id in process.elements else process.id
-        if choosers(process, scope, instance.variables).isdisjoint(self._directory.groups_of(session, actor, at)):
+        if choosers(process, element_id, instance.variables).isdisjoint(self._directory.groups_of(session, actor, at)):
             self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:

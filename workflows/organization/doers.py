@@ -67,8 +67,13 @@ def first_positions(process: Process, variables: Mapping[str, object]) -> set[st
 
 
 def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:
-    """Return the positions that choose the optional work of an ad-hoc sub-process: those that do its tasks."""
-    return {position for task in _tasks_in(process, scope) for position in _positions(task, variables)}
+    """Return the positions that choose the optional work of an ad-hoc sub-process: those that do its tasks.
+
+    Where `scope` names none, as when it is over, they are those of all ad-hoc sub-processes of the diagram.
+    """
+    every = [one.id for one in process.elements.values() if one.kind is ElementKind.AD_HOC_SUB_PROCESS]
+    tasks = (task for one in ([scope] if scope in every else every) for task in _tasks_in(process, one))
+    return {position for task in tasks for position in _positions(task, variables)}
 
 
 def may_have_role(process: Process, scope: str, roles: Collection[str]) -> bool:
