@@ -118,3 +118,6 @@ def test_a_decision_that_is_sent_twice_is_answered_twice_and_taken_once(signing:
     answers = [governor.post(f"/tasks/{task}/complete", sent).status_code for _ in range(2)]
 
     assert answers == [303, 303]
+    governor.get("/tasks")
+    back = governor.post(f"/tasks/{task}/complete", sent, follow_redirects=True)
+    assert "ผล “ลงนาม" in back.text  # as it was recorded the first time
