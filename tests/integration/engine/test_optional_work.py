@@ -121,3 +121,17 @@ def test_results_of_what_is_chosen_are_collected_over_restarts(driver: Driver) -
 
     assert driver.open(run) == ["after"]
     assert driver.variables(run) == {"found": ["seen", "asked", None], "note": "kept apart"}
+
+
+def test_the_runs_that_have_come_to_optional_work_are_listed_a_page_at_a_time(driver: Driver) -> None:
+    builder = process("p").start().user_task("before")
+    driver.deploy(builder.ad_hoc("field", builder.inner().user_task("visit")).end())
+    first, second, _not_yet, over = (driver.start("p").id for _ in range(4))
+    for run in (first, second, over):
+        driver.engine.complete(driver.engine.tasks(instance_id=run)[0].id)
+    driver.engine.conclude(over, "field")
+
+    with driver.engine.reading() as read:
+        assert read.optional_work.reached(lambda _process, scope: scope == "field") == [second, first]
+        assert read.optional_work.reached(lambda *_: True, limit=1, after=int(second)) == [first]
+        assert read.optional_work.reached(lambda *_: False) == []
