@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import json
+import re
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final
 
 from engine import (
+    ONE_WORD,
     DecisionGrids,
     DeploymentRejected,
     FeelError,
@@ -30,22 +32,51 @@ RESULT_GONE: Final = Rule(
     "Undo that, or change this so that it reads something else, or take it out as well.",
     Severity.WARNING,
 )
+ANSWER_GONE: Final = Rule(
+    "answer_gone",
+    "This step passes `{value}` on, but no longer asks for it: it is always empty.",
+    "If later steps or papers need it, put the question back into the form.",
+    Severity.WARNING,
+)
+_PARTS: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:([^,{}]+)")
+_PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Return where a version reads what only the one in force gives (engine.VersionRule)."""
     before, now = _Given(*in_force), _Given(*new)
     gone = before.everywhere.keys() - now.everywhere.keys()
+    unasked = {step: was - now.everywhere.keys() - now.own.get(step, set()) for step, was in before.own.items()}
+    givers = {name: before.everywhere[name] for name in gone} | dict(_left_empty(new[0], before, now))
     found: dict[tuple[str, str], Problem] = {}
     for element_id, line, place, text in _read(*new):
-        own, was = now.own.get(element_id, set()), before.own.get(element_id, set())
-        if lost := (gone | (was - now.everywhere.keys())) - own:
-            for name in sorted(_names(text) & lost):
-                giver = in_force[0].elements[before.everywhere.get(name, element_id)]
-                facts = {"value": name, "name": " ".join((giver.name or giver.id).split()), "place": place}
-                problem = RESULT_GONE.problem(element_id=element_id, file=file, line=line, **facts)
-                found.setdefault((element_id, name), problem)
+        own, names = now.own.get(element_id, set()), _names(text) if givers or unasked.get(element_id) else set()
+        passes_on = place.startswith("output mapping")
+        lost = {name: (RESULT_GONE, givers[name]) for name in names & givers.keys() - own}
+        if passes_on:  # its own answers; who reads them later is told there
+            lost = {name: said for name, said in lost.items() if name not in before.own.get(element_id, ())}
+            lost |= dict.fromkeys(names & unasked.get(element_id, set()), (ANSWER_GONE, element_id))
+        for name, (rule, step) in sorted(lost.items()):
+            giver = in_force[0].elements[step]
+            facts = {"value": name, "name": " ".join((giver.name or giver.id).split()), "place": place}
+            found.setdefault((element_id, name), rule.problem(element_id=element_id, file=file, line=line, **facts))
     return list(found.values())
+
+
+def _left_empty(process: Process, before: _Given, now: _Given) -> Iterator[tuple[str, str]]:
+    """Yield the names, and parts of them, that only pass on answers which are no longer asked; each with its step."""
+    filled: dict[str, list[tuple[str, bool]]] = {}
+    for step in process.elements.values():
+        own = now.own[step.id]
+        unasked = before.own.get(step.id, set()) - own
+        for name in own if step.brings_all or not step.outputs else ():
+            filled.setdefault(name, []).append((step.id, True))
+        for mapping in step.outputs:
+            source = mapping.source.text.strip()
+            parts = [(f"{mapping.target}.{part}", inner.strip()) for part, inner in _PARTS.findall(source)]
+            for name, said in (*parts, (mapping.target, source)):
+                filled.setdefault(name, []).append((step.id, said not in unasked))
+    yield from ((name, steps[0][0]) for name, steps in filled.items() if not any(holds for _step, holds in steps))
 
 
 class _Given:
@@ -104,9 +135,11 @@ def _read(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, i
             yield from ((step.id, step.line, "called decision", text) for text in texts)
 
 
-def _names(text: str) -> frozenset[str]:
+def _names(text: str) -> set[str]:
+    """Return the names that an expression reads, and the parts of them."""
     try:
         compiled = compile_expression(text)
     except FeelError:  # the gate says so
-        return frozenset()
-    return frozenset(name.partition(".")[0] for name in compiled.names | compiled.like_functions)
+        return set()
+    names = {name.partition(".")[0] for name in compiled.names | compiled.like_functions}
+    return names | {path for path in _PATH.findall(text) if path.partition(".")[0] in names}

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Final
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.answer_roles import ANSWER_WITHOUT_ROLE, OTHER_ANSWER_WITHOUT_ROLE, ROLES_ALIKE, answer_findings
 from workflows.calendar import BUDDHIST_ERA
-from workflows.lost_results import RESULT_GONE, answers_in
+from workflows.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
 from workflows.organization.vacancies import existing
@@ -115,6 +115,7 @@ DOMAIN_RULES: Final = {
         REQUIRED_STEP_GONE,
         REQUIRED_STEP_AVOIDED,
         RESULT_GONE,
+        ANSWER_GONE,
         RESULT_SHARED,
         ANSWERS_NOT_COLLECTED,
     )

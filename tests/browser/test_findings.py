@@ -64,8 +64,8 @@ def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
     result = validate(files, known=KNOWN, rules=rules() if of_domain else ())
     if not of_domain:
         return list(result.problems)
-    if rule == "result_gone":
-        in_force = validate(IN_FORCE).definitions[0].processes[0], IN_FORCE
+    if rule in {"result_gone", "answer_gone"}:
+        in_force = validate(IN_FORCE).definitions[0].processes[0], BESIDE
         return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
     with office.engine.reading() as read:
         return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]

@@ -2,8 +2,11 @@
 
 from __future__ import annotations
 
-from engine import Ports, ProcessEngine
+import pytest
+
+from engine import Ports, ProcessEngine, validate
 from tests.support.bpmn import process
+from workflows.definitions import bundle
 from workflows.lost_results import lost_results
 
 
@@ -20,3 +23,18 @@ def test_the_gate_compares_a_version_with_the_one_in_force(database_url: str) ->
 
     assert same == []
     assert [(one.rule, one.element_id, one.facts["value"]) for one in found] == [("result_gone", "twice", "total")]
+
+
+@pytest.mark.parametrize(
+    ("key", "expected"),
+    [
+        ("meeting_no", {("answer_gone", "meeting_no")}),
+        ("outcome", {("answer_gone", "outcome"), ("result_gone", "review_decision.outcome")}),
+    ],
+)
+def test_a_question_that_is_taken_out_refuses_only_where_a_way_reads_it(key: str, expected: set[object]) -> None:
+    files = dict(bundle("provincial-plan"))
+    plan, form = validate(files).definitions[0].processes[0], "plan-review-decision.form"
+    without = files | {form: files[form].replace(f'"key": "{key}"'.encode(), b'"key": "other"')}
+
+    assert {(one.rule, one.facts["value"]) for one in lost_results("", (plan, without), (plan, files))} == expected

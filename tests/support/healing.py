@@ -61,11 +61,12 @@ SIDE_BY_SIDE = '<bpmn:parallelGateway id="g"/>' + "".join(
 )
 EACH = ext('<zeebe:loopCharacteristics inputCollection="=xs" inputElement="one"/>')
 FOR_EACH = f"<bpmn:multiInstanceLoopCharacteristics>{EACH}</bpmn:multiInstanceLoopCharacteristics>"
-GIVES = b'<zeebe:ioMapping><zeebe:output source="=1" target="total"/></zeebe:ioMapping>'
+GIVER = WHOLE.replace('"f"', '"h"')
+GIVES = b'<zeebe:ioMapping><zeebe:output source="=a + 1" target="total"/></zeebe:ioMapping>'
 IN_FORCE = {
     "p.bpmn": bpmn_file(
         XOR.replace("Gateway ", 'Gateway default="x_b" ').replace(line("s", "x"), line("s", "y", "x"))
-        + f'<bpmn:userTask id="y"><bpmn:extensionElements>{WHOLE}{GIVES.decode()}</bpmn:extensionElements></bpmn:userTask>'
+        + f'<bpmn:userTask id="y"><bpmn:extensionElements>{GIVER}{GIVES.decode()}</bpmn:extensionElements></bpmn:userTask>'
         + flow("x", "a", "=total = 1") + flow("x", "b") + line("a", "e") + line("b", "e")
     )
 }  # fmt: skip
@@ -81,6 +82,7 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("outcome_without_way", "x", _asking("g-down").replace(line("x", "e").encode(), ('<bpmn:manualTask id="y"/>' + line("x", "y", "e")).encode())),
     ("roles_alike", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else "nesdc@TH"')) + FORM)),
     ("result_gone", "x_a", IN_FORCE["p.bpmn"].replace(GIVES, b"")),
+    ("answer_gone", "y", IN_FORCE["p.bpmn"].replace(GIVER.encode(), WHOLE.encode())),
     ("nobody_may_take_it", "x", settings("userTask", FORM)),
     ("answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then null else "nesdc@TH"')) + FORM)),
     ("other_answer_without_role", "x", settings("userTask", _for(escape('=if a = true then "nesdc@TH" else if a = false then "nesdc@TH" else null')) + FORM)),
@@ -162,7 +164,7 @@ SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
-    "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""],
+    "answer_gone": ["h"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],

@@ -246,6 +246,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "result_shared": _FORM,
     "answers_not_collected": _field("multiInstance-outputCollection"),
     "result_gone": _BY_PLACE,
+    "answer_gone": _FORM,
     "way_stops": _GO_ON,
     "nobody_may_take_it": _field("role"),
     "answer_without_role": _BY_ROW,
