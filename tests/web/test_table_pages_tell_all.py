@@ -11,7 +11,8 @@ def test_the_draft_its_editor_and_the_version_say_the_same(office: Office, admin
     grids = DecisionGrids(new_decision("term", "ระยะเวลา"))
     columns = (GridColumn(text="days", type="number"),), (GridColumn(text="term", type="number", otherwise="45"),)
     rules = GridRule(inputs=("> 10",), outputs=("1",)), GridRule(inputs=("> 30",), outputs=("2",))
-    grids.write(Grid("term", "ระยะเวลา", "FIRST", "", *columns, rules))
+    low = GridRule(inputs=("<= 5",), outputs=("3",))
+    grids.write(Grid("term", "ระยะเวลา", "FIRST", "", *columns, (*rules, low)))
     files = {**lawful(), "term.dmn": grids.written()}
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = f"/processes/drafts/{uow.drafts.create(files).id}"
@@ -20,4 +21,5 @@ def test_the_draft_its_editor_and_the_version_say_the_same(office: Office, admin
     pages = [admin.get(address).text for address in (draft, version, f"{draft}/decision")]
 
     assert all("กฎข้อ 2 ไม่มีโอกาสได้ใช้" in page and "กฎข้อ 1 " not in page for page in pages)
+    assert all("ไม่มีกฎรองรับกรณี “days” มากกว่า 5 และ ไม่เกิน 10" in page for page in pages)
     assert all("</strong> 45</p>" in page for page in pages[:2])

@@ -105,7 +105,8 @@ def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORD
     if typed in _ANYTHING or typed.startswith("="):
         return typed.removeprefix("=").strip() if typed != "-" else ""
     if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUES}:
-        return typed
+        amount = written_cell(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
+        return typed if amount.startswith('"') else amount  # FEEL would read `เกิน 500,000` as a name and a zero
     if kind == YES_NO:
         return _truth(typed) or _quoted(typed)
     if kind == TEXT:

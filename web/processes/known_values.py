@@ -43,6 +43,7 @@ _CHOSEN: Final = frozenset({"choice", "choices"})
 _LISTED: Final = frozenset({"COLLECT", "RULE ORDER", "OUTPUT ORDER"})
 _NAME: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 _TEXT: Final = re.compile(r'"[^"\\]*"')
+_NUMBER: Final = re.compile(r"-?[0-9]+(?:\.[0-9]+)?")
 _PARTS: Final = re.compile(r'([^\W\d]\w*)\s*:\s*("(?:[^"\\]|\\.)*"|[^,{}\[\]()]+)')
 
 
@@ -369,6 +370,8 @@ def _kind_of_cells(cells: Sequence[str]) -> tuple[str, tuple[tuple[str, str], ..
     plain = [cell.strip() for cell in cells if cell.strip() not in {"", "-"}]
     if plain and all(cell in {"true", "false"} for cell in plain):
         return "yes-no", ()
+    if plain and all(_NUMBER.fullmatch(cell) for cell in plain):
+        return "number", ()
     texts = [str(json.loads(cell)) for cell in plain if _TEXT.fullmatch(cell)]
     if texts and len(texts) == len(plain):
         return "choice", tuple((text, text) for text in dict.fromkeys(texts))

@@ -45,6 +45,8 @@ def test_a_test_is_written_as_feel_and_shown_as_it_was_typed(kind: str, typed: s
         ("date", "≥ 1/10/70", '>= date("2027-10-01")'),
         ("number", "is more than 30", "> 30"),
         ("date", "ตั้งแต่วันที่ ๑/๑๐/๒๕๗๐ เป็นต้นไป", '>= date("2027-10-01")'),
+        ("", "เกิน 500,000", "> 500000"),
+        ("", "a + 1", "a + 1"),
         ("string", "-", ""),
         ("string", '"a,b"', '"a,b"'),
         ("string", "approve", '"approve"'),
