@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.answer_roles import ANSWER_WITHOUT_ROLE, OTHER_ANSWER_WITHOUT_ROLE, ROLES_ALIKE, answer_findings
 from workflows.calendar import BUDDHIST_ERA
+from workflows.form_rules import FORM_FIELD_KEY, FORM_FIELD_TWICE, FORM_FIELD_TYPE, FORM_SHAPE, form_problems
 from workflows.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
@@ -55,26 +56,6 @@ STEP_OF_NOBODY: Final = Rule(
     "Expected a kind of step that somebody or the system does, but this one has none: runs pass it at once.",
     "Make it a task for somebody, or say what else it is.",
     Severity.WARNING,
-)
-FORM_SHAPE: Final = Rule(
-    "form_shape",
-    "Expected form `{form}` to be a list of fields, not nested too deep, but it is not.",
-    "Draw the form again.",
-)
-FORM_FIELD_TYPE: Final = Rule(
-    "form_field_type",
-    "Expected in form `{form}` a field that pages can show, but found `{field}`.",
-    "Use another field (docs/forms.md).",
-)
-FORM_FIELD_KEY: Final = Rule(
-    "form_field_key",
-    "Expected a key on every field of form `{form}`, but a field of type `{field}` has none.",
-    "Give the field a key.",
-)
-FORM_FIELD_TWICE: Final = Rule(
-    "form_field_twice",
-    "Expected every key once in form `{form}`, but `{key}` stands twice.",
-    "Rename one of the fields.",
 )
 UNKNOWN_HANDLER: Final = Rule(
     "unknown_handler",
@@ -124,22 +105,6 @@ DOMAIN_RULES: Final = {
 NOT_APPROVED: Final = frozenset({OUTCOME_WITHOUT_WAY.code, ROLES_ALIKE.code, RESULT_GONE.code})
 """Warnings of what runs, but cannot do what it says: no proposal passes with them."""
 
-FIELD_TYPES = frozenset(
-    {
-        "textfield",
-        "textarea",
-        "number",
-        "checkbox",
-        "radio",
-        "select",
-        "checklist",
-        "datetime",
-        "text",
-        "group",
-        "dynamiclist",
-    }
-)
-MAX_FORM_DEPTH = 8
 _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
@@ -269,7 +234,7 @@ class KnownForms:
         for form_id, element in used.items():
             problems += [
                 _problem(definitions, element, rule, form=form_id, **facts)
-                for rule, facts in _form_problems(forms[form_id])
+                for rule, facts in form_problems(forms[form_id])
             ]
         return problems
 
@@ -371,33 +336,6 @@ def _read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object
         if isinstance(form, dict):
             forms[str(form.get("id") or name.rpartition("/")[2].removesuffix(".form"))] = form
     return forms
-
-
-def _form_problems(form: Mapping[str, object]) -> Iterator[tuple[Rule, dict[str, str]]]:
-    seen: set[str] = set()
-    waiting: list[tuple[object, int, bool]] = [(form.get("components"), 0, False)]
-    while waiting:
-        components, depth, in_list = waiting.pop()
-        if not isinstance(components, list) or depth > MAX_FORM_DEPTH:
-            yield FORM_SHAPE, {}
-            continue
-        for component in components:
-            if not isinstance(component, Mapping):
-                yield FORM_SHAPE, {}
-                continue
-            kind = str(component.get("type"))
-            if kind not in FIELD_TYPES:
-                yield FORM_FIELD_TYPE, {"field": kind}
-                continue
-            key = str(component.get("path" if kind == "dynamiclist" else "key") or "")
-            if kind not in ("text", "group") and not key:
-                yield FORM_FIELD_KEY, {"field": kind}
-            if key and not in_list and key in seen:
-                yield FORM_FIELD_TWICE, {"key": key}
-            if not in_list:
-                seen.add(key)
-            if kind in ("group", "dynamiclist"):
-                waiting.append((component.get("components"), depth + 1, in_list or kind == "dynamiclist"))
 
 
 def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
