@@ -30,7 +30,7 @@ assets: $(VENV)/.ready ## build the front end (only when its sources changed)
 
 .PHONY: catalogues
 catalogues: $(VENV)/.ready
-	@$(BIN)/python -m web.catalogues compile
+	@$(BIN)/python -m web.release.translations compile
 
 .PHONY: run
 run: setup ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it)
@@ -77,7 +77,7 @@ form:
 	$(BIN)/lint-imports --no-cache
 	$(BIN)/codespell README.md CHANGELOG.md CONTRIBUTING.md docs engine workflows web migrations tests
 	$(BIN)/djlint --lint --quiet web/templates
-	$(BIN)/python -m web.catalogues check
+	$(BIN)/python -m web.release.translations check
 
 .PHONY: soak
 soak: setup system ## the reliability plans R1 to R18 in full, then the suite under three time zones (R=R1,R4 runs some, SEED=7 repeats)

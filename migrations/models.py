@@ -11,7 +11,7 @@ from sqlalchemy import MetaData
 def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
     """Tell whether the models know of a table or index: those of words are made only where the database can."""
     from engine.store.subject import WORDS_INDEX, WORDS_TABLE
-    from workflows.organization.finding import INDEX, INDEX_OF_POSTGRESQL
+    from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL
 
     made_beside = (WORDS_TABLE, INDEX) if kind == "table" else (WORDS_INDEX, INDEX_OF_POSTGRESQL)
     return kind not in {"table", "index"} or not (name or "").startswith(made_beside)

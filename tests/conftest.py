@@ -17,7 +17,7 @@ from tests.support.compiled_once import share_what_is_compiled
 from tests.support.no_installation import know_no_installation
 from tests.support.quick_storage import UNSYNCED, keep_temporary_files_in_memory
 from web.accounts import passwords
-from web.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 if TYPE_CHECKING:
     from tests.support.driver import Driver

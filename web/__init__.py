@@ -8,8 +8,8 @@ if TYPE_CHECKING:
     from flask import Flask
 
     from engine import ProcessEngine
-    from web.config import Settings
-    from web.people import Directory
+    from web.core.config.settings import Settings
+    from web.core.people import Directory
 
 
 def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
@@ -24,14 +24,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         clocks,
         cycles,
         deadlines,
-        effects,
         enclosures,
         first_steps,
-        for_two,
-        health,
         holidays,
         ladders,
-        metrics,
         notifications,
         operations,
         plans,
@@ -39,26 +35,27 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         processes,
         refused,
         rights,
-        signers,
         staffing,
         substitutes,
         tasks,
     )
-    from web.access import enforce_access, opens
-    from web.assets import install_assets
-    from web.composition import compose
-    from web.cookies import install_cookie
-    from web.errors import install_errors
-    from web.extensions import babel, csrf
-    from web.formatting import install_formatting
-    from web.intake import install_intake
-    from web.log_setup import follow_requests
-    from web.navigation import blueprint as places
-    from web.navigation import rail
-    from web.other_positions import fitting_positions, refused_page
-    from web.picking import blueprint as picking
-    from web.preferences import install_preferences, select_locale
-    from web.security import install_security_headers
+    from web.core import confirm_effects, second_person, signers
+    from web.core.assets import install_assets
+    from web.core.composition import compose
+    from web.core.cookies import install_cookie
+    from web.core.errors import install_errors
+    from web.core.extensions import babel, csrf
+    from web.core.logs import follow_requests
+    from web.core.navigation import blueprint as places
+    from web.core.navigation import rail
+    from web.core.other_positions import fitting_positions, refused_page
+    from web.core.people_picker import blueprint as picking
+    from web.core.preferences import install_preferences, select_locale
+    from web.core.request_limits import install_intake
+    from web.core.route_guards import enforce_access, opens
+    from web.core.security_headers import install_security_headers
+    from web.operations import healthz, metrics
+    from web.text.formatting import install_formatting
 
     app = Flask(__name__)
     app.config.update(
@@ -100,10 +97,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for room in (plans, processes):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, health, metrics):
+    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
-    for part in (for_two, signers, effects, refused):
+    for part in (second_person, signers, confirm_effects, refused):
         part.register(app)
     enforce_access(app)
     return app

@@ -10,7 +10,6 @@ from sqlalchemy.orm import Session
 
 from workflows import install
 from workflows.calendar import BANGKOK, shipped_calendar
-from workflows.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.errors import DomainError
 from workflows.files.store import FileStore
 from workflows.organization.geography import NATION
@@ -20,6 +19,7 @@ from workflows.plans.models import Setting
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
 from workflows.replay import fy2570
+from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.fresh import holds_work
 from workflows.replay.player import Player

@@ -1,7 +1,7 @@
 """What an act does to others, read off the act itself: whoever does it is told before, in numbers and names.
 
 There is no second logic that foretells. The act is done, what it has done is read from the engine's events and from the
-registers, and where nobody has been shown just this, the transaction is rolled back (`web.effects`).
+registers, and where nobody has been shown just this, the transaction is rolled back (`web.core.confirm_effects`).
 """
 
 from __future__ import annotations

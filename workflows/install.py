@@ -27,14 +27,14 @@ from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
-from workflows.handlers import Handlers
-from workflows.inverses import INVERSES
-from workflows.lost_results import lost_results
+from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
+from workflows.deploy_rules.lost_results import lost_results
+from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.notifications.proposals import ProposalNotices
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
@@ -48,15 +48,15 @@ from workflows.plans.deciding import BodiesDecide
 from workflows.plans.due_dates import CycleDueDates
 from workflows.plans.endings import wind_up_stopped
 from workflows.plans.errors import CycleRefused
+from workflows.plans.handlers import Handlers
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.letter_numbers import keep_letter_number
 from workflows.plans.parties import Parties
 from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.states import Level
 from workflows.plans.submissions import check_submission
+from workflows.plans.undo_handlers import INVERSES
 from workflows.recounts import Recounting
-from workflows.required_steps import NEED_GROUNDS, lawful_steps, required_steps
-from workflows.rules import NOT_APPROVED, definition_rules, known_offices
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

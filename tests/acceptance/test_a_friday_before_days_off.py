@@ -11,8 +11,8 @@ from sqlalchemy import select
 
 from tests.support.post_office import PostOffice, post_office
 from tests.support.product import Product
-from web.notifications.courier import Courier
-from web.notifications.offered import transports_of
+from web.notifications.channels import transports_of
+from web.notifications.worker import Courier
 from workflows.calendar import BANGKOK
 from workflows.notifications import Channel, unread_count
 from workflows.organization.models import Person

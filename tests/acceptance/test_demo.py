@@ -14,16 +14,16 @@ from engine import ProcessEngine, TaskFilter
 from tests.support.clock import ManualClock
 from tests.support.product import Product
 from tests.support.reading import alike, lines_of
-from web.demo_accounts import create_demo_accounts
+from web.accounts.demo import create_demo_accounts
 from workflows import demo, install
 from workflows.calendar import day_of, read_calendar
-from workflows.cast import PROVINCES, people
 from workflows.clocks.models import Clock
 from workflows.files.store import DirectoryStore
-from workflows.organization.directory import capacities_of_any
+from workflows.organization.capacities import capacities_of_any
 from workflows.organization.geography import NATION
 from workflows.plans.models import CycleDue, Document, Observation, Step
 from workflows.plans.states import StepState
+from workflows.replay.cast import PROVINCES, people
 
 TUESDAY = dt.datetime(2026, 11, 24, 3, 0, tzinfo=dt.UTC)
 

@@ -29,10 +29,10 @@ from tests.acceptance.installation import (
 from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
 from tests.support.post_office import PostOffice, post_office
-from web.settings_file import read_file
+from web.core.config.file import read_file
 from workflows import install
 from workflows.organization.appointments import leave
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.models import Person
 from workflows.organization.successions import succeed
 

@@ -14,7 +14,7 @@ from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.authority import OwnWork
-from workflows.organization.directory import capacities_of
+from workflows.organization.capacities import capacities_of
 from workflows.plans import commands
 from workflows.plans.authorship import wrote
 from workflows.plans.states import FileRole

@@ -14,12 +14,12 @@ from tests.support.broken_rules import E, S
 from tests.support.browser import edit_new_draft, look
 from tests.support.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, examples
 from tests.support.web import Office
-from web.processes.gate_texts import told_all
-from web.processes.remedies import REMEDIES, with_remedies
+from web.processes.editor.remedies import REMEDIES, with_remedies
+from web.processes.text.findings import told_all
 from workflows.definitions import ORDER, messages
+from workflows.deploy_rules.gate import DOMAIN_RULES, known_offices
+from workflows.deploy_rules.lost_results import lost_results
 from workflows.install import rules
-from workflows.lost_results import lost_results
-from workflows.rules import DOMAIN_RULES, known_offices
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(

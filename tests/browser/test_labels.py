@@ -10,7 +10,7 @@ from playwright.sync_api import Page
 
 from tests.support.browser import edit_new_draft
 from tests.support.web import Office
-from web.processes.pieces import READY
+from web.processes.editor.pieces import READY
 from workflows import definitions
 from workflows.organization.roles import ROLES
 from workflows.plans.steps import CALENDAR

@@ -26,13 +26,13 @@ from tests.support.web import Browser as Client
 from tests.upgrades import planning
 from tests.upgrades.build import RELEASES
 from web import create_app
-from web.config import Settings
-from web.demo_accounts import create_demo_accounts
-from web.directory import OrganizationDirectory
+from web.accounts.demo import create_demo_accounts
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
 from workflows import install
-from workflows.cast import office_holder
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.replay import fy2570
+from workflows.replay.cast import office_holder
 
 pytestmark = pytest.mark.browser
 

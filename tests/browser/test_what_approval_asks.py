@@ -17,7 +17,7 @@ from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, GOVERNOR
 from tests.support.with_law import FIRST, LAW, SECOND, files_of, lawful
 from workflows.organization.appointments import appoint, end_holding
-from workflows.organization.directory import names_of
+from workflows.organization.capacities import names_of
 from workflows.organization.models import Holding
 from workflows.organization.roles import ADMIN
 

@@ -36,8 +36,8 @@ from workflows.notifications.dispatch import (
     take,
 )
 from workflows.notifications.own_settings import save_wishes
+from workflows.notifications.preferences import Quiet, Wishes
 from workflows.notifications.states import DeliveryState
-from workflows.notifications.wishes import Quiet, Wishes
 from workflows.organization.models import Person
 
 EMAIL = Channel.EMAIL

@@ -22,10 +22,10 @@ from engine import SYSTEM, SystemClock
 from tests.support.hosts import nobody
 from tests.support.receiving import Receiver, receiver
 from tests.support.sending import SITE, Sending
-from web import outgoing
+from web.core import http_client
+from web.core.encryption import sealer_of
 from web.notifications.http_transports import new_webhook_secret
 from web.notifications.push import public_key
-from web.sealing import sealer_of
 from workflows.notifications import Channel
 from workflows.notifications.own_settings import add_address, addresses_of
 
@@ -123,10 +123,10 @@ def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(webhook: R
 
 
 def test_who_talks_for_ever_is_hung_up_on(other: Receiver) -> None:
-    with pytest.raises(outgoing.NoAnswer):
-        outgoing.post(f"{other.url}/slow", b"", {}, allowed=LOOPBACK, whole_patience=0.3)
-    with nobody() as away, pytest.raises(outgoing.NoAnswer):
-        outgoing.post(f"http://127.0.0.1:{away}/", b"", {}, allowed=LOOPBACK)
+    with pytest.raises(http_client.NoAnswer):
+        http_client.post(f"{other.url}/slow", b"", {}, allowed=LOOPBACK, whole_patience=0.3)
+    with nobody() as away, pytest.raises(http_client.NoAnswer):
+        http_client.post(f"http://127.0.0.1:{away}/", b"", {}, allowed=LOOPBACK)
 
 
 def test_line_gets_a_text_and_a_key_against_doubles(sqlite_url: str, other: Receiver) -> None:

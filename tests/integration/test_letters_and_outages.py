@@ -3,20 +3,20 @@
 from engine import DatabaseUnavailable
 from tests.support.post_office import post_office
 from tests.support.sending import Sending
-from web.notifications import courier
+from web.notifications import worker
 from workflows.notifications import Channel
 
 
 def test_an_arrival_is_written_down_when_the_database_is_back(sqlite_url, tmp_path, monkeypatch):
-    outages, sent = [DatabaseUnavailable(), DatabaseUnavailable()], courier.sent
+    outages, sent = [DatabaseUnavailable(), DatabaseUnavailable()], worker.sent
 
     def when_it_is_back(*arguments, **named):
         if outages:
             raise outages.pop()
         sent(*arguments, **named)
 
-    monkeypatch.setattr(courier, "sent", when_it_is_back)
-    monkeypatch.setattr(courier, "_FOR_THE_DATABASE", 0)
+    monkeypatch.setattr(worker, "sent", when_it_is_back)
+    monkeypatch.setattr(worker, "_FOR_THE_DATABASE", 0)
     with post_office(tmp_path) as mail:
         sending = Sending(sqlite_url, smtp_url=mail.url)
         sending.employ("somchai")

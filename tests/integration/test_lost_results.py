@@ -7,7 +7,7 @@ import pytest
 from engine import Ports, ProcessEngine, validate
 from tests.support.bpmn import process
 from workflows.definitions import bundle
-from workflows.lost_results import lost_results
+from workflows.deploy_rules.lost_results import lost_results
 
 
 def test_the_gate_compares_a_version_with_the_one_in_force(database_url: str) -> None:

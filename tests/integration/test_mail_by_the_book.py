@@ -12,7 +12,7 @@ import pytest
 from tests.support.hosts import looked_up, nobody
 from tests.support.mail_clerk import Clerk, mail_clerk
 from tests.support.sending import Sending
-from web.mail import MailUnavailable, check, read_address
+from web.core.smtp import MailUnavailable, check, read_address
 from workflows.notifications import Channel
 
 EMAIL = Channel.EMAIL

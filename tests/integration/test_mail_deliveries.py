@@ -19,9 +19,9 @@ from engine import SYSTEM, SystemClock
 from tests.support.hosts import nobody
 from tests.support.post_office import PostOffice, post_office
 from tests.support.sending import SITE, Sending
-from web.mail import MailUnavailable, check, read_address, send
-from web.notifications import courier
-from web.notifications.courier import Courier
+from web.core.smtp import MailUnavailable, check, read_address, send
+from web.notifications import worker as courier
+from web.notifications.worker import Courier
 from workflows.notifications import Channel
 from workflows.notifications.dispatch import TOO_OLD
 from workflows.notifications.own_settings import mute

@@ -11,7 +11,7 @@ from sqlalchemy import inspect
 
 from engine import current_revision, downgrade, head_revision, open_database, upgrade
 from migrations.models import is_modelled, metadata_of_all_rooms
-from web.bench.throwaway_postgres import Postgres
+from web.cli.bench.throwaway_postgres import Postgres
 
 
 @pytest.fixture(params=["sqlite", "postgresql"])

@@ -13,7 +13,7 @@ from workflows.notifications import Arrival, MessageKind, Notice, mark_all_read,
 from workflows.notifications.delivery_log import LogFilter, find_deliveries
 from workflows.notifications.dispatch import sent
 from workflows.notifications.own_settings import mute, save_wishes, wishes_of
-from workflows.notifications.wishes import NewTasks, Wishes
+from workflows.notifications.preferences import NewTasks, Wishes
 
 
 @pytest.fixture

@@ -17,9 +17,9 @@ from engine import SYSTEM
 from tests.support.hosts import looked_up, nobody
 from tests.support.receiving import Receiver, receiver
 from tests.support.sending import Sending
+from web.core.encryption import sealer_of
+from web.core.http_client import AddressForbidden, NotReached, post
 from web.notifications.http_transports import new_webhook_secret
-from web.outgoing import AddressForbidden, NotReached, post
-from web.sealing import sealer_of
 from workflows.notifications import Channel
 from workflows.notifications.own_settings import add_address
 

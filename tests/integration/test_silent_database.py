@@ -14,7 +14,7 @@ from sqlalchemy import make_url, text
 from engine import open_database
 from tests.support.mute_line import MuteLine
 from web.cli.serve.application import make_application
-from web.config import Settings
+from web.core.config.settings import Settings
 
 pytestmark = pytest.mark.timeout(120)  # without limits a page would wait for as long as the server is silent
 

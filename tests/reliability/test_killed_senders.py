@@ -14,9 +14,9 @@ from tests.support.post_office import PostOffice, post_office
 from tests.support.sending import Sending
 from tests.support.web import OfficeDirectory
 from web import create_app
-from web.mail import LONGEST_HAND_IN
-from web.notifications.courier import Courier
-from web.notifications.offered import transports_of
+from web.core.smtp import LONGEST_HAND_IN
+from web.notifications.channels import transports_of
+from web.notifications.worker import Courier
 from workflows.notifications import Channel
 from workflows.notifications.dispatch import LEASE
 

@@ -11,8 +11,8 @@ from werkzeug.test import TestResponse
 from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
-from web.access import Kind, access_of
 from web.access_table import EVERYBODY, ROUTES, SEES, Answer, Line, Route, Thing, routes_by_key
+from web.core.route_guards import Kind, access_of
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 _ASKED = re.compile(r"[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")

@@ -12,7 +12,7 @@ from hypothesis import strategies as st
 from tests.support.accounts import code_at
 from web.accounts.codes import clean_code
 from web.accounts.second_factor import STEP, matching_step
-from web.sealing import SealBroken, Sealer
+from web.core.encryption import SealBroken, Sealer
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 MOMENT = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)

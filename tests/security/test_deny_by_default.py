@@ -8,8 +8,8 @@ import pytest
 from flask import Blueprint, Flask
 from flask_login import LoginManager
 
-from web import access
-from web.identity import Capacity
+from web.core import route_guards
+from web.core.identity import Capacity
 
 
 @dataclass
@@ -38,12 +38,12 @@ def application(person: Person | None) -> Flask:
     manager = LoginManager(app)
     manager.request_loader(lambda _request: person)
     accounts = Blueprint("accounts", __name__)
-    accounts.get("/sign-in", endpoint="sign_in")(access.public(lambda: "sign in"))
+    accounts.get("/sign-in", endpoint="sign_in")(route_guards.public(lambda: "sign in"))
     app.register_blueprint(accounts)
-    app.get("/open", endpoint="open")(access.public(lambda: "open"))
-    app.get("/mine", endpoint="mine")(access.signed_in(lambda: "mine"))
-    app.get("/admin", endpoint="admin")(access.requires_role("system_admin")(lambda: "admin"))
-    access.enforce_access(app)
+    app.get("/open", endpoint="open")(route_guards.public(lambda: "open"))
+    app.get("/mine", endpoint="mine")(route_guards.signed_in(lambda: "mine"))
+    app.get("/admin", endpoint="admin")(route_guards.requires_role("system_admin")(lambda: "admin"))
+    route_guards.enforce_access(app)
     return app
 
 
@@ -51,13 +51,13 @@ def test_a_route_without_a_declaration_stops_the_start() -> None:
     app = Flask(__name__)
     app.get("/forgotten", endpoint="forgotten")(lambda: "")
 
-    with pytest.raises(access.UndeclaredAccess, match="forgotten"):
-        access.enforce_access(app)
+    with pytest.raises(route_guards.UndeclaredAccess, match="forgotten"):
+        route_guards.enforce_access(app)
 
 
 def test_a_role_must_be_named() -> None:
     with pytest.raises(ValueError, match="Expected at least one role"):
-        access.requires_role()
+        route_guards.requires_role()
 
 
 @pytest.mark.parametrize("person", [None, Person(), Person(frozenset({"system_admin", "auditor"}))])
@@ -75,11 +75,13 @@ def test_a_view_that_came_later_and_declares_nothing_is_closed_to_everybody(pers
 
 
 def test_a_role_declaration_opens_to_these_roles_only() -> None:
-    declared = access.Access(access.Kind.ROLE, frozenset({"system_admin"}))
+    declared = route_guards.Access(route_guards.Kind.ROLE, frozenset({"system_admin"}))
 
     assert declared.allows(Person(frozenset({"system_admin"})))
     assert not declared.allows(Person(frozenset({"governor"})))
-    assert not access.Access(access.Kind.CLOSED, frozenset({"governor"})).allows(Person(frozenset({"governor"})))
+    assert not route_guards.Access(route_guards.Kind.CLOSED, frozenset({"governor"})).allows(
+        Person(frozenset({"governor"}))
+    )
 
 
 def test_a_visitor_is_led_to_sign_in_and_back() -> None:

@@ -27,9 +27,9 @@ from tests.support.drafting import open_drafting, prepare_drafting
 from tests.support.driver import Driver
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.access import DECLARATION, Access, Kind
-from web.config import Settings
-from web.log_setup import configure_logging
+from web.core.config.settings import Settings
+from web.core.logs import configure_logging
+from web.core.route_guards import DECLARATION, Access, Kind
 
 NAME, CARD, TYPED = "นางสาวบัวตอง ใจเย็น", "1-5099-00123-45-6", "บันทึกลับของกองแผน"
 SECRET = "k" * 40  # of tests.support.product

@@ -9,7 +9,7 @@ from tests.support.addresses import addresses
 from tests.support.web import PASSWORD, Browser, OfficeDirectory
 from web import create_app
 from web.accounts.models import Account
-from web.config import Settings
+from web.core.config.settings import Settings
 
 
 def test_no_page_makes_an_account_not_even_on_an_empty_database(sqlite_url: str) -> None:

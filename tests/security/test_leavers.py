@@ -16,7 +16,7 @@ from web.accounts.links import Purpose, new_link
 from web.accounts.models import Account
 from web.accounts.passwords import hash_password
 from web.accounts.service import any_account, create_account
-from web.sealing import Sealer
+from web.core.encryption import Sealer
 from workflows.organization.appointments import leave
 from workflows.organization.models import Person
 

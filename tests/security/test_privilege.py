@@ -14,8 +14,8 @@ import structlog
 from engine import Actor
 from tests.support.wall_requests import ANOTHER_DATE, NEW_CYCLE, a_version
 from tests.support.walls import CYCLE, FINISHED, KRABI, LAMPANG, LAMPHUN, PDF, Walls
-from web.config import Settings
-from web.log_setup import configure_logging
+from web.core.config.settings import Settings
+from web.core.logs import configure_logging
 
 REFUSED: Final = {403, 404}
 PLANNER, GOVERNOR, ADMIN, AUDITOR = "home-province_strategy", "home-governor", "home-system_admin", "home-auditor"

@@ -27,10 +27,10 @@ from tests.support.accounts import (
 )
 from tests.support.addresses import addresses
 from tests.support.web import PASSWORD
-from web.access import Kind, access_of
 from web.accounts import second_factor
 from web.accounts.models import RecoveryCode, SecondFactor
 from web.accounts.second_factor import STEP
+from web.core.route_guards import Kind, access_of
 
 SECRET = "JBSWY3DPEHPK3PXPJBSWY3DPEHPK3PXP"
 

@@ -12,7 +12,7 @@ from tests.support.accounts import (
     is_open,
 )
 from tests.support.web import GOVERNOR, PLANNERS
-from web.directory import OrganizationDirectory
+from web.core.people_directory import OrganizationDirectory
 from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding, register_person
 from workflows.organization.models import ActingOrder, Holding

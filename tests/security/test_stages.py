@@ -17,7 +17,7 @@ from engine import SYSTEM, Actor, NotAuthorized
 from tests.support.walls import CYCLE, LAMPANG, Walls
 from workflows.clocks.shipped_ladders import DEFAULT
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.plans.consultations import invite, keep_opinions, open_consultation
 from workflows.plans.documents import add_edition, get_edition, seal
 from workflows.plans.models import Document

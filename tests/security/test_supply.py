@@ -14,7 +14,7 @@ import pytest
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
-from web.assets import DIST
+from web.core.assets import DIST
 from web.frontend.build import find_node
 from web.release import audit, licences, sbom
 from web.release.parts import FRONT_END_LOCK, PYTHON_LOCK, ROOT, front_end_parts, python_parts

@@ -23,10 +23,10 @@ from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from web import create_app
-from web.bench.big_country import Scale, fill
-from web.bench.country_people import PASSWORD
-from web.config import Settings
-from web.directory import OrganizationDirectory
+from web.cli.bench.big_country import Scale, fill
+from web.cli.bench.country_people import PASSWORD
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
 from web.tasks.inbox import due_bounds
 from workflows.install import open_engine
 

@@ -25,7 +25,7 @@ from tests.soak.harness.place import Place, restart_at_once
 from tests.support.clock import ManualClock
 from tests.support.slow_ladder import OFFICES_OPEN, THAILAND
 from tests.support.wall_calendar import DAY, SATURDAY
-from web.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.clocks.models import ClockEvent
 from workflows.install import open_engine
 

@@ -23,8 +23,8 @@ from tests.support.web import MORNING, PASSWORD, PEOPLE, Browser, Office
 from web import create_app
 from web.accounts import passwords, second_factor, service
 from web.accounts.models import Account, OneTimeLink, RecoveryCode, SecondFactor, Throttle, WebSession
-from web.config import Settings
-from web.sealing import Sealer
+from web.core.config.settings import Settings
+from web.core.encryption import Sealer
 
 HERE, ELSEWHERE = "203.0.113.7", "198.51.100.9"
 _HASH = passwords.Hasher(passes=1, kibibytes=8).hash(PASSWORD)

@@ -11,7 +11,7 @@ from engine import SYSTEM, Actor
 from tests.support.walls import CYCLE, PDF, Walls
 from web.tasks.drafts import save_draft
 from workflows.organization.appointments import appoint, register_person
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.plans import commands, copies, files
 from workflows.plans.models import Cycle, Document, Observation, Step
 from workflows.plans.states import Body, FileRole, ObservationState, StepState

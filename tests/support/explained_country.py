@@ -14,10 +14,10 @@ from sqlalchemy import Connection, Engine, event, text
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
 from web import create_app
-from web.bench.big_country import Scale, fill
-from web.bench.country_people import PASSWORD
-from web.config import Settings
-from web.directory import OrganizationDirectory
+from web.cli.bench.big_country import Scale, fill
+from web.cli.bench.country_people import PASSWORD
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
 from workflows import install
 
 SCALE = Scale(plans=400, open_tasks=12_000, done_tasks=28_000, messages=40_000)

@@ -8,17 +8,17 @@ from functools import wraps
 from pathlib import Path
 from typing import Any
 
-from web import settings_file
+from web.core.config import file
 
 
 def know_no_installation() -> None:
     """Let neither this process nor any that it starts find the machine's settings file, whatever their environment."""
-    settings_file.MACHINE = Path("/nowhere/saanphaen/environment")  # type: ignore[misc]
+    file.MACHINE = Path("/nowhere/saanphaen/environment")  # type: ignore[misc]
     start = subprocess.Popen.__init__
 
     @wraps(start)
     def start_without(self: Any, *arguments: Any, env: Any = None, **options: Any) -> None:
         given = os.environ if env is None else env
-        start(self, *arguments, env={settings_file.VARIABLE: "", **given}, **options)
+        start(self, *arguments, env={file.VARIABLE: "", **given}, **options)
 
     subprocess.Popen.__init__ = start_without  # type: ignore[method-assign]

@@ -11,7 +11,7 @@ import zipfile
 import zlib
 from pathlib import Path
 
-from web.assets import DIST
+from web.core.assets import DIST
 
 ROOT = Path(__file__).resolve().parents[2]
 _SOMEBODY = ("-c", "user.name=x", "-c", "user.email=x@example.go.th", "-c", "commit.gpgsign=false")

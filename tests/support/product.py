@@ -15,17 +15,17 @@ from engine import SYSTEM, Task, UnitOfWork, sqlite3
 from tests.support.clock import ManualClock
 from tests.support.web import Browser
 from web import create_app
-from web.config import Settings
-from web.demo_accounts import create_demo_accounts
-from web.directory import OrganizationDirectory
+from web.accounts.demo import create_demo_accounts
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
 from workflows import install
-from workflows.cast import Performer, office_holder, seed
 from workflows.organization.models import SecondPersonRule
 from workflows.organization.second_person import save_rule
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import usual_calendar
+from workflows.replay.cast import Performer, office_holder, seed
 
 NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok

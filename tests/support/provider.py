@@ -18,7 +18,7 @@ from joserfc.jwk import ECKey
 from typing_extensions import override
 
 from engine import SystemClock
-from web.providers import Provider
+from web.core.config.providers import Provider
 
 CLIENT, SECRET = "saanphaen", "a secret of the client"
 

@@ -7,13 +7,13 @@ from zlib import crc32
 
 from engine import SYSTEM
 from tests.support.web import PLANNERS, Office
-from web.config import Settings
-from web.notifications.courier import Courier
-from web.notifications.offered import transports_of
+from web.core.config.settings import Settings
+from web.notifications.channels import transports_of
+from web.notifications.worker import Courier
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.delivery_log import LogFilter, find_deliveries
 from workflows.notifications.own_settings import save_wishes
-from workflows.notifications.wishes import Wishes
+from workflows.notifications.preferences import Wishes
 from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"

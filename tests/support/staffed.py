@@ -15,10 +15,10 @@ from web import create_app
 from web.accounts.models import Account
 from web.accounts.passwords import hash_password
 from web.accounts.service import create_account
-from web.config import Settings
-from web.directory import OrganizationDirectory
-from web.notifications.courier import Courier
-from web.notifications.offered import transports_of
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
+from web.notifications.channels import transports_of
+from web.notifications.worker import Courier
 from workflows import install
 from workflows.notifications import Channel
 from workflows.organization.appointments import appoint, register_person

@@ -22,9 +22,9 @@ from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_
 from tests.support.product import Product
 from web.accounts import service
 from web.accounts.models import WebSession
-from web.cookies import NAME, SECURE_NAME
-from web.notifications.feed import FEED, lookup_of
-from web.staffing.kept_lists import keep
+from web.core.cookies import NAME, SECURE_NAME
+from web.notifications.feeds import FEED, lookup_of
+from web.staffing.import_store import keep
 from workflows.clocks.models import Clock
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList

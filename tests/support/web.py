@@ -22,10 +22,10 @@ from tests.support.clock import ManualClock
 from web import create_app
 from web.accounts import service
 from web.accounts.passwords import hash_password
-from web.config import Settings
-from web.identity import Capacity
-from web.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
-from workflows.organization.finding import Among
+from web.core.config.settings import Settings
+from web.core.identity import Capacity
+from web.core.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
+from workflows.organization.people_search import Among
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok

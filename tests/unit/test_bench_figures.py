@@ -8,8 +8,8 @@ from functools import partial
 
 import pytest
 
-from web.bench.rows import Bar, Row, bar_of
-from web.bench.timing import Times, Work, alternate, percentile
+from web.cli.bench.rows import Bar, Row, bar_of
+from web.cli.bench.timing import Times, Work, alternate, percentile
 
 
 def work(name: str, count: int, done: list[str]) -> Work:

@@ -10,12 +10,12 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
-from web.composition import file_store
-from web.config import Settings
+from web.core.composition import file_store
+from web.core.config.settings import Settings
 from workflows import install
-from workflows.cast import NU1, PROVINCES, office_holder, seed
 from workflows.organization.models import Position
 from workflows.replay import fy2570
+from workflows.replay.cast import NU1, PROVINCES, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.player import Player
 

@@ -18,8 +18,8 @@ import click
 import engine
 from web import create_app
 from web.cli import cli
-from web.config import PREFIX, Settings
-from web.directory import OrganizationDirectory
+from web.core.config.settings import PREFIX, Settings
+from web.core.people_directory import OrganizationDirectory
 from workflows.install import open_engine
 
 Told = dict[str, Any]

@@ -25,9 +25,9 @@ from tests.web.for_two.conftest import FIRST, SECOND
 from tests.web.for_two.test_authority_for_two import AUDITOR, GOVERNOR, account, name
 from tests.web.test_what_is_signed import LAMPANG, words
 from web.accounts.models import Account
-from web.anchoring.delivery import write_anchor
-from web.audit import proving, views
-from web.composition import EXTENSION
+from web.audit import check, views
+from web.audit.anchors.delivery import write_anchor
+from web.core.composition import EXTENSION
 from workflows.organization.corrections import correct
 from workflows.organization.models import Person
 from workflows.plans.models import PlanFile
@@ -146,8 +146,8 @@ def test_a_long_verification_tells_how_far_it_is_runs_once_and_may_break_off(dra
         raise OSError
 
     monkeypatch.setattr(ProcessEngine, "verify_audit", slowly)
-    monkeypatch.setattr(proving, "PATIENCE", 0.01)
-    monkeypatch.setattr("web.audit.checking._TOLD_EVERY", 0.02)
+    monkeypatch.setattr(check, "PATIENCE", 0.01)
+    monkeypatch.setattr("web.audit.verification._TOLD_EVERY", 0.02)
 
     def comes(told: str) -> bool:
         return any(told in auditor.get("/audit/check").text or threading.Event().wait(0.02) for _ in range(500))

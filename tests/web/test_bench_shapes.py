@@ -6,7 +6,7 @@ import pytest
 from SpiffWorkflow.bpmn.parser import BpmnParser
 
 from engine import ProcessEngine, validate
-from web.bench.automatic import OURS, PLAIN, SHAPES, Shape, chain_of
+from web.cli.bench.automatic import OURS, PLAIN, SHAPES, Shape, chain_of
 
 
 @pytest.mark.parametrize("shape", SHAPES, ids=lambda shape: shape.name)

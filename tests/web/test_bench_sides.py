@@ -9,11 +9,11 @@ from contextlib import closing
 import pytest
 from flask.testing import FlaskClient
 
-from web.bench import bare_app
-from web.bench.approval_floor import ApprovalFloor
-from web.bench.floor import Floor
-from web.bench.naive_peer import NaivePeer
-from web.bench.timer_floor import TimerFloor
+from web.cli.bench import bare_app
+from web.cli.bench.approval_floor import ApprovalFloor
+from web.cli.bench.floor import Floor
+from web.cli.bench.naive_peer import NaivePeer
+from web.cli.bench.timer_floor import TimerFloor
 
 NOW = dt.datetime(2026, 11, 25, 3, 0, tzinfo=dt.UTC)
 

@@ -18,15 +18,15 @@ from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.support.task_forms import DATE, NOON, TODAY, form, typed
 from tests.support.web import Office
-from web.processes.forms.document import FormDocument
-from web.processes.forms.names import rename
-from web.processes.forms.settings import change_part, open_settings, submit_settings
-from web.processes.trial_forms import answered
+from web.core.variables import feel_text, read_value
+from web.processes.editor.forms.document import FormDocument
+from web.processes.editor.forms.names import rename
+from web.processes.editor.forms.settings import change_part, open_settings, submit_settings
+from web.processes.trials.forms import answered
 from web.task_forms import BoundForm, FieldType, TaskForm, parse_form
-from web.task_forms.limits import Days, KnownDay
+from web.task_forms.date_limits import Days, KnownDay
 from web.task_forms.values import show_value
 from web.tasks.older_forms import schema_of
-from web.variables import feel_text, read_value
 from workflows import definitions
 
 START = {**DATE, "key": "start", "dateLabel": "Start"}

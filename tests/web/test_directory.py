@@ -12,13 +12,14 @@ from engine import ProcessEngine
 from tests.support.clock import ManualClock
 from tests.support.web import Browser
 from web import create_app
-from web.config import Settings
-from web.demo_accounts import create_demo_accounts
-from web.directory import OrganizationDirectory
-from workflows import cast, install
+from web.accounts.demo import create_demo_accounts
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
+from workflows import install
 from workflows.organization.acting import withdraw_order
-from workflows.organization.directory import capacities_of
-from workflows.organization.finding import Among
+from workflows.organization.capacities import capacities_of
+from workflows.organization.people_search import Among
+from workflows.replay import cast
 
 MORNING = "2026-11-24T02:30:00+00:00"  # Tuesday 09:30 in Bangkok
 DEPUTY = "demo-th52-deputy"

@@ -13,9 +13,9 @@ from engine import SYSTEM, DecisionGrids, DiagramSteps
 from tests.support.bpmn import process
 from tests.support.web import DECIDE_FILE, GOVERNOR, PLANNERS, Browser, Office
 from tests.unit.decisions.models import decision, dmn
-from web.processes.known_values import known_in
+from web.processes.text.known_values import known_in
 from workflows.definitions import bundle
-from workflows.lost_results import lost_results
+from workflows.deploy_rules.lost_results import lost_results
 
 BY_ITSELF = {"HX-Request": "true"}
 DEPUTY, HEAD = "รองผู้ว่าราชการจังหวัด", "ผู้ว่าราชการจังหวัด"
@@ -70,7 +70,7 @@ def test_the_last_who_could_approve_is_warned_wherever_one_edits(
     admin: Browser, second: Browser, draft: str, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     administrators = {"admin", "wanida"}  # this office has a directory of its own, without positions
-    monkeypatch.setattr("web.processes.second_people.approvers", lambda _session, _now: administrators)
+    monkeypatch.setattr("web.processes.drafts.approvers.approvers", lambda _session, _now: administrators)
 
     def warned(browser: Browser, place: str) -> bool:
         answer = browser.get(draft + place)

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import pytest
 
-import web.composition
+import web.core.composition
 from engine import DatabaseUnavailable
 from tests.support.web import Browser, Office
-from web.access import UndeclaredAccess, access_of
+from web.core.route_guards import UndeclaredAccess, access_of
 
 
 def test_an_unknown_page_is_told_in_thai(office: Office) -> None:

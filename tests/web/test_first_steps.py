@@ -15,8 +15,8 @@ from tests.support.web import Browser
 from web import create_app
 from web.accounts import service
 from web.accounts.passwords import hash_password
-from web.config import Settings
-from web.directory import OrganizationDirectory
+from web.core.config.settings import Settings
+from web.core.people_directory import OrganizationDirectory
 from workflows import install
 from workflows.organization.appointments import appoint, register_person
 from workflows.organization.offices import add_office, close_office

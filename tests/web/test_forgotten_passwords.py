@@ -15,8 +15,8 @@ from tests.support.post_office import PostOffice, post_office
 from tests.support.staffed import Staffed, code_in, set_password
 from tests.support.web import PASSWORD
 from web.accounts.passwords import hash_password
-from web.accounts.requests import PasswordRequests
 from web.accounts.service import create_account, disable_account
+from web.accounts.worker import PasswordRequests
 
 NEW = "ข้าวเหนียว น้ำพริกอ่อง"
 PEOPLE = {"kanda": "kanda@lampang.go.th", "wipa": "saraban@lampang.go.th", "somchai": "saraban@lampang.go.th"}

@@ -13,8 +13,8 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, DiagramSteps, form_ids
 from tests.support.web import Browser, Office
-from web.processes.forms.document import FormDocument
-from web.processes.forms.settings import change_part, open_settings, submit_settings
+from web.processes.editor.forms.document import FormDocument
+from web.processes.editor.forms.settings import change_part, open_settings, submit_settings
 from workflows import definitions
 
 

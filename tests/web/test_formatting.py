@@ -10,8 +10,8 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from web import formatting
-from web.formatting import Urgency
+from web.text import formatting
+from web.text.formatting import Urgency
 
 NOW = dt.datetime(2026, 11, 24, 2, 30, tzinfo=dt.UTC)  # Tuesday 09:30 in Bangkok
 HOUR, DAY = dt.timedelta(hours=1), dt.timedelta(days=1)

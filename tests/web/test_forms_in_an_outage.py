@@ -16,8 +16,8 @@ from engine import DatabaseUnavailable
 from engine.store.outages import ServerSilent
 from engine.store.postgresql import PostgresDialect
 from tests.support.web import Office
-from web.access import public
-from web.composition import unit_of_work
+from web.core.composition import unit_of_work
+from web.core.route_guards import public
 
 TYPED = 'แผน "ลำปาง" <ฉบับ> & ทบทวน'
 FORM = {"v:title": TYPED, "outcome": "submit", "once": "0123456789abcdef0123456789abcdef"}

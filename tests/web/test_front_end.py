@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
-from web import catalogues
-from web.assets import DIST, manifest
+from web.core.assets import DIST, manifest
+from web.release import translations
 
-WEB = Path(catalogues.__file__).parent
+WEB = Path(translations.__file__).parent
 TEMPLATES = sorted((WEB / "templates").rglob("*.html"))
 LETTER = WEB / "templates" / "notifications" / "letter.html"  # a mail: its programs read styles in the elements only
 
@@ -58,4 +58,4 @@ def test_the_lock_names_no_registry() -> None:
 
 
 def test_the_thai_catalogue_is_complete() -> None:
-    assert list(catalogues.find_problems()) == []
+    assert list(translations.find_problems()) == []

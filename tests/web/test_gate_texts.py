@@ -10,8 +10,8 @@ from engine.validation import Known, validate
 from tests.support.bpmn import process
 from tests.support.broken_rules import CASES
 from tests.support.web import Office
-from web.processes.gate_texts import told_all
-from web.processes.new_diagram import new_diagram
+from web.processes.drafts.new_diagram import new_diagram
+from web.processes.text.findings import told_all
 
 SAID = {  # what has to be written just so
     "UTF", "ISO", "DOCTYPE", "MON", "FRI", "activationCount",

@@ -8,7 +8,7 @@ import pytest
 
 from engine import open_database
 from tests.support.web import Office
-from web.operations.life_signs import LifeSign
+from web.operations.worker import LifeSign
 
 
 @pytest.fixture

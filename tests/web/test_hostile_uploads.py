@@ -21,8 +21,8 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_plan_files import fetch, files_of, send
 from tests.web.test_plan_pages import A_PDF, LAMPANG, PLANNER, as_, words
-from web.composition import EXTENSION, Composition, file_store
-from web.config import Settings
+from web.core.composition import EXTENSION, Composition, file_store
+from web.core.config.settings import Settings
 from workflows.files.kinds import KIND_OF_TYPE, PDF
 from workflows.files.names import LONGEST, clean_name
 from workflows.files.scanning import ClamAv

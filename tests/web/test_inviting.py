@@ -18,11 +18,11 @@ from tests.support.staffed import PLANNERS, SITE, Staffed, code_in, set_password
 from tests.support.web import PASSWORD
 from web import create_app
 from web.accounts.models import OneTimeLink
-from web.accounts.requests import PasswordRequests
-from web.directory import OrganizationDirectory
-from web.notifications.courier import Courier
-from web.notifications.offered import transports_of
-from web.providers import Provider
+from web.accounts.worker import PasswordRequests
+from web.core.config.providers import Provider
+from web.core.people_directory import OrganizationDirectory
+from web.notifications.channels import transports_of
+from web.notifications.worker import Courier
 from workflows.notifications import Channel
 from workflows.notifications.models import Delivery
 from workflows.organization.appointments import appoint, register_person

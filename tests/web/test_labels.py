@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-from web.labels import PROCESS_MESSAGES
+from web.text.labels import PROCESS_MESSAGES
 
 DEFINITIONS = Path(__file__).parents[2] / "workflows" / "definitions"
 

@@ -14,10 +14,10 @@ from engine import SYSTEM, Task
 from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.notifications.letters import write_letter
+from web.notifications.mail_rendering import write_letter
 from workflows.notifications import Channel, Message, MessageKind, Notice, notify
+from workflows.notifications.custom_texts import newest_wording
 from workflows.notifications.dispatch import Parcel, put_off, take
-from workflows.notifications.wordings import newest_wording
 from workflows.organization.models import Person
 
 PLANNER, KEY = "province_strategy@TH-52", "FY2571-NEW/TH-52"

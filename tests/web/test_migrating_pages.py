@@ -9,10 +9,10 @@ import pytest
 from engine import ObstacleCode, TimeChoice
 from tests.support.bpmn import process
 from tests.support.web import GOVERNOR, Browser, Office
-from web import repair_words
-from web.processes import migrating
-from web.processes.migration_words import CHOICES, OBSTACLES
-from web.run_words import element_names
+from web.core.run_words import element_names
+from web.processes.migrations import views
+from web.processes.migrations.words import CHOICES, OBSTACLES
+from web.processes.text import repairs
 
 DUE = "2026-12-01"  # to the end of the day in UTC, when it is the next one in Thailand
 
@@ -30,7 +30,7 @@ def test_every_reason_and_choice_has_words() -> None:
     codes = list(ObstacleCode)
     of_repairs = codes[codes.index(ObstacleCode.MOVED_ON) :]
     assert set(OBSTACLES) == set(codes) - set(of_repairs)
-    assert set(of_repairs) <= set(repair_words.OBSTACLES)
+    assert set(of_repairs) <= set(repairs.OBSTACLES)
     assert set(CHOICES) == set(TimeChoice)
 
 
@@ -134,7 +134,7 @@ def test_the_chosen_plans_are_moved_by_a_worker_and_each_can_be_taken_back(offic
 def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     office: Office, admin: Browser, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(migrating, "RUNS_SHOWN", 2)
+    monkeypatch.setattr(views, "RUNS_SHOWN", 2)
     runs = [office.start(f"plan:{number}").instance_id for number in range(5)]
     old, new = deploy_longer(office)
     page = admin.get(f"/processes/{old}/migrate").text

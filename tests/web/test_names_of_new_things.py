@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from tests.support.web import Office
-from web.processes.forms.document import FormDocument
-from web.processes.forms.kinds import add_component
-from web.processes.pieces import STEPS
+from web.processes.editor.forms.document import FormDocument
+from web.processes.editor.forms.kinds import add_component
+from web.processes.editor.pieces import STEPS
 
 
 def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:

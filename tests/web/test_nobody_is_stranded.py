@@ -12,8 +12,8 @@ from engine import SYSTEM
 from tests.support.bpmn import process
 from tests.support.product import NESDC, Product
 from web.accounts.models import Account
-from web.config import Settings
-from web.doctor.database import _stuck
+from web.cli.doctor.database import _stuck
+from web.core.config.settings import Settings
 from web.task_forms import TaskForm, parse_form
 from workflows.definitions import bundle
 from workflows.organization.appointments import end_holding

@@ -13,7 +13,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.notifications import Channel, MessageKind, Notice, notify
 from workflows.notifications.own_settings import mutes_of, wishes_of
-from workflows.notifications.wishes import NewTasks, Quiet
+from workflows.notifications.preferences import NewTasks, Quiet
 from workflows.organization.models import Person
 
 PLANNER = "province_strategy@TH-52"

@@ -21,11 +21,11 @@ from web.accounts import identities, links, second_factor, service
 from web.accounts.invitees import count_invitees
 from web.accounts.links import Purpose
 from web.accounts.passwords import hash_password
-from web.accounts.provider_signs import REMEMBERED
+from web.accounts.provider_status import REMEMBERED
 from web.accounts.service import create_account
-from web.config import Settings
-from web.doctor import providers as doctor
-from web.doctor.findings import Status
+from web.cli.doctor import providers as doctor
+from web.cli.doctor.findings import Status
+from web.core.config.settings import Settings
 from workflows.organization.models import Person
 
 EMAIL = "somchai@lampang.go.th"

@@ -11,9 +11,9 @@ from sqlalchemy import select
 
 from engine import SYSTEM
 from tests.support.product import Product
-from web.staffing.parts import AT_ONCE
+from web.staffing.paging import AT_ONCE
 from workflows.organization.appointments import appoint, register_person
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.models import Holding, Person, Unit
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind

@@ -10,8 +10,8 @@ import pytest
 from engine import IncidentState, Instance
 from tests.support.bpmn import process
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
-from web.operations.life_signs import LifeSign
-from web.variables import UnreadableValue, described, feel_text, read_value
+from web.core.variables import UnreadableValue, described, feel_text, read_value
+from web.operations.worker import LifeSign
 
 ADMIN = "system_admin@TH"
 

@@ -15,16 +15,16 @@ from tests.support.bpmn import Builder, process
 from tests.support.product import Product
 from tests.support.repairs import WHY, chosen, put_right
 from tests.support.web import Browser
-from web.processes.result_roles import read_by_result, who_of
-from web.processes.written import read_who
+from web.processes.text.diagram_values import read_who
+from web.processes.text.result_roles import read_by_result, who_of
 from workflows import install
 from workflows.definitions import ORDER, bundle
+from workflows.deploy_rules.gate import NOT_APPROVED
 from workflows.matters import Matter, offices_for, start_matter
 from workflows.organization.doers import PLANNING
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
 from workflows.plans.movers import By, Mover
-from workflows.rules import NOT_APPROVED
 
 ADMIN, STRATEGY, SUBJECT = "system_admin@TH", "province_strategy@TH-52", "ขอเปลี่ยนพื้นที่โครงการฝาย"
 BY_ANSWER = '=if large = true then "governor@" + unit else "deputy_governor@" + unit'

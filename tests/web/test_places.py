@@ -8,7 +8,7 @@ from collections.abc import Iterator
 import pytest
 
 from tests.support.web import Office
-from web.navigation import ON_A_PHONE, PLACES
+from web.core.navigation import ON_A_PHONE, PLACES
 
 
 @pytest.fixture

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 from flask import Flask
 
-from web.config import Settings
-from web.plain_http import lead_to_https
+from web.core.config.settings import Settings
+from web.core.https_redirect import lead_to_https
 
 BROWSER = {"Accept": "text/html,*/*;q=0.8"}
 

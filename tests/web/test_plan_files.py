@@ -19,7 +19,7 @@ from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_plan_pages import A_PDF, LAMPANG, LAMPHUN, PLANNER, as_, words
-from web.composition import EXTENSION
+from web.core.composition import EXTENSION
 from workflows.files.kinds import DOCX
 from workflows.files.limits import Limits
 from workflows.files.store import DirectoryStore

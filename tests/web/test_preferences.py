@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from web.preferences import local_address
+from web.core.preferences import local_address
 
 
 @pytest.mark.parametrize("text", ["/tasks", "/tasks?tab=mine&q=ลำปาง", "/"])

@@ -15,7 +15,7 @@ from flask_babel import gettext as _
 from engine import InstanceState
 from tests.support.bpmn import process
 from tests.support.web import DECIDE_FILE, DECIDE_FORM, GOVERNOR, Browser, Office, plan_diagram
-from web.processes.gate_texts import rules
+from web.processes.text.findings import rules
 
 ADMIN = "system_admin@TH"
 NOTHING_NEW = "จึงไม่เกิดรุ่นใหม่"

@@ -15,7 +15,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.support.with_law import files_of
 from workflows.notifications import MessageKind, page
-from workflows.organization.directory import holders_of_any
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
 PLANNER = "province_strategy@TH-52"

@@ -13,9 +13,9 @@ from lxml import html
 from lxml.html import HtmlElement
 
 from tests.support.product import Product
+from web.core.refusal_words import Refusal
+from web.core.sent_forms import SentForm
 from web.refused.refilling import refilled
-from web.refused.words import Refusal
-from web.sent_forms import SentForm
 from workflows.organization.errors import OfficeExists
 
 PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>

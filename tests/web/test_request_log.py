@@ -13,8 +13,8 @@ import structlog
 
 from tests.support.bpmn import process
 from tests.support.web import PEOPLE, Office
-from web.config import Settings
-from web.log_setup import configure_logging
+from web.core.config.settings import Settings
+from web.core.logs import configure_logging
 
 
 class Log:

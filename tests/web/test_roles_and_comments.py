@@ -11,10 +11,10 @@ from engine import SYSTEM, DiagramSteps, DraftState, validate
 from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR, Browser, Office
-from web.processes.gate_texts import told_all
-from web.processes.known_values import KnownValue
-from web.processes.lanes import lanes_of
-from web.processes.result_roles import proposed, read_by_result, who_of, write_by_result
+from web.processes.text.findings import told_all
+from web.processes.text.known_values import KnownValue
+from web.processes.text.lanes import lanes_of
+from web.processes.text.result_roles import proposed, read_by_result, who_of, write_by_result
 from workflows.definitions import bundle
 from workflows.install import rules
 from workflows.organization.titles import position_title

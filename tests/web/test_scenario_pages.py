@@ -10,7 +10,7 @@ from werkzeug.test import TestResponse
 
 from tests.support.web import Browser, Office
 from tests.web.test_trial_pages import BEGINNING, Trial
-from web.processes.scenario_words import difference_sentences
+from web.processes.trials.scenario_words import difference_sentences
 from workflows.trials.outcomes import Difference, What
 
 EARLIER_AGAIN = "“ยกร่างแผน” ครบกำหนดวันที่ 22 เมษายน 2569 เดิมวันที่ 28 เมษายน 2569"

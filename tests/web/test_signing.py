@@ -12,7 +12,7 @@ from lxml import html
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
 from tests.web.test_shown_editions import GOVERNOR, mark_of, to_the_draft, upload
-from web.formatting import bangkok_date
+from web.text.formatting import bangkok_date
 
 LETTER = {"document_number": "ลพ 0017.2/1", "comment": "เอกสารประกอบจะส่งตามไป"}
 TYPED = {f"v:{name}": text for name, text in LETTER.items()}

@@ -13,9 +13,9 @@ from sqlalchemy import func, select
 
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.staffing.list_words import REASONS
+from web.staffing.import_words import REASONS
 from workflows.organization.appointments import appoint, correct_person, register_person
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.models import Person
 from workflows.organization.staff_lists.reasons import Reason
 

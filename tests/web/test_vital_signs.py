@@ -11,11 +11,11 @@ import pytest
 from sqlalchemy import insert, update
 
 from tests.support.web import Office
-from web.operations import health_page
-from web.operations.life_signs import LATE_AFTER, TOLD_EVERY, LifeSign
-from web.operations.watching import Watch
-from web.settings_file import MACHINE
-from web.timetable import Plan, State
+from web.core.config.file import MACHINE
+from web.core.config.nightly_timer import Plan, State
+from web.operations import health as health_page
+from web.operations.worker import LATE_AFTER, TOLD_EVERY, LifeSign
+from web.operations.worker_watch import Watch
 from workflows.notifications.models import Delivery
 
 POLLED = 15

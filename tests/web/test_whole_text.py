@@ -18,7 +18,7 @@ from tests.web.test_shown_editions import to_the_draft
 from web.task_forms import binding, tree
 from web.task_forms.values import clean_text
 from web.tasks.refusals import mark_refusal
-from web.typed_text import as_typed
+from web.text.typed_text import as_typed
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort, ReasonRequired
 from workflows.plans.models import Opinion
 

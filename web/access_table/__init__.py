@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from web.access_table.table import ROUTES, routes_by_key
-from web.access_table.terms import (
+from web.core.access_terms import (
     ANONYMOUS,
     CLUSTER,
     ELSEWHERE,

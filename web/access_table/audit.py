@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.access_table.terms import AUDITORS, PLANS, Route, audited_lines, page_lines
+from web.core.access_terms import AUDITORS, PLANS, Route, audited_lines, page_lines
 
 AUDIT: Final = (
     Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),

@@ -15,7 +15,7 @@ from flask_babel import lazy_gettext as _l
 from web.access_table.audit import AUDIT
 from web.access_table.processes import PROCESSES
 from web.access_table.tasks import MOVERS, TASKS
-from web.access_table.terms import (
+from web.core.access_terms import (
     ADMINISTRATORS,
     AUDITORS,
     CLUSTER_PLANNERS,

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.access_table.terms import (
+from web.core.access_terms import (
     ADMINISTRATORS,
     AUDITORS,
     CYCLE_DESK,

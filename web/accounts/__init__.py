@@ -12,30 +12,30 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
-from web.access import is_background
 from web.accounts import sessions
-from web.accounts.administration import blueprint as users
-from web.accounts.beginning import blueprint as beginning
+from web.accounts.address_changes import follow_addresses, follow_names
+from web.accounts.begin import blueprint as beginning
+from web.accounts.first_day import coming_of
 from web.accounts.forgotten import blueprint as forgotten
 from web.accounts.identities import may_use_password
-from web.accounts.inviting import blueprint as inviting
+from web.accounts.invite import blueprint as inviting
 from web.accounts.models import who_signs_in
 from web.accounts.own_factor import blueprint as own_factor
 from web.accounts.own_identities import blueprint as own_identities
 from web.accounts.own_password import blueprint as own_password
 from web.accounts.own_sessions import blueprint as own_sessions
 from web.accounts.owners import owners_among
-from web.accounts.readdressing import follow_addresses, follow_names
+from web.accounts.rights_stamp import needs_second_factor, stamp_of, usual_of
 from web.accounts.security_log import note
 from web.accounts.sessions import CONFIRMED_FOR, EndReason, OpenSession, Stage
-from web.accounts.signing_in import blueprint as signing_in
-from web.accounts.standing import needs_second_factor, stamp_of, usual_of
-from web.accounts.with_provider import blueprint as with_provider
-from web.composition import EXTENSION, Composition, Reading, composition, directory, reading, unit_of_work
-from web.extensions import login_manager
-from web.first_day import coming_of
-from web.identity import Capacity, SignedIn
-from web.ladder_words import note_role_names
+from web.accounts.sign_in import blueprint as signing_in
+from web.accounts.sign_in_provider import blueprint as with_provider
+from web.accounts.users import blueprint as users
+from web.core.composition import EXTENSION, Composition, Reading, composition, directory, reading, unit_of_work
+from web.core.extensions import login_manager
+from web.core.identity import Capacity, SignedIn
+from web.core.route_guards import is_background
+from web.text.ladders import note_role_names
 from workflows.notifications import ask_unread_ahead, unread_count
 from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.successions import has_moved, written_since

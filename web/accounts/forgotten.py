@@ -11,14 +11,14 @@ from sqlalchemy import insert
 from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
-from web.access import public
 from web.accounts import service, throttle
+from web.accounts.link_mail import has_mail
 from web.accounts.models import PasswordRequest
 from web.accounts.names import find_accounts
-from web.accounts.posting import has_mail
 from web.accounts.security_log import note, warn
-from web.composition import Reading, composition, reading, transact
-from workflows.organization.directory import holders_of
+from web.core.composition import Reading, composition, reading, transact
+from web.core.route_guards import public
+from workflows.organization.capacities import holders_of
 from workflows.organization.roles import ADMIN
 
 MOST_LETTERS: Final = 10  # to one address that several people share

@@ -14,7 +14,7 @@ from web.accounts.models import Account, Identity
 from web.accounts.names import is_there, new_names
 from web.accounts.service import create_account
 from web.accounts.sessions import EndReason, end_all_sessions
-from web.config import Settings
+from web.core.config.settings import Settings
 from workflows.organization.last_administrator import shut_out
 from workflows.organization.models import Person
 

@@ -15,7 +15,7 @@ from web.accounts.invitees import Invitee
 from web.accounts.links import Purpose, new_links
 from web.accounts.models import Account
 from web.accounts.names import names_of, new_names, spoken
-from web.config import Settings
+from web.core.config.settings import Settings
 from workflows.calendar import day_of, moment_of, read_calendar
 from workflows.notifications import MessageKind
 from workflows.notifications.enclosing import take_back_enclosed

@@ -12,7 +12,7 @@ from requests import Session
 from requests.utils import DEFAULT_CA_BUNDLE_PATH, select_proxy
 from typing_extensions import override
 
-from web.providers import Provider
+from web.core.config.providers import Provider
 
 PATIENCE: Final = 5  # seconds for each answer
 REFUSES: Final = OAuthError

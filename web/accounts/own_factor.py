@@ -8,17 +8,17 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in, while_enrolling
-from web.accounts import entering, second_factor, sessions
+from web.accounts import open_session, second_factor, sessions
 from web.accounts.codes import clean_code, grouped
-from web.accounts.confirming import confirmed
+from web.accounts.reauthentication import confirmed
+from web.accounts.rights_stamp import needs_second_factor
 from web.accounts.security_log import note, warn
 from web.accounts.sessions import EndReason, Stage
-from web.accounts.standing import needs_second_factor
-from web.composition import composition, reading, transact
-from web.pictures import picture_of
-from web.preferences import own_page
-from web.sealing import SealBroken, present_sealer
+from web.core.composition import composition, reading, transact
+from web.core.encryption import SealBroken, present_sealer
+from web.core.preferences import own_page
+from web.core.qr_codes import picture_of
+from web.core.route_guards import signed_in, while_enrolling
 
 blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
 
@@ -79,7 +79,7 @@ def set_up_submit() -> str | tuple[str, int] | Response:
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.promote(uow.session, session_id, Stage.FULL, now=uow.now, settings=settings)
 
-    entering.give_renewed(transact(act))
+    open_session.give_renewed(transact(act))
     note("second_factor_enabled", account=account_id)
     return _codes_page(codes, new=True)
 
@@ -119,7 +119,7 @@ def turn_off() -> Response:
         sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now)
 
-    entering.give_renewed(transact(act))
+    open_session.give_renewed(transact(act))
     warn("second_factor_disabled", account=account_id)
     flash(_("The second step is off. All other devices are signed out."), "done")
     return redirect(url_for("own_factor.show"), code=303)

@@ -8,14 +8,14 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in, while_enrolling
-from web.accounts import entering, identities, service, sessions
-from web.accounts.confirming import confirmed
+from web.accounts import identities, open_session, service, sessions
 from web.accounts.own_sessions import LARGEST_ID
+from web.accounts.reauthentication import confirmed
 from web.accounts.security_log import warn
-from web.accounts.with_provider import CONFIRM, TIE, known, lead
-from web.composition import composition, reading, transact
-from web.preferences import own_page
+from web.accounts.sign_in_provider import CONFIRM, TIE, known, lead
+from web.core.composition import composition, reading, transact
+from web.core.preferences import own_page
+from web.core.route_guards import signed_in, while_enrolling
 
 blueprint = Blueprint("own_identities", __name__, url_prefix="/account")
 
@@ -66,7 +66,7 @@ def take_off() -> Response:
     if token is None:
         flash(_("You could not sign in any more. Set a password first, or tie another account."), "due")
     else:
-        entering.give_renewed(token)
+        open_session.give_renewed(token)
         warn("identity_removed", account=account_id)
         flash(_("It opens your account no longer. All other devices are signed out."), "done")
     return redirect(url_for("own_identities.show"), code=303)

@@ -8,15 +8,15 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in, while_choosing, while_enrolling
-from web.accounts import confirming, entering, service, sessions
+from web.accounts import open_session, reauthentication, service, sessions
+from web.accounts.link_mail import has_mail
 from web.accounts.new_password import own_words, problems_of, same_as_before
 from web.accounts.passwords import MAX_LENGTH, MIN_LENGTH, hash_password
-from web.accounts.posting import has_mail
 from web.accounts.security_log import note
-from web.composition import composition, reading, transact
-from web.computing import computing
-from web.preferences import own_page
+from web.core.composition import composition, reading, transact
+from web.core.cpu_slots import computing
+from web.core.preferences import own_page
+from web.core.route_guards import signed_in, while_choosing, while_enrolling
 from web.task_forms import FormError
 
 blueprint = Blueprint("own_password", __name__, url_prefix="/account")
@@ -38,13 +38,13 @@ def change() -> tuple[str, int] | Response:
 
     Who has just signed in with a password that somebody else has set need not type that one again.
     """
-    if not confirming.has_password():
+    if not reauthentication.has_password():
         return _password_page([]), 422
     present, new, again = (request.form.get(name, "") for name in ("password", "new_password", "again"))
     errors = _problems(present, new, again)
-    if not errors and _asks_present() and (problem := confirming.check(password=present)):
+    if not errors and _asks_present() and (problem := reauthentication.check(password=present)):
         errors.append(FormError("password", problem))
-    if not errors and current_user.must_choose and confirming.is_present_password(new):
+    if not errors and current_user.must_choose and reauthentication.is_present_password(new):
         errors.append(FormError("new_password", same_as_before()))
     if errors:
         return _password_page(errors), 422
@@ -58,7 +58,7 @@ def change() -> tuple[str, int] | Response:
         service.change_password(uow.session, account, hashed, now=uow.now, keeping=session_id)
         return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
 
-    entering.give_renewed(transact(act))
+    open_session.give_renewed(transact(act))
     note("password_changed", account=account_id)
     flash(_("Your password is changed. All other devices are signed out."), "done")
     return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
@@ -69,7 +69,7 @@ def change() -> tuple[str, int] | Response:
 @while_enrolling
 def confirm() -> str:
     """Ask somebody to prove who they are."""
-    return confirming.confirm_page("", own_page(request.args.get("next"), ""))
+    return reauthentication.confirm_page("", own_page(request.args.get("next"), ""))
 
 
 @blueprint.post("/confirm")
@@ -78,8 +78,8 @@ def confirm() -> str:
 def confirm_submit() -> tuple[str, int] | Response:
     """Check it, and lead back to what they wanted to do."""
     typed = request.form.get("code") or request.form.get("password", "")
-    if problem := confirming.prove(typed):
-        return confirming.confirm_page(problem, own_page(request.form.get("next"), "")), 422
+    if problem := reauthentication.prove(typed):
+        return reauthentication.confirm_page(problem, own_page(request.form.get("next"), "")), 422
     return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
 
 
@@ -98,7 +98,7 @@ def _problems(present: str, new: str, again: str) -> list[FormError]:
 def _password_page(errors: list[FormError]) -> str:
     return render_template(
         "accounts/password.html",
-        has_password=confirming.has_password(),
+        has_password=reauthentication.has_password(),
         by_letter=has_mail(composition().settings) and not composition().settings.emergency_account,
         asks_present=_asks_present(),
         errors=errors,

@@ -10,12 +10,12 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in
 from web.accounts import sessions
-from web.accounts.confirming import confirmed
+from web.accounts.reauthentication import confirmed
 from web.accounts.security_log import note
 from web.accounts.sessions import EndReason
-from web.composition import composition, reading, transact
+from web.core.composition import composition, reading, transact
+from web.core.route_guards import signed_in
 
 blueprint = Blueprint("own_sessions", __name__)
 ENDED_SHOWN = 10

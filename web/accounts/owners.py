@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, UnitOfWork
 from web.accounts import service
-from web.accounts.acts import keep_acts
+from web.accounts.account_log import keep_acts
 from web.accounts.models import Account
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.kinds import WayIn

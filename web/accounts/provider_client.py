@@ -10,9 +10,9 @@ from typing import TYPE_CHECKING, Any, Final
 from flask import request, session
 
 from web.accounts.identities import Visitor
-from web.accounts.provider_signs import trouble_with
-from web.composition import composition
-from web.providers import BY_PROVIDER, HERE, Provider
+from web.accounts.provider_status import trouble_with
+from web.core.composition import composition
+from web.core.config.providers import BY_PROVIDER, HERE, Provider
 
 if TYPE_CHECKING:
     from web.accounts.openid_client import Client

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 from web.accounts.codes import GROUP, GROUPS, clean_code, grouped, new_code
 from web.accounts.models import RecoveryCode, SecondFactor
 from web.accounts.passwords import hash_code, is_password
-from web.sealing import Sealer
+from web.core.encryption import Sealer
 
 ISSUER: Final = "Saanphaen"
 STEP: Final = 30  # seconds

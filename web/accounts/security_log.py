@@ -8,7 +8,7 @@ from typing import Any, Final
 import structlog
 from flask import request
 
-from web.composition import composition
+from web.core.composition import composition
 
 log = structlog.get_logger("web.security")
 _SHOWN: Final = 16

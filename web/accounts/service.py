@@ -12,9 +12,9 @@ from web.accounts import second_factor
 from web.accounts.links import end_links
 from web.accounts.models import Account, are_open
 from web.accounts.sessions import EndReason, end_all_sessions
-from workflows.organization.finding import kept_with
 from workflows.organization.last_administrator import shut_out
 from workflows.organization.models import Person, Words
+from workflows.organization.people_search import kept_with
 from workflows.organization.role_names import role_names
 from workflows.organization.words import typed_words
 

@@ -19,7 +19,7 @@ from sqlalchemy.orm import Session
 
 from engine import Prepared, UtcDateTime
 from web.accounts.models import Account, WebSession, are_open
-from web.config import Settings
+from web.core.config.settings import Settings
 
 USE_WRITTEN_EVERY: Final = dt.timedelta(minutes=1)
 SECOND_STEP_LASTS: Final = dt.timedelta(minutes=10)

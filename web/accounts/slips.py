@@ -10,9 +10,9 @@ from markupsafe import Markup
 
 from web.accounts.invitations import Admission
 from web.accounts.links import address_of
-from web.composition import composition
-from web.pictures import picture_of
-from web.ways_in import WaysIn
+from web.accounts.sign_in_methods import WaysIn
+from web.core.composition import composition
+from web.core.qr_codes import picture_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -25,7 +25,7 @@ from sqlalchemy.types import NullType
 
 from engine import Prepared, UtcDateTime
 from web.accounts.models import Account, Throttle
-from web.config import Settings
+from web.core.config.settings import Settings
 
 KEPT: Final = dt.timedelta(days=1)  # after the last wait; by then everything is forgiven
 MOST_SHOWN: Final = 200

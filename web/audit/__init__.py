@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.audit import proving, reporting  # noqa: F401  # they add their pages to the blueprint
+from web.audit import check, report  # noqa: F401  # they add their pages to the blueprint
 from web.audit.views import blueprint
 
 __all__ = ["blueprint"]

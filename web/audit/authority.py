@@ -14,13 +14,13 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import QueryableAttribute
 
 from engine import SYSTEM
-from web.acting import order_in_words
-from web.audit.asking import Asked
-from web.audit.found import Found, Register, moment_at, numbers_in, ticks_of
-from web.composition import Reading, directory
-from web.for_two import ACTS
-from web.formatting import date_time
-from web.names_then import NamesThen
+from web.audit.forms import Asked
+from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
+from web.core.acting import order_in_words
+from web.core.composition import Reading, directory
+from web.core.former_names import NamesThen
+from web.core.second_person import ACTS
+from web.text.formatting import date_time
 from workflows.organization.acting import ActingKind
 from workflows.organization.models import ActingOrder, Holding
 from workflows.repairs import RequestState

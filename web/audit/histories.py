@@ -12,13 +12,13 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import HistoryEntry, HistoryFilter
-from web import labels
-from web.audit.asking import Asked
-from web.audit.found import Found, Register, moment_at, numbers_in, ticks_of
-from web.composition import Reading, composition
-from web.processes.run_history import RunLine, run_history
-from web.processes.told_data import words_in
-from web.run_words import KINDS, TOLD_KINDS, element_names
+from web.audit.forms import Asked
+from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
+from web.core.composition import Reading, composition
+from web.core.run_words import KINDS, TOLD_KINDS, element_names
+from web.processes.runs.history import RunLine, run_history
+from web.processes.text.run_data import words_in
+from web.text import labels
 from workflows.plans.papers import DECIDED, SENT
 from workflows.plans.values import rows, text
 

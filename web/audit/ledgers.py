@@ -12,12 +12,12 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
 
 from engine import SYSTEM
-from web.accounts.acts import Deed
+from web.accounts.account_log import Deed
 from web.accounts.models import AccountAct
-from web.audit.asking import Asked
-from web.audit.found import Found, Register, numbers_in
-from web.composition import Reading, composition, directory
-from web.names_then import NamesThen
+from web.audit.forms import Asked
+from web.audit.results import Found, Register, numbers_in
+from web.core.composition import Reading, composition, directory
+from web.core.former_names import NamesThen
 from workflows.notifications.kinds import WayIn
 from workflows.plans.models import Document, FileRead
 from workflows.plans.reading import ReadingWay

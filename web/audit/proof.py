@@ -6,8 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 
 from engine import InstanceNotFound
-from web.audit import checking
-from web.composition import Reading, composition, directory
+from web.audit import verification
+from web.core.composition import Reading, composition, directory
 from web.operations.models import AuditRun
 
 
@@ -17,7 +17,7 @@ class Proof:
 
     check: AuditRun | None
     is_running: bool
-    result: checking.Result | None
+    result: verification.Result | None
     export: AuditRun | None
     names: Mapping[str, str]
     titles: Mapping[str, str]  # by instance, of those with findings; empty of one that is gone or about nothing
@@ -25,13 +25,13 @@ class Proof:
 
 def proof_of(read: Reading) -> Proof:
     """Return how it stands."""
-    check, export = (checking.latest(read.session, kind) for kind in (checking.CHECK, checking.EXPORT))
-    result = checking.result_of(check) if check is not None else None
+    check, export = (verification.latest(read.session, kind) for kind in (verification.CHECK, verification.EXPORT))
+    result = verification.result_of(check) if check is not None else None
     keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
     subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
     return Proof(
         check=check,
-        is_running=check is not None and checking.is_running(check, read.now),
+        is_running=check is not None and verification.is_running(check, read.now),
         result=result,
         export=export,
         names=directory().names_of(read.session, [run.person_id for run in (check, export) if run is not None]),

@@ -12,17 +12,17 @@ from flask import Blueprint, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 
-from web.access import requires_role
-from web.audit.asking import Asked, search_form
 from web.audit.authority import AUTHORITY
-from web.audit.found import Found, Register
+from web.audit.forms import Asked, search_form
 from web.audit.histories import HISTORIES
 from web.audit.ledgers import ACCOUNTS, READINGS
 from web.audit.proof import proof_of
-from web.composition import Reading, reading
-from web.deadlines.sheets import Sheet, as_file
-from web.formatting import bangkok_date, clock_time
-from web.page_forms import add_error
+from web.audit.results import Found, Register
+from web.core.composition import Reading, reading
+from web.core.page_forms import add_error
+from web.core.route_guards import requires_role
+from web.deadlines.spreadsheets import Sheet, as_file
+from web.text.formatting import bangkok_date, clock_time
 from workflows.organization.authority import AUDITOR
 
 ON_A_PAGE: Final = 50

@@ -26,7 +26,7 @@ NOUNS: Final = {
     "bench": "web.cli.bench",
     "calendar": "web.cli.calendar",
     "clocks": "web.cli.clocks",
-    "db": "web.cli.database",
+    "db": "web.cli.db",
     "decide": "web.cli.decide",
     "demo": "web.cli.demo",
     "deploy": "web.cli.deploy",
@@ -77,7 +77,7 @@ class Commands(click.Group):
         except KeyboardInterrupt:
             ctx.exit(INTERRUPTED)
         except Exception as error:
-            from web.cli.refusals import in_one_line
+            from web.cli.errors import in_one_line
 
             told = in_one_line(error)
             if told is None:

@@ -11,7 +11,7 @@ from web.cli.output import progress, say, say_json
 
 if TYPE_CHECKING:
     from engine import AuditReport, PublicKey
-    from web.config import Settings
+    from web.core.config.settings import Settings
 
 
 @click.group("audit")
@@ -40,7 +40,7 @@ def verify(ctx: click.Context, *, anchors: Path | None, public_keys: tuple[Path,
     --anchors those are taken that the database itself keeps.
     """
     from engine import AnchorSeries, PublicKey, read_anchors
-    from web.cli.opening import opened, read_settings
+    from web.cli.context import opened, read_settings
 
     settings = read_settings()
     keys = [PublicKey.read(path) for path in public_keys] or _own_key(settings)
@@ -66,7 +66,7 @@ def keygen(file: Path | None) -> None:
     those who shall verify. A file that is there already is never overwritten.
     """
     from engine import SigningKey
-    from web.cli.opening import read_settings
+    from web.cli.context import read_settings
 
     path = file or read_settings().audit_key
     if path is None:
@@ -84,7 +84,7 @@ def keygen(file: Path | None) -> None:
 def anchor() -> None:
     """Anchor the chains that have changed since the last anchor, now; `saanphaen worker` does it at intervals."""
     from engine import SigningKey
-    from web.cli.opening import opened, read_settings
+    from web.cli.context import opened, read_settings
 
     path = read_settings().audit_key
     if path is None:
@@ -108,9 +108,9 @@ def export(*, folder: Path, history: bool) -> None:
     With --history also `history.txt`, all lines of the history, and `people.csv`, the names of the people in it. They
     hold personal data.
     """
-    from web.anchoring.delivery import write_anchor
-    from web.anchoring.exporting import write_guide, write_history
-    from web.cli.opening import opened, read_settings
+    from web.audit.anchors.delivery import write_anchor
+    from web.audit.anchors.exports import write_guide, write_history
+    from web.cli.context import opened, read_settings
 
     settings = read_settings()
     with opened() as engine:

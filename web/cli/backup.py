@@ -25,10 +25,10 @@ def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
     whatever their age (SAANPHAEN_BACKUPS_KEPT). Started by root, it works as the account of the service then.
     """
     from engine import SystemClock
-    from web.backups.keeping import drop_old, new_place
-    from web.backups.making import make_backup
-    from web.cli.opening import become_service, read_settings, tell_database
-    from web.databases import past_the_pool
+    from web.backups.create import make_backup
+    from web.backups.nightly_folder import drop_old, new_place
+    from web.cli.context import become_service, read_settings, tell_database
+    from web.core.config.databases import past_the_pool
 
     settings = read_settings()
     folder = None

@@ -9,13 +9,13 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.days import Day
+from web.cli.day_options import Day
 from web.cli.output import progress, say, say_json, table
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
     from workflows.calendar import Change
-    from workflows.calendar.listing import HeldHoliday
+    from workflows.calendar.queries import HeldHoliday
 
 
 class _Year(click.IntRange):
@@ -118,9 +118,9 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
     What stands there already, or is worked by the civil service, is passed over. The exit status is 1 when lines could
     not be read; the others are taken.
     """
-    from web.areas import find_area
+    from web.text.areas import find_area
     from workflows.calendar import Change
-    from workflows.calendar.reading import Trouble, decode, read_lines
+    from workflows.calendar.imports import Trouble, decode, read_lines
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(area)
@@ -152,7 +152,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
 def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
     """Write the days off of a year into a file: FILE.ics for calendars, FILE.csv for spreadsheets."""
     from engine import SystemClock
-    from workflows.calendar.writing import as_csv, as_icalendar
+    from workflows.calendar.exports import as_csv, as_icalendar
 
     found = _read_year(year, area, fiscal=fiscal)
     is_calendar = file.suffix.lower() == ".ics"
@@ -163,7 +163,7 @@ def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
 
 def _change(change: Change, note: str, *, dry_run: bool) -> None:
     """Change the calendar and let open due dates follow; or only tell what would move."""
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.calendar import day_of
     from workflows.organization.areas import areas_of
     from workflows.recounts import announce, preview
@@ -199,8 +199,8 @@ def _move(engine: ProcessEngine, revision: int, total: int) -> int:
 
 
 def _known() -> set[tuple[dt.date, str, str]]:
-    from web.cli.opening import opened
-    from workflows.calendar.listing import holidays_of
+    from web.cli.context import opened
+    from workflows.calendar.queries import holidays_of
     from workflows.recounts.announcing import FIRST_DAY, LAST_DAY
 
     with opened() as engine, engine.reading() as read:
@@ -208,9 +208,9 @@ def _known() -> set[tuple[dt.date, str, str]]:
 
 
 def _read_year(year: int, area: str, *, fiscal: bool) -> list[HeldHoliday]:
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.calendar import year_of
-    from workflows.calendar.listing import holidays_of
+    from workflows.calendar.queries import holidays_of
     from workflows.organization.geography import areas_of_place
 
     first, last = year_of(year, fiscal=fiscal)

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.days import Day
+from web.cli.day_options import Day
 from web.cli.output import say, say_json
 
 if TYPE_CHECKING:
@@ -73,8 +73,8 @@ def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool)
 @contextmanager
 def installed_calendar() -> Iterator[Session | None]:
     """Open the installation's own calendar; None where there is no database yet, so that the shipped one counts."""
-    from web.cli.opening import opened, read_settings
-    from web.databases import revision_at
+    from web.cli.context import opened, read_settings
+    from web.core.config.databases import revision_at
 
     if revision_at(read_settings().database_url) is None:
         yield None

@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.problems import in_one_line
-from web.cli.values import read_moment, read_variables, say_value, warn, working_days
+from web.cli.feel_values import read_moment, read_variables, say_value, warn, working_days
+from web.cli.gate_findings import in_one_line
 
 if TYPE_CHECKING:
     from engine import Outcome, Problem, TableRecord

@@ -16,10 +16,10 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from web.cli.output import progress, say
-from web.settings_file import VARIABLE
+from web.core.config.file import VARIABLE
 
 if TYPE_CHECKING:
-    from web.config import Settings
+    from web.core.config.settings import Settings
 
 _PATIENCE: Final = 60.0  # seconds until the pages must answer
 _GOODBYE: Final = 20.0  # seconds that the parts have to end by themselves
@@ -36,7 +36,7 @@ def command(*, port: int | None, fresh: bool) -> None:
     The first start fills a database of its own (SAANPHAEN_DATA_DIR/demo.db, unless a database is named by
     SAANPHAEN_DATABASE_URL or DATABASE_URL); later starts use it. A database that the demo did not make is refused.
     """
-    from web.databases import make_folder
+    from web.core.config.databases import make_folder
 
     wanted = _settings(port)
     with _listening(wanted.host, wanted.port) as listener:
@@ -48,7 +48,7 @@ def command(*, port: int | None, fresh: bool) -> None:
 
 def _settings(port: int | None) -> Settings:
     """Return the settings of the environment in demo mode; those of an installation on this machine never count."""
-    from web.cli.opening import named_file, read_environment
+    from web.cli.context import named_file, read_environment
 
     if named_file() is not None:
         raise click.UsageError("Expected no --settings: the demo never reads the settings of an installation.")
@@ -69,7 +69,7 @@ def _listening(host: str, port: int) -> socket.socket:
 
 def _fill(settings: Settings, *, fresh: bool) -> None:
     """Load the demo data where they are not there yet, whole or not at all."""
-    from web.databases import sqlite_file
+    from web.core.config.databases import sqlite_file
 
     path = sqlite_file(settings.database_url)
     if fresh:
@@ -86,7 +86,7 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
 
 def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
-    from web.demo_accounts import create_demo_accounts
+    from web.accounts.demo import create_demo_accounts
     from workflows import demo
     from workflows.files.store import DirectoryStore
     from workflows.install import open_engine

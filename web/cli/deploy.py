@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.gate_findings import write_problems
 from web.cli.output import say
-from web.cli.problems import write_problems
 
 if TYPE_CHECKING:
     from engine import Deployment
@@ -27,7 +27,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     status 1). Files whose bytes are deployed already make no new version.
     """
     from engine import DeploymentRejected
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.install import deploy_definitions
 
     with opened() as engine:

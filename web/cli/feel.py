@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 from typing_extensions import override
 
-from web.cli.values import read_moment, read_variables, say_value, warn, working_days
+from web.cli.feel_values import read_moment, read_variables, say_value, warn, working_days
 
 if TYPE_CHECKING:
     from engine import FeelError

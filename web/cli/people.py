@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json
-from web.cli.speaking import language_option, speaking
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -54,11 +54,11 @@ def import_(
 
 
 def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
+    from web.accounts.address_changes import readdress
+    from web.accounts.link_mail import has_mail
     from web.accounts.owners import owners_among, tell_owners
-    from web.accounts.posting import has_mail
-    from web.accounts.readdressing import readdress
-    from web.cli.opening import opened, read_settings
-    from web.staffing.kept_lists import earlier_choice
+    from web.cli.context import opened, read_settings
+    from web.staffing.import_store import earlier_choice
     from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
 
@@ -83,7 +83,7 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
 
 
 def _read(file: Path, province: str | None) -> tuple[StaffList, str]:
-    from web.list_words import refusal_words
+    from web.text.lists import refusal_words
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.staff import read_staff
     from workflows.organization.geography import provinces
@@ -102,8 +102,8 @@ def _read(file: Path, province: str | None) -> tuple[StaffList, str]:
 
 
 def _write_returned(file: Path, found: Proposal) -> None:
-    from web.staffing.list_words import why_words
-    from web.texts import language
+    from web.staffing.import_words import why_words
+    from web.text.template_texts import language
     from workflows.organization.staff_lists.returned import as_workbook
 
     reasons = {number: why_words(number, found) for number in found.whys}
@@ -113,8 +113,8 @@ def _write_returned(file: Path, found: Proposal) -> None:
 def _tell(found: Proposal, taken: Taken | None) -> None:
     from flask_babel import gettext as _
 
-    from web.list_words import place_words
-    from web.staffing.list_words import STATES, position_words, why_words
+    from web.staffing.import_words import STATES, position_words, why_words
+    from web.text.lists import place_words
     from workflows.organization.staff_lists.people import written_name
 
     positions = {number: term.position for term in found.terms for number in term.lines}

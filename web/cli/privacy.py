@@ -37,10 +37,10 @@ def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason
     """Write everything of PERSON (an id of the organisation) to a file that only you can read."""
     import os
 
-    from web.cli.opening import opened
-    from web.privacy.anonymising import record_act
-    from web.privacy.exporting import counts
-    from web.privacy.exporting import export as pieces_of
+    from web.cli.context import opened
+    from web.privacy.anonymisation import record_act
+    from web.privacy.exports import counts
+    from web.privacy.exports import export as pieces_of
 
     find = _finder(person, also, named=named)
     with opened() as engine, progress("Exporting") as tell:
@@ -67,9 +67,9 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
 
     The audit trail still verifies afterwards. Refused while the person holds a position or has open tasks.
     """
-    from web.cli.opening import opened
-    from web.privacy.anonymising import anonymise as take_out
-    from web.privacy.anonymising import preview
+    from web.cli.context import opened
+    from web.privacy.anonymisation import anonymise as take_out
+    from web.privacy.anonymisation import preview
 
     find = _finder(person, also, named=named)
     with opened() as engine:
@@ -87,15 +87,17 @@ def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, y
 @click.option("--apply", is_flag=True, help="Remove it; without this nothing is changed.")
 def sweep(*, apply: bool) -> None:
     """Show what is over its time (settings SAANPHAEN_KEEP_…), and files that no plan refers to; --apply removes it."""
-    from web.cli.opening import opened, read_settings
-    from web.composition import file_store
-    from web.privacy import sweeping
+    from web.cli.context import opened, read_settings
+    from web.core.composition import file_store
+    from web.privacy import retention
 
     settings = read_settings()
     store = file_store(settings)
     with opened() as engine, progress("Sweeping") as tell:
         swept = (
-            sweeping.sweep(engine, settings, store, progress=tell) if apply else sweeping.look(engine, settings, store)
+            retention.sweep(engine, settings, store, progress=tell)
+            if apply
+            else retention.look(engine, settings, store)
         )
     table(
         "",

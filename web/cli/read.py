@@ -7,8 +7,8 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, table
-from web.cli.speaking import language_option, speaking
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -52,7 +52,7 @@ def staff(ctx: click.Context, *, file: Path, province: str, as_json: bool, langu
 
 
 def _refuse(error: FileUnreadable, name: str, province: str, *, as_json: bool) -> None:
-    from web.list_words import refusal_words
+    from web.text.lists import refusal_words
 
     says = refusal_words(error, name)
     if as_json:
@@ -74,7 +74,7 @@ def _refuse(error: FileUnreadable, name: str, province: str, *, as_json: bool) -
 def _show(found: StaffList) -> None:
     from flask_babel import gettext as _
 
-    from web.list_words import FIELDS, finding_words, place_words
+    from web.text.lists import FIELDS, finding_words, place_words
 
     heads = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
     rows = [[str(cell or "") for cell in (_place(line.at), *_fields(line).values())] for line in found.lines]
@@ -105,7 +105,7 @@ def _fields(line: StaffLine) -> Mapping[str, str | None]:
 
 
 def _finding(finding: Finding) -> Mapping[str, object]:
-    from web.list_words import finding_words
+    from web.text.lists import finding_words
 
     told = {
         "at": _at(finding.at),

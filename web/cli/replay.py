@@ -26,8 +26,8 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     exit status 1 when it does not. Dates that are not on record are marked `assumed`. With a database to keep it in
     the uploaded files are kept in SAANPHAEN_DATA_DIR of the environment.
     """
-    from web.cli.opening import read_environment
-    from web.databases import is_kept, make_folder
+    from web.cli.context import read_environment
+    from web.core.config.databases import is_kept, make_folder
     from workflows.replay import replay
 
     make_folder(database_url)
@@ -82,6 +82,6 @@ def _planned(step: StepLine) -> str:
 
 
 def _day(moment: dt.datetime) -> str:
-    from web.formatting import bangkok_date
+    from web.text.formatting import bangkok_date
 
     return bangkok_date(moment).isoformat()

@@ -22,10 +22,10 @@ def command(*, file: Path, force: bool, despite_audit: bool) -> None:
     --force a SQLite file that was there is kept beside the new one; on PostgreSQL the tables are replaced in one
     transaction. A backup of an older version comes back as it was: `saanphaen db upgrade` brings it up.
     """
-    from web.backups.restoring import restore_backup
-    from web.cli.opening import read_settings, settings_file, tell_database
-    from web.databases import past_the_pool, sqlite_file
-    from web.settings_file import MACHINE
+    from web.backups.restore import restore_backup
+    from web.cli.context import read_settings, settings_file, tell_database
+    from web.core.config.databases import past_the_pool, sqlite_file
+    from web.core.config.file import MACHINE
 
     settings = read_settings()
     file_of_old = sqlite_file(settings.database_url)

@@ -6,8 +6,8 @@ from typing import Any
 
 import click
 
+from web.cli.feel_values import read_variables
 from web.cli.output import say
-from web.cli.values import read_variables
 
 
 @click.command("signal", short_help="Send a signal to all who wait for it.")
@@ -18,7 +18,7 @@ def command(*, name: str, variables: dict[str, Any]) -> None:
 
     A signal is not kept for later: where nobody waits, the exit status is 1.
     """
-    from web.cli.opening import opened
+    from web.cli.context import opened
 
     with opened() as engine:
         receivers = engine.broadcast(name, variables)

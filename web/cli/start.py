@@ -6,8 +6,8 @@ from typing import TYPE_CHECKING, Any
 
 import click
 
+from web.cli.feel_values import read_variables
 from web.cli.output import say
-from web.cli.values import read_variables
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 @click.option("--once", metavar="KEY", help="The same key again starts no second run.")
 def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
     """Start the newest version of PROCESS (its id), as the pages do, and tell where the run stands."""
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.matters import LONGEST_SUBJECT, Matter, start_matter
 
     if not 0 < len(subject.strip()) <= LONGEST_SUBJECT:

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 import click
 
-from web.cli.invitations import invite, send_link
 from web.cli.output import say, table
+from web.cli.users_invite import invite, send_link
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -38,8 +38,8 @@ command.add_command(send_link)
 def list_accounts(after: str) -> None:
     """List accounts with person, positions today and state."""
     from web.accounts import service
-    from web.cli.opening import opened
-    from web.directory import OrganizationDirectory
+    from web.cli.context import opened
+    from web.core.people_directory import OrganizationDirectory
 
     people = OrganizationDirectory()
     with opened() as engine, engine.reading() as read:
@@ -67,11 +67,11 @@ def list_accounts(after: str) -> None:
 def add(*, login: str, person_id: str, from_stdin: bool) -> None:
     """Let a person sign in under the account name LOGIN; asks for the password."""
     from web.accounts import service
-    from web.accounts.acts import Deed, keep_acts
+    from web.accounts.account_log import Deed, keep_acts
     from web.accounts.passwords import hash_password
-    from web.cli.opening import opened
-    from web.directory import OrganizationDirectory
-    from workflows.organization.directory import is_active
+    from web.cli.context import opened
+    from web.core.people_directory import OrganizationDirectory
+    from workflows.organization.capacities import is_active
 
     with opened() as engine:
         with engine.reading() as read:
@@ -104,7 +104,7 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
     from web.accounts import service
     from web.accounts.owners import note_act
     from web.accounts.passwords import hash_password
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.notifications.kinds import WayIn
 
     with opened() as engine:
@@ -125,7 +125,7 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
 def disable(login: str, reason: str) -> None:
     """Take the right to sign in from LOGIN; all open sessions end."""
     from web.accounts.owners import set_closed
-    from web.cli.opening import opened
+    from web.cli.context import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
         set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason)
@@ -138,7 +138,7 @@ def disable(login: str, reason: str) -> None:
 def enable(login: str, reason: str) -> None:
     """Give LOGIN the right to sign in back."""
     from web.accounts.owners import set_closed
-    from web.cli.opening import opened
+    from web.cli.context import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
         account = _find(uow.session, login)
@@ -155,11 +155,11 @@ def enable(login: str, reason: str) -> None:
 @_reason
 def make_administrator(login: str, reason: str) -> None:
     """Appoint the person of the account LOGIN as administrator, and open the account where it was closed."""
-    from web.accounts.acts import Deed, keep_acts
+    from web.accounts.account_log import Deed, keep_acts
     from web.accounts.owners import set_closed
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.organization.appointments import appoint
-    from workflows.organization.directory import holders_of
+    from workflows.organization.capacities import holders_of
     from workflows.organization.first_days import first_today
     from workflows.organization.roles import ADMIN
 
@@ -181,7 +181,7 @@ def make_administrator(login: str, reason: str) -> None:
 def list_sessions(login: str) -> None:
     """List the devices on which LOGIN is signed in, and the latest sign-ins that are over."""
     from web.accounts import sessions
-    from web.cli.opening import opened, read_settings
+    from web.cli.context import opened, read_settings
 
     settings = read_settings()
     with opened() as engine, engine.reading() as read:
@@ -209,8 +209,8 @@ def list_sessions(login: str) -> None:
 def end_sessions(login: str) -> None:
     """Sign LOGIN out on all devices."""
     from web.accounts import sessions
-    from web.accounts.acts import Deed, keep_acts
-    from web.cli.opening import opened
+    from web.accounts.account_log import Deed, keep_acts
+    from web.cli.context import opened
 
     with opened() as engine, engine.unit_of_work() as uow:
         account = _find(uow.session, login)
@@ -229,7 +229,7 @@ def reset_totp(login: str, reason: str) -> None:
     """
     from web.accounts import service
     from web.accounts.owners import tell_owners
-    from web.cli.opening import opened
+    from web.cli.context import opened
     from workflows.notifications.kinds import WayIn
 
     with opened() as engine, engine.unit_of_work() as uow:
@@ -244,7 +244,7 @@ def reset_totp(login: str, reason: str) -> None:
 def list_waiting() -> None:
     """List what must wait after too many attempts: names, addresses, second factors."""
     from web.accounts import throttle
-    from web.cli.opening import opened
+    from web.cli.context import opened
 
     with opened() as engine, engine.reading() as read:
         rows = [
@@ -265,7 +265,7 @@ def list_waiting() -> None:
 def clear_waiting(*, login: str | None, address: str | None) -> None:
     """Let LOGIN, or an address, try again at once."""
     from web.accounts import throttle
-    from web.cli.opening import opened
+    from web.cli.context import opened
 
     if (login is None) == (address is None):
         raise click.UsageError("Expected an account name or --address, one of them.")

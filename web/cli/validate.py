@@ -12,8 +12,8 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
+from web.cli.gate_findings import write_problems
 from web.cli.output import say_json
-from web.cli.problems import write_problems
 
 if TYPE_CHECKING:
     from engine import Definitions, GateResult, Limits, Problem

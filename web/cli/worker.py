@@ -30,18 +30,18 @@ def command(*, with_parent: bool) -> None:
     """
     from engine import SigningKey, Worker
     from web import create_app
-    from web.accounts.requests import PasswordRequests
-    from web.anchoring.delivery import Deliveries
-    from web.anchoring.duty import Anchoring
-    from web.cli.leaving import leave
-    from web.cli.opening import begin_service, opened, read_settings
-    from web.composition import file_store
-    from web.databases import shown
-    from web.directory import OrganizationDirectory
-    from web.log_setup import log
-    from web.notifications.courier import Courier
-    from web.notifications.offered import transports_of
-    from web.operations.life_signs import LifeSign
+    from web.accounts.worker import PasswordRequests
+    from web.audit.anchors.delivery import Deliveries
+    from web.audit.anchors.worker import Anchoring
+    from web.cli.context import begin_service, opened, read_settings
+    from web.cli.exit_process import leave
+    from web.core.composition import file_store
+    from web.core.config.databases import shown
+    from web.core.logs import log
+    from web.core.people_directory import OrganizationDirectory
+    from web.notifications.channels import transports_of
+    from web.notifications.worker import Courier
+    from web.operations.worker import LifeSign
     from web.privacy.worker import DailySweep
 
     settings = read_settings()

@@ -12,13 +12,10 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import NotAuthorized, Task, UnitOfWork
-from web.access import signed_in
-from web.clock_words import ORDERS, STATES, say_history
-from web.composition import Reading, composition, directory, reading, transact
-from web.due_sums import sum_facts
-from web.formatting import long_date
-from web.ladder_words import when_words
-from web.page_forms import (
+from web.clocks.due_sums import sum_facts
+from web.clocks.words import ORDERS, STATES, say_history
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.page_forms import (
     A_LIFETIME,
     ON_A_PAPER,
     add_error,
@@ -30,17 +27,20 @@ from web.page_forms import (
     schema,
     text_field,
 )
-from web.preferences import select_locale
-from web.sight import opens_task, visible_task
+from web.core.preferences import select_locale
+from web.core.route_guards import signed_in
+from web.core.visibility import opens_task, visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema
+from web.text.formatting import long_date
+from web.text.ladders import when_words
 from workflows.calendar import late_from
 from workflows.clocks import ClockState, ClockView, find_clock, plan_ahead
 from workflows.clocks.errors import OrderRefused
 from workflows.clocks.orders import FURTHEST, Order, OrderKind, Orders
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import AUDITOR, Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.plans.values import as_day
 
 _POLICY: Final = Authority(Directory())

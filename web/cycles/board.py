@@ -8,7 +8,7 @@ from itertools import groupby
 
 from werkzeug.datastructures import MultiDict
 
-from web.areas import areas_asked
+from web.text.areas import areas_asked
 from workflows.plans.queries import Board, BoardRow, Standing, tally
 
 MOST_FOLDS = 40

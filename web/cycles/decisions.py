@@ -7,10 +7,10 @@ from typing import Final
 
 from flask import render_template, request
 
-from web.access import signed_in
-from web.composition import reading
+from web.core.composition import reading
+from web.core.route_guards import signed_in
+from web.core.visibility import sight
 from web.cycles.views import blueprint, frame_of, read_board
-from web.sight import sight
 from workflows.plans.cycles import get_cycle
 from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle

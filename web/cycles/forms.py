@@ -7,9 +7,8 @@ from functools import cache
 
 from flask_babel import gettext as _
 
-from web import labels
-from web.composition import Reading
-from web.page_forms import (
+from web.core.composition import Reading
+from web.core.page_forms import (
     choice_field,
     choices,
     date_field,
@@ -20,10 +19,11 @@ from web.page_forms import (
     with_own,
     years_away,
 )
-from web.preferences import select_locale
+from web.core.preferences import select_locale
 from web.task_forms import TaskForm
-from web.task_forms.limits import TODAY
+from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
+from web.text import labels
 from workflows.plans.cycles import CABINET_VERBS, ENDING_BODIES
 from workflows.plans.states import CycleKind
 

@@ -6,8 +6,8 @@ from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.access import signed_in
-from web.composition import transact
+from web.core.composition import transact
+from web.core.route_guards import signed_in
 from web.cycles.views import blueprint, may_run
 from workflows.plans import commands
 from workflows.plans.errors import IntakeOpen

@@ -12,14 +12,14 @@ from flask_babel import ngettext
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in
-from web.composition import Reading, directory, reading
+from web.core.composition import Reading, directory, reading
+from web.core.confirm_effects import NotShown, Shown, told_effects, transact_with_what_follows
+from web.core.page_forms import add_error, choices
+from web.core.route_guards import signed_in
 from web.cycles.forms import EVERYONE, reissue_form
 from web.cycles.views import blueprint, may_run
-from web.effects import NotShown, Shown, told_effects, transact_with_what_follows
-from web.formatting import long_date, short_date
-from web.page_forms import add_error, choices
 from web.task_forms import BoundForm
+from web.text.formatting import long_date, short_date
 from workflows.effects import of_reissue
 from workflows.plans import commands
 from workflows.plans.cycles import get_cycle

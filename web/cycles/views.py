@@ -11,13 +11,13 @@ from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from web.access import signed_in
-from web.areas import cluster_name, region_name
-from web.composition import Reading, directory, reading
+from web.core.composition import Reading, directory, reading
+from web.core.route_guards import signed_in
+from web.core.visibility import sight
 from web.cycles.board import Wish, arrange, by_cluster
 from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
-from web.holders import whom
-from web.sight import sight
+from web.tasks.holders import whom
+from web.text.areas import cluster_name, region_name
 from workflows.organization.authority import who_may
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS

@@ -10,9 +10,9 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 from markupsafe import Markup
 
-from web import labels
-from web.assets import icon
-from web.formatting import came_late_words, short_date
+from web.core.assets import icon
+from web.text import labels
+from web.text.formatting import came_late_words, short_date
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState

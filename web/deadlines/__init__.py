@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.deadlines import acting, country, dates, exporting, rating  # noqa: F401  # they add their pages to the blueprint
+from web.deadlines import calendar, country_map, due_date, exports, rates  # noqa: F401  # they add their pages to the blueprint
 from web.deadlines.views import blueprint
 
 __all__ = ["blueprint"]

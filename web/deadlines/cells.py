@@ -12,9 +12,9 @@ from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from markupsafe import Markup
 
-from web.assets import icon
-from web.formatting import came_late_words
-from web.texts import language
+from web.core.assets import icon
+from web.text.formatting import came_late_words
+from web.text.template_texts import language
 from workflows.deadlines import Lateness, Rate, Row
 from workflows.plans.steps import Stage
 

@@ -10,13 +10,13 @@ from typing import Any
 from flask import Blueprint, render_template, request, url_for
 from flask_babel import gettext as _
 
-from web.access import signed_in
-from web.areas import cluster_name, is_within, region_name
-from web.composition import reading
-from web.deadlines.asking import Asked, days_off_of, may_act, own_extent
+from web.core.composition import reading
+from web.core.preferences import select_locale
+from web.core.route_guards import signed_in
 from web.deadlines.cells import BoardWords
-from web.deadlines.lines import lines_of
-from web.preferences import select_locale
+from web.deadlines.filters import Asked, days_off_of, may_act, own_extent
+from web.deadlines.list_rows import lines_of
+from web.text.areas import cluster_name, is_within, region_name
 from workflows.deadlines import DeadlineBoard, Extent, Place, Row, Wish, deadline_board, worklist
 from workflows.organization.roles import UnitKind
 

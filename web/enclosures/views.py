@@ -15,12 +15,12 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import oversees, requires_role
-from web.composition import Reading, directory, reading
-from web.diagrams import steps_of
-from web.for_two import transact_for_two
-from web.labels import FILE_ROLES
-from web.typed_repairs import reason_problem
+from web.core.composition import Reading, directory, reading
+from web.core.diagrams import steps_of
+from web.core.repair_fields import reason_problem
+from web.core.route_guards import oversees, requires_role
+from web.core.second_person import transact_for_two
+from web.text.labels import FILE_ROLES
 from workflows.definitions import bundle
 from workflows.plans.enclosures import STEPS, Demand, Rule, RuleChanged, SendingStep, change_rule, rules_of
 from workflows.plans.states import FileRole

@@ -9,12 +9,12 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from web.access import requires_role
 from web.accounts.invitees import count_invitees
+from web.accounts.link_mail import has_mail
 from web.accounts.models import Account
-from web.accounts.posting import has_mail
-from web.areas import area_choices
-from web.composition import composition, reading
+from web.core.composition import composition, reading
+from web.core.route_guards import requires_role
+from web.text.areas import area_choices
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.models import Person, Unit
 from workflows.plans.queries import any_cycle

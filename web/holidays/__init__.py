@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.holidays import changes, editing, hours, importing  # noqa: F401 (their pages register themselves)
+from web.holidays import changes, edit, hours, imports  # noqa: F401 (their pages register themselves)
 from web.holidays.views import blueprint
 
 __all__ = ["blueprint"]

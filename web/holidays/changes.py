@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from flask import abort, render_template, request
 
-from web.access import background, opens, requires_role, signed_in
-from web.areas import area_name
-from web.composition import directory, reading
-from web.holidays.moving import move_on
+from web.core.composition import directory, reading
+from web.core.route_guards import background, opens, requires_role, signed_in
+from web.holidays.moved_due_dates import move_on
 from web.holidays.views import ADMINISTRATOR, blueprint
-from workflows.calendar.listing import changed_in, revisions
+from web.text.areas import area_name
+from workflows.calendar.queries import changed_in, revisions
 from workflows.recounts.queries import find_recount, moved_clocks, moved_units, recounts_of
 
 LISTED = 20

@@ -8,14 +8,14 @@ from functools import cache
 
 from flask_babel import gettext as _
 
-from web import labels
-from web.areas import area_choices
-from web.composition import Reading, evaluate
-from web.formatting import bangkok_date
-from web.page_forms import ON_A_PAPER, choice_field, date_field, years_away
-from web.preferences import select_locale
+from web.core.composition import Reading, evaluate
+from web.core.page_forms import ON_A_PAPER, choice_field, date_field, years_away
+from web.core.preferences import select_locale
 from web.task_forms import TaskForm, parse_form
 from web.task_forms.schema import FormSchema
+from web.text import labels
+from web.text.areas import area_choices
+from web.text.formatting import bangkok_date
 from workflows.calendar import Kind
 
 LONGEST = 200

@@ -9,17 +9,17 @@ from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.access import requires_role
-from web.areas import area_choices, area_name
-from web.composition import Reading, reading
+from web.core.composition import Reading, reading
+from web.core.page_forms import add_error, choices
+from web.core.preferences import select_locale
+from web.core.route_guards import requires_role
 from web.holidays.forms import announced_form, hours_form
-from web.holidays.moving import Moves, carry_out, look
+from web.holidays.moved_due_dates import Moves, carry_out, look
 from web.holidays.views import ADMINISTRATOR, blueprint
-from web.page_forms import add_error, choices
-from web.preferences import select_locale
 from web.task_forms import BoundForm
+from web.text.areas import area_choices, area_name
 from workflows.calendar import USUAL, Change, Hours, read_calendar
-from workflows.calendar.listing import hours_of
+from workflows.calendar.queries import hours_of
 from workflows.organization.geography import NATION, provinces
 from workflows.organization.titles import unit_name
 from workflows.organization.units import unit_names, units_below

@@ -9,14 +9,14 @@ from dataclasses import dataclass
 from flask import Blueprint, Response, render_template, request
 from flask_babel import gettext as _
 
-from web.access import opens, signed_in
-from web.areas import area_choices, area_name
-from web.composition import reading
-from web.formatting import bangkok_date
+from web.core.composition import reading
+from web.core.route_guards import opens, signed_in
+from web.text.areas import area_choices, area_name
+from web.text.formatting import bangkok_date
 from workflows.calendar import BUDDHIST_ERA, Kind, fiscal_year, read_calendar, year_of
-from workflows.calendar.listing import HeldHoliday, holidays_of
+from workflows.calendar.exports import as_csv, as_icalendar
+from workflows.calendar.queries import HeldHoliday, holidays_of
 from workflows.calendar.seed import FIRST_YEAR
-from workflows.calendar.writing import as_csv, as_icalendar
 from workflows.organization.geography import NATION, areas_or_nation
 
 ADMINISTRATOR = "system_admin"

@@ -8,12 +8,12 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.composition import Reading
-from web.ladder_words import AUDIENCES, CHANNELS, UNTIL, role_words
-from web.page_forms import choice_field, choices, page_form, reason_field, schema, text_field
-from web.preferences import select_locale
+from web.core.composition import Reading
+from web.core.page_forms import choice_field, choices, page_form, reason_field, schema, text_field
+from web.core.preferences import select_locale
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema
+from web.text.ladders import AUDIENCES, CHANNELS, UNTIL, role_words
 from workflows.clocks.ladder import FURTHEST, MOST_TIMES, POSITION, ROLE, Act, Audience, Deed, Rung, Until
 from workflows.organization.roles import ROLES
 

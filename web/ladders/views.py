@@ -14,16 +14,16 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from web.access import oversees, requires_role
-from web.areas import area_choices
-from web.composition import Reading, composition, directory, reading
-from web.diagrams import steps_of
-from web.for_two import transact_for_two
-from web.formatting import bangkok_date
-from web.ladder_words import SaidRung, audience_words, role_words, say_rungs, when_words
+from web.core.composition import Reading, composition, directory, reading
+from web.core.diagrams import steps_of
+from web.core.page_forms import add_error, choices
+from web.core.route_guards import oversees, requires_role
+from web.core.second_person import transact_for_two
 from web.ladders.forms import ladder_form, read_rows, shown_rungs, use_form
-from web.page_forms import add_error, choices
 from web.task_forms import BoundForm
+from web.text.areas import area_choices
+from web.text.formatting import bangkok_date
+from web.text.ladders import SaidRung, audience_words, role_words, say_rungs, when_words
 from workflows.calendar import read_calendar
 from workflows.clocks import OrganizationPositions, read_ladders
 from workflows.clocks.errors import LadderRefused

@@ -4,12 +4,12 @@ from __future__ import annotations
 
 from flask import Flask
 
-from web.notifications import addresses, feed, log, settings, texts_page, views
+from web.notifications import addresses, deliveries, feeds, message_texts, settings, views
 
 
 def install_notifications(app: Flask) -> None:
     """Register the pages."""
-    for room in (views, settings, addresses, feed, log, texts_page):
+    for room in (views, settings, addresses, feeds, deliveries, message_texts):
         app.register_blueprint(room.blueprint)
 
 

@@ -18,16 +18,16 @@ from sqlalchemy import delete
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import SYSTEM, UnitOfWork
-from web.access import public, signed_in
-from web.composition import composition, reading, transact
-from web.extensions import csrf
-from web.notifications.feed import FEED, lookup_of
+from web.core.composition import composition, reading, transact
+from web.core.encryption import present_sealer
+from web.core.extensions import csrf
+from web.core.http_client import AddressForbidden, check
+from web.core.route_guards import public, signed_in
+from web.notifications.feeds import FEED, lookup_of
 from web.notifications.http_transports import new_webhook_secret
 from web.notifications.line_account import address_of, answer, hear
 from web.notifications.settings import LINE_CODE, Fresh, choose, settings_page
 from web.notifications.transports import SEALED_FOR
-from web.outgoing import AddressForbidden, check
-from web.sealing import present_sealer
 from workflows.notifications import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.own_settings import (

@@ -16,11 +16,11 @@ from typing import Any, Final
 from urllib.parse import urlsplit
 
 from engine import Clock, SystemClock
-from web.config import Settings
-from web.notifications.asking import LONGEST, Asker, expect_taken, tell_each
-from web.notifications.letters import Letter
+from web.core.config.settings import Settings
+from web.core.encryption import SealBroken, sealer_of
+from web.notifications.http_delivery import LONGEST, Asker, expect_taken, tell_each
+from web.notifications.mail_rendering import Letter
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
-from web.sealing import SealBroken, sealer_of
 from workflows.notifications import Channel
 
 LONGEST_LINE_TEXT: Final = 5_000

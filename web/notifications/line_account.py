@@ -15,10 +15,10 @@ from flask_babel import gettext as _
 from sqlalchemy import delete, select
 
 from engine import UnitOfWork
-from web.config import Settings
-from web.notifications.feed import lookup_of
+from web.core.config.settings import Settings
+from web.core.http_client import AddressForbidden, NoAnswer, post
+from web.notifications.feeds import lookup_of
 from web.notifications.settings import LINE_CODE, LINE_CODE_LIVES, choose
-from web.outgoing import AddressForbidden, NoAnswer, post
 from workflows.notifications import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.own_settings import add_address, wishes_of

@@ -14,14 +14,14 @@ from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in
-from web.composition import Reading, composition, reading, transact
-from web.labels import MESSAGE_KINDS
-from web.notifications.offered import offered
+from web.core.composition import Reading, composition, reading, transact
+from web.core.qr_codes import picture_of
+from web.core.route_guards import signed_in
+from web.notifications.channels import offered
+from web.notifications.default_texts import CHANNELS
 from web.notifications.push import public_key
-from web.notifications.wording import LANGUAGES
-from web.notifications.words import CHANNELS
-from web.pictures import picture_of
+from web.notifications.template_language import LANGUAGES
+from web.text.labels import MESSAGE_KINDS
 from workflows.calendar import day_of
 from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, MessageKind, page
 from workflows.notifications.models import Address
@@ -35,7 +35,7 @@ from workflows.notifications.own_settings import (
     unmute,
     wishes_of,
 )
-from workflows.notifications.wishes import EVERY_KIND, NewTasks, Quiet, Wishes
+from workflows.notifications.preferences import EVERY_KIND, NewTasks, Quiet, Wishes
 from workflows.organization.models import Person
 from workflows.organization.roles import ADMIN
 

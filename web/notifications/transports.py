@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from email.message import EmailMessage
 from typing import Final, Protocol
 
-from web.config import Settings
-from web.mail import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, read_address, write
-from web.notifications.letters import Letter
+from web.core.config.settings import Settings
+from web.core.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, read_address, write
+from web.notifications.mail_rendering import Letter
 from workflows.notifications import Channel
 
 

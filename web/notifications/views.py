@@ -14,13 +14,13 @@ from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import TaskList
-from web.access import background, signed_in
-from web.composition import Reading, composition, reading, unit_of_work
-from web.formatting import bangkok_date
-from web.identity import Capacity
-from web.notifications.in_ones_name import with_names
-from web.notifications.words import Said, act_of, is_owner, say, say_together
-from web.panels import Subject
+from web.core.composition import Reading, composition, reading, unit_of_work
+from web.core.identity import Capacity
+from web.core.panels import Subject
+from web.core.route_guards import background, signed_in
+from web.notifications.default_texts import Said, act_of, is_owner, say, say_together
+from web.notifications.deputy_texts import with_names
+from web.text.formatting import bangkok_date
 from workflows.notifications import (
     OF_ACCOUNTS,
     OF_PROCESSES,

@@ -9,9 +9,9 @@ from typing import TYPE_CHECKING, Final
 from flask import url_for
 from flask_babel import gettext as _
 
-from web.composition import Reading, composition, directory
+from web.core.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
-from workflows.organization.directory import filled
+from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
 from workflows.organization.vacancies import existing
 from workflows.plans.movers import By, Mover, movers

@@ -10,11 +10,11 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Incident, Instance, Job, JobState
-from web.composition import Reading, composition
+from web.core.composition import Reading, composition
+from web.core.panels import Subject
+from web.core.run_words import element_names, run_title, trouble_of
 from web.operations.stranded import Stranded, read_stranded
-from web.operations.watching import look
-from web.panels import Subject
-from web.run_words import element_names, run_title, trouble_of
+from web.operations.worker_watch import look
 
 STUCK_OF_PAGE: Final = 25
 JOBS_SHOWN: Final = 20

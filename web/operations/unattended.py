@@ -11,7 +11,7 @@ from sqlalchemy import select
 from engine import TaskFilter
 from web.accounts.models import Account, who_signs_in
 from workflows.arrivals.nobodys import is_before_any_plan
-from workflows.organization.directory import holders_of_any
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.vacancies import existing
 
 if TYPE_CHECKING:

@@ -23,16 +23,16 @@ from engine import (
     StateConflict,
     TaskFilter,
 )
-from web.access import requires_role
-from web.approving import ask_second_person
-from web.composition import Reading, directory, reading, transact
-from web.diagrams import standing_of, steps_of
-from web.holders import NAMED, with_the_rest
+from web.core.approvals import ask_second_person
+from web.core.composition import Reading, directory, reading, transact
+from web.core.diagrams import standing_of, steps_of
+from web.core.repair_fields import LONGEST_NAME, TypedRepair
+from web.core.route_guards import requires_role
+from web.core.run_words import stuck_elements
+from web.core.variables import KIND_NAMES, described, feel_text
 from web.operations.stuck import StuckLine, read_stuck, stuck_lines
-from web.processes.repair_values import RunValues
-from web.run_words import stuck_elements
-from web.typed_repairs import LONGEST_NAME, TypedRepair
-from web.variables import KIND_NAMES, described, feel_text
+from web.processes.repairs.values import RunValues
+from web.tasks.holders import NAMED, with_the_rest
 from workflows.organization.second_person import acts_for_two
 from workflows.repairs import needs_second
 

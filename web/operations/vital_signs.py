@@ -10,8 +10,8 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from web.composition import Reading
-from web.operations.watching import Watched, look
+from web.core.composition import Reading
+from web.operations.worker_watch import Watched, look
 from workflows.clocks.models import LADDERED, Clock
 from workflows.notifications.delivery_log import count_dead, on_their_way
 

@@ -9,8 +9,8 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.config import Settings
-from web.service_files import program_of
+from web.core.config.service_files import program_of
+from web.core.config.settings import Settings
 
 _START_ONE: Final = _l(
     "On the server, “systemctl start saanphaen-worker@1” starts one; without systemd,"

@@ -2,9 +2,8 @@
 
 from __future__ import annotations
 
-from web.panels import Panels
+from web.core.panels import Panels
 from web.plans import agendas, due_sum  # noqa: F401  # the second adds its page to the blueprint
-from web.plans.beside import register
 from web.plans.circulars import circular_panel
 from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
@@ -13,6 +12,7 @@ from web.plans.notice import notice_panel
 from web.plans.observations import remarks
 from web.plans.readers import readers
 from web.plans.return_files import attached_panel, returns
+from web.plans.task_panels import register
 from web.plans.views import blueprint
 
 blueprint.register_blueprint(files)

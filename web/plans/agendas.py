@@ -9,9 +9,9 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import Task
-from web.composition import Reading
-from web.holders import holders_of
-from web.panels import Panel, Panels
+from web.core.composition import Reading
+from web.core.panels import Panel, Panels
+from web.tasks.holders import holders_of
 from workflows.plans import agendas
 from workflows.plans.bundles import missing_in
 from workflows.plans.cycles import get_cycle

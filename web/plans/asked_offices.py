@@ -9,10 +9,10 @@ from flask_babel import ngettext
 from flask_login import current_user
 
 from engine import Task
-from web.composition import Reading
-from web.panels import Panel
+from web.core.composition import Reading
+from web.core.panels import Panel
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.organization.name_order import name_order
 from workflows.plans.documents import find_document
 from workflows.plans.known_parties import KnownParties

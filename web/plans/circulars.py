@@ -8,10 +8,10 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
-from web.composition import Reading
-from web.history_lines import read_lines
-from web.panels import Panel
-from web.sight import sight
+from web.core.composition import Reading
+from web.core.history_lines import read_lines
+from web.core.panels import Panel
+from web.core.visibility import sight
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries.dossiers import resolutions_on
 from workflows.plans.values import rows, text

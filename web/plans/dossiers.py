@@ -8,9 +8,9 @@ from flask import get_template_attribute
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
-from web.composition import Reading
-from web.panels import Panel
-from web.sight import sight
+from web.core.composition import Reading
+from web.core.panels import Panel
+from web.core.visibility import sight
 from workflows.organization.roles import split_group
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import find_document

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from flask_login import current_user
 
-from web.access import signed_in
-from web.composition import reading
-from web.due_sums import find_sum, render_sum
+from web.clocks.due_sums import find_sum, render_sum
+from web.core.composition import reading
+from web.core.route_guards import signed_in
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from workflows.plans.cycles import plan_key

@@ -17,10 +17,11 @@ from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
-from web.access import signed_in
-from web.composition import composition, reading, transact
-from web.errors import RETRY_AFTER
-from web.intake import takes_files
+from web.core.composition import composition, reading, transact
+from web.core.errors import RETRY_AFTER
+from web.core.preferences import local_address
+from web.core.request_limits import takes_files
+from web.core.route_guards import signed_in
 from web.plans.page import build_view, may_draft, render_page, visible_document
 from web.plans.uploads import (
     UploadProblem,
@@ -32,7 +33,6 @@ from web.plans.uploads import (
     sent_files,
     told_refusal,
 )
-from web.preferences import local_address
 from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE, PDF
 from workflows.plans import commands

@@ -8,8 +8,8 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from web import labels
-from web.formatting import long_date, short_date
+from web.text import labels
+from web.text.formatting import long_date, short_date
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView

@@ -9,8 +9,8 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
-from web.composition import Reading, directory
-from web.panels import Panel
+from web.core.composition import Reading, directory
+from web.core.panels import Panel
 from workflows.plans.concerning import editions_before
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING, MEETING

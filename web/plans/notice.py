@@ -5,8 +5,8 @@ from __future__ import annotations
 from flask_babel import gettext as _
 
 from engine import Task
-from web.composition import Reading
-from web.panels import Panel
+from web.core.composition import Reading
+from web.core.panels import Panel
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING
 from workflows.plans.queries.notice import notice_if_signed

@@ -8,12 +8,12 @@ from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
-from web.access import signed_in
-from web.composition import Reading, reading, transact
+from web.core.composition import Reading, reading, transact
+from web.core.route_guards import signed_in
 from web.plans.page import Closing, build_view, may_draft, render_page, visible_document
 from web.plans.uploads import UploadProblem
 from web.task_forms.values import clean_text
-from web.typed_text import whole
+from web.text.typed_text import whole
 from workflows.plans import commands
 from workflows.plans.answerers import answerers_in
 from workflows.plans.cycles import plan_key

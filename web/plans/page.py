@@ -13,16 +13,16 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task, TaskFilter
-from web.composition import Reading, composition, directory
-from web.holders import whom
-from web.identity import SignedIn
-from web.names_then import NamesThen
+from web.core.composition import Reading, composition, directory
+from web.core.former_names import NamesThen
+from web.core.identity import SignedIn
+from web.core.visibility import sight_of
 from web.plans.history import history_of
 from web.plans.rejections import answers_to_rejections
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
-from web.sight import sight_of
+from web.tasks.holders import whom
 from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import HEADS

@@ -8,8 +8,8 @@ from flask import Blueprint, render_template, request
 from flask_login import current_user
 
 from engine import NotAuthorized
-from web.access import signed_in
-from web.composition import directory, reading
+from web.core.composition import directory, reading
+from web.core.route_guards import signed_in
 from web.plans.page import may_see_readers, visible_document
 from workflows.plans.cycles import plan_key
 from workflows.plans.reading import readings_of

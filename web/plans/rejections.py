@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from web import labels
-from web.composition import Reading
+from web.core.composition import Reading
+from web.text import labels
 from workflows.plans.queries import PlanPage
 from workflows.plans.steps import ANSWERS_REJECTION
 

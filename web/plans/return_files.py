@@ -13,14 +13,14 @@ from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, StateConflict, Task, TaskNotActive, UnitOfWork
-from web.access import signed_in
-from web.composition import Reading, composition, reading, transact
-from web.intake import takes_files
-from web.panels import Panel
+from web.core.composition import Reading, composition, reading, transact
+from web.core.panels import Panel
+from web.core.request_limits import takes_files
+from web.core.route_guards import signed_in
+from web.core.visibility import visible_task
 from web.plans.files import answer_file
 from web.plans.page import visible_document
 from web.plans.uploads import Wanted, receiving, sent_files, told_refusal
-from web.sight import visible_task
 from workflows.files.errors import FileRefused
 from workflows.plans import return_files
 from workflows.plans.cycles import plan_key

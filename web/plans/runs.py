@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from engine import Instance, InstanceState
-from web.composition import Reading
-from web.diagrams import Step, standing_of, steps_of
+from web.core.composition import Reading
+from web.core.diagrams import Step, standing_of, steps_of
 from workflows.plans.models import Document
 
 MOST_RUNS = 50

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web import labels
-from web.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
+from web.text import labels
+from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
 from workflows.calendar import came_late
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word

@@ -13,8 +13,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.datastructures import FileStorage
 
-from web.composition import composition
-from web.formatting import file_size
+from web.core.composition import composition
+from web.text.formatting import file_size
 from workflows.files.errors import FileRefused, ScannerUnavailable, StoreFull
 from workflows.files.kinds import chosen_kinds
 from workflows.files.store import FileStore, IncomingFile

@@ -5,12 +5,12 @@ from __future__ import annotations
 from flask import Blueprint, Response, make_response, render_template, request
 from flask_login import current_user
 
-from web.access import signed_in
-from web.composition import reading
-from web.ladder_words import present_names
-from web.plans.listing import LATE, Wish, read_list
+from web.core.composition import reading
+from web.core.route_guards import signed_in
+from web.plans.list_page import LATE, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
+from web.text.ladders import present_names
 from workflows.organization.lanes import with_present_names
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound

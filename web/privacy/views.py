@@ -11,16 +11,16 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response as AnyResponse
 
-from web.access import requires_role, signed_in
-from web.composition import Reading, directory, reading, transact
-from web.formatting import long_date
-from web.picking import whole_register
-from web.privacy.anonymising import NothingToErase, StillActing, anonymise, preview, record_act
-from web.privacy.exporting import counts, export
+from web.core.composition import Reading, directory, reading, transact
+from web.core.people_picker import whole_register
+from web.core.route_guards import requires_role, signed_in
+from web.privacy.anonymisation import NothingToErase, StillActing, anonymise, preview, record_act
+from web.privacy.exports import counts, export
 from web.privacy.person import find_subject
 from web.privacy.words import KEPT_WORDS, TABLE_WORDS
 from web.task_forms import Hits, Option
-from web.typed_text import whole
+from web.text.formatting import long_date
+from web.text.typed_text import whole
 from workflows.organization.models import HAS_LEFT, Person
 
 ADMINISTRATOR: Final = "system_admin"

@@ -8,8 +8,8 @@ from typing import Final
 import structlog
 
 from engine import DatabaseUnavailable, ProcessEngine
-from web.config import Settings
-from web.privacy.sweeping import sweep
+from web.core.config.settings import Settings
+from web.privacy.retention import sweep
 from workflows.files.store import DirectoryStore
 
 log = structlog.get_logger("web.privacy")

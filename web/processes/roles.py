@@ -12,13 +12,13 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import DraftState, Process
-from web.access import requires_role
-from web.composition import Reading, directory, reading, transact
-from web.ladder_words import lane_words, present_names, role_words
-from web.page_forms import add_error, page_form, reason_field, schema, text_field
+from web.core.composition import Reading, directory, reading, transact
+from web.core.page_forms import add_error, page_form, reason_field, schema, text_field
+from web.core.route_guards import requires_role
 from web.processes.blueprint import ADMINISTRATOR, blueprint
-from web.processes.choices import MOST_CHOICES
+from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
+from web.text.ladders import lane_words, present_names, role_words
 from workflows.clocks.ladder import ROLE
 from workflows.clocks.ladders import read_ladders
 from workflows.organization.lanes import role_named

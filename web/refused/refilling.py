@@ -12,9 +12,9 @@ from flask import get_template_attribute
 from lxml import html
 from lxml.html import HtmlElement
 
-from web.refused.words import Refusal
-from web.sent_forms import CARRIED, SENT_FROM, SentForm, is_written
-from web.typed_text import with_plain_lines
+from web.core.refusal_words import Refusal
+from web.core.sent_forms import CARRIED, SENT_FROM, SentForm, is_written
+from web.text.typed_text import with_plain_lines
 
 _PARTS: Final = "refused.html"
 _UNWRITABLE: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")  # signs that no page can hold

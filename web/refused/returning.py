@@ -13,13 +13,13 @@ from werkzeug.exceptions import HTTPException
 
 from engine import NotAuthorized, NotFound
 from web.access_table import routes_by_key
-from web.errors import COMES_BACK
-from web.inner_requests import inner_request
-from web.other_positions import fitting_positions
-from web.preferences import local_address
+from web.core.errors import COMES_BACK
+from web.core.inner_requests import inner_request
+from web.core.other_positions import fitting_positions
+from web.core.preferences import local_address
+from web.core.refusal_words import refusal_of
+from web.core.sent_forms import SENT_FROM, SentForm, find_sent_form
 from web.refused.refilling import refilled
-from web.refused.words import refusal_of
-from web.sent_forms import SENT_FROM, SentForm, find_sent_form
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")

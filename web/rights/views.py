@@ -5,8 +5,8 @@ from __future__ import annotations
 from flask import Blueprint, render_template, request
 from flask_login import current_user
 
-from web.access import oversees
-from web.rights.reading import addresses, rooms
+from web.core.route_guards import oversees
+from web.rights.page import addresses, rooms
 from web.rights.words import standings
 from workflows.organization.authority import who_may
 

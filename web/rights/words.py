@@ -23,7 +23,7 @@ from web.access_table import (
     Answer,
     Thing,
 )
-from web.ladder_words import role_words
+from web.text.ladders import role_words
 from workflows.organization.roles import ROLES
 
 MOST_MISSING: Final = 2

@@ -2,16 +2,7 @@
 
 from __future__ import annotations
 
-from web.staffing import (  # noqa: F401  # they add their pages to the blueprint
-    absences,
-    importing,
-    joining,
-    office_page,
-    person_page,
-    search_page,
-    succession,
-    vacancy_page,
-)
+from web.staffing import away, imports, new_member, offices, people, search, successor, vacancies  # noqa: F401  # they add their pages to the blueprint
 from web.staffing.views import blueprint
 
 __all__ = ["blueprint"]

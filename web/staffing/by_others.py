@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from web.composition import Reading, composition, directory
-from web.panels import Subject
-from web.staffing.parts import AT_ONCE, Part, part_of
+from web.core.composition import Reading, composition, directory
+from web.core.panels import Subject
+from web.staffing.paging import AT_ONCE, Part, part_of
 from workflows.plans.queries.by_order import DoneByOrder, count_done_by_order, done_by_order
 
 

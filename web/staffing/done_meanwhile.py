@@ -6,8 +6,8 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from web.composition import Reading, composition, directory
-from web.panels import Subject
+from web.core.composition import Reading, composition, directory
+from web.core.panels import Subject
 from workflows.organization.absences import orders_of
 from workflows.organization.models import Absence
 from workflows.plans.queries.by_order import DoneByOrder, done_by_order

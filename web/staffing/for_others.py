@@ -10,14 +10,14 @@ from flask_babel import ngettext
 from flask_login import current_user
 from sqlalchemy import select
 
-from web.areas import area_name
-from web.composition import Reading, account_owners, directory
-from web.for_two import Way, author, way_of, with_positions
-from web.formatting import long_date, period
-from web.staffing.parts import AT_ONCE
+from web.core.composition import Reading, account_owners, directory
+from web.core.second_person import Way, author, way_of, with_positions
+from web.staffing.paging import AT_ONCE
 from web.staffing.terms import as_terms
 from web.task_forms import BoundForm
-from web.texts import language
+from web.text.areas import area_name
+from web.text.formatting import long_date, period
+from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.roles import ADMIN

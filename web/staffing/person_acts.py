@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from flask_babel import gettext as _
 
-from web.composition import Reading
-from web.for_two import author, with_positions
-from web.formatting import bangkok_date
+from web.core.composition import Reading
+from web.core.second_person import author, with_positions
 from web.staffing.for_others import for_others, said_days, said_of, said_of_addresses, said_of_term, said_reason
-from web.staffing.mending import CALL_OFF, GO_ON, RETURN, chosen_holding
 from web.staffing.periods import last_day
+from web.staffing.person_corrections import CALL_OFF, GO_ON, RETURN, chosen_holding
 from web.task_forms import BoundForm
+from web.text.formatting import bangkok_date
 from workflows.organization.appointments import address_of
 from workflows.organization.models import Person
 from workflows.plans.values import as_day

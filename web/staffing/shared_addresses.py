@@ -7,8 +7,8 @@ from collections.abc import Sequence
 from flask import request
 from flask_babel import gettext as _
 
-from web.composition import Reading
-from web.page_forms import add_error
+from web.core.composition import Reading
+from web.core.page_forms import add_error
 from web.task_forms import BoundForm
 from workflows.organization.models import Person
 from workflows.organization.shared_addresses import others_at

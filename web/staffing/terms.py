@@ -10,10 +10,10 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import SYSTEM
-from web import labels
-from web.acting import order_in_words
-from web.composition import Reading, directory
-from web.formatting import bangkok_date, long_date, short_date
+from web.core.acting import order_in_words
+from web.core.composition import Reading, directory
+from web.text import labels
+from web.text.formatting import bangkok_date, long_date, short_date
 from workflows.organization.acting import ActingKind
 from workflows.organization.corrections import UNTOLD
 from workflows.organization.models import ActingOrder, Correction, Holding

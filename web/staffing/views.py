@@ -13,12 +13,8 @@ from sqlalchemy import func, or_, select
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import signed_in
-from web.areas import area_choices
-from web.composition import Reading, directory, reading
-from web.for_two import author, transact_for_two
-from web.formatting import bangkok_date, long_date, period
-from web.page_forms import (
+from web.core.composition import Reading, directory, reading
+from web.core.page_forms import (
     ON_A_PAPER,
     add_error,
     choice_field,
@@ -31,21 +27,25 @@ from web.page_forms import (
     schema,
     text_field,
 )
-from web.picking import anybody, heads_country, holders_of
-from web.preferences import select_locale
+from web.core.people_picker import anybody, heads_country, holders_of
+from web.core.preferences import select_locale
+from web.core.route_guards import signed_in
+from web.core.second_person import author, transact_for_two
 from web.staffing.by_others import done_by_others
 from web.staffing.for_others import ACTS, for_others, said_of, said_of_term, said_reason
-from web.staffing.parts import AT_ONCE, part_of
+from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.periods import begins, ends, known_days, period_fields
 from web.staffing.terms import Term, as_terms
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
+from web.text.areas import area_choices
+from web.text.formatting import bangkok_date, long_date, period
 from workflows.errors import DomainError
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.acting import ActingKind, expect_able, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding, get_position
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.organization.errors import (
     AdministratorNeeded,
     OfficeRefused,

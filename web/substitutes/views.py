@@ -13,13 +13,13 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.access import oversees, requires_role
-from web.composition import Reading, directory, reading
-from web.for_two import transact_for_two
-from web.formatting import bangkok_date, long_date
-from web.ladder_words import role_words
-from web.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
+from web.core.composition import Reading, directory, reading
+from web.core.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
+from web.core.route_guards import oversees, requires_role
+from web.core.second_person import transact_for_two
 from web.task_forms import BoundForm, TaskForm
+from web.text.formatting import bangkok_date, long_date
+from web.text.ladders import role_words
 from workflows.calendar import moment_of
 from workflows.organization.models import SubstituteRule
 from workflows.organization.roles import ROLES

@@ -11,19 +11,19 @@ from urllib.parse import quote
 
 from flask_babel import gettext as _
 
-from web.formatting import date_time, long_date
+from web.task_forms.answer_checks import Doubter
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
+from web.task_forms.date_limits import Days
 from web.task_forms.decisions import asked_by, needs_reason
-from web.task_forms.doubting import Doubter
 from web.task_forms.for_all import set_for_all
-from web.task_forms.limits import Days
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
 from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
 from web.task_forms.several import answer_several
 from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, clean_text, read_value
+from web.text.formatting import date_time, long_date
 
 References = Callable[[str], Sequence[Option]]
 """Answers the choices of a kind of record, e.g. the editions of the plan that the task is about."""

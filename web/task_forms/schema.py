@@ -11,7 +11,7 @@ from functools import lru_cache
 from urllib.parse import quote
 
 from web.task_forms.checks import Check, read_checks
-from web.task_forms.limits import EARLIEST, TODAY, Limit, read_limits
+from web.task_forms.date_limits import EARLIEST, TODAY, Limit, read_limits
 from web.task_forms.patterns import SafePattern, UnsafePattern
 
 MAX_FIELDS = 300

@@ -12,9 +12,9 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from web.task_forms.figures import plain_figures
+from web.task_forms.numbers import plain_figures
 from web.task_forms.schema import Field, FieldType, Option
-from web.typed_text import with_closed_marks, with_plain_lines
+from web.text.typed_text import with_closed_marks, with_plain_lines
 from workflows.calendar import BANGKOK, BUDDHIST_ERA
 from workflows.thai import trimmed, whole_year
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
 from web.task_forms import BoundForm, told
-from web.task_forms.telling import said_in
+from web.task_forms.descriptions import said_in
 
 
 @dataclass(frozen=True, slots=True)

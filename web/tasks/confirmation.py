@@ -11,9 +11,9 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
-from web import labels
-from web.composition import Reading, directory
-from web.holders import NAMED, holders_of, with_the_rest
+from web.core.composition import Reading, directory
+from web.tasks.holders import NAMED, holders_of, with_the_rest
+from web.text import labels
 from workflows.plans.documents import find_document
 from workflows.plans.models import Document
 from workflows.plans.showing import Shown

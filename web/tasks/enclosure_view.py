@@ -5,9 +5,9 @@ from __future__ import annotations
 from flask import render_template, request
 from flask_login import current_user
 
-from web.access import signed_in
-from web.composition import reading
-from web.sight import visible_task
+from web.core.composition import reading
+from web.core.route_guards import signed_in
+from web.core.visibility import visible_task
 from web.tasks.enclosures import lacking_of
 from web.tasks.page import read_form
 from web.tasks.views import blueprint

@@ -9,10 +9,10 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import Task
-from web import labels
-from web.composition import Reading
+from web.core.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
+from web.text import labels
 from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
 from workflows.plans.doubles import named_twice, rival_books

@@ -12,10 +12,10 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry
-from web import labels
-from web.composition import Reading, directory
-from web.holders import NAMED, told_positions
-from workflows.organization.directory import split_capacity
+from web.core.composition import Reading, directory
+from web.tasks.holders import NAMED, told_positions
+from web.text import labels
+from workflows.organization.capacities import split_capacity
 from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.models import Document
 from workflows.plans.movers import REVIEW

@@ -8,13 +8,13 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 
 from engine import COUNT_LIMIT, PART_LIMIT, InboxFilter, Task, TaskList, TaskPage
-from web.composition import Reading
-from web.formatting import Urgency, bangkok_date, end_of_week, urgency
-from web.identity import SignedIn
-from web.panels import Panels, Subject
-from web.people import DayCounter
-from web.sight import task_filter
+from web.core.composition import Reading
+from web.core.identity import SignedIn
+from web.core.panels import Panels, Subject
+from web.core.people import DayCounter
+from web.core.visibility import task_filter
 from web.tasks.recorded import told_decided
+from web.text.formatting import Urgency, bangkok_date, end_of_week, urgency
 from workflows.calendar import BANGKOK, late_from
 from workflows.clocks.queries import when_they_came
 from workflows.organization.named import named_by

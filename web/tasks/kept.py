@@ -8,7 +8,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
-from web.composition import Reading, directory
+from web.core.composition import Reading, directory
 from web.task_forms import TaskForm, told
 from web.tasks.drafts import Draft, Typed
 from workflows.thai import canonical

@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from engine import PART_LIMIT
-from web.composition import Reading
-from web.identity import Capacity, SignedIn
-from web.sight import count_work
+from web.core.composition import Reading
+from web.core.identity import Capacity, SignedIn
+from web.core.visibility import count_work
 from web.tasks.inbox import at_most
 
 

@@ -8,8 +8,8 @@ from typing import Final
 from sqlalchemy import select
 
 from engine import TaskList
-from web.composition import Reading
-from web.identity import SignedIn
+from web.core.composition import Reading
+from web.core.identity import SignedIn
 from web.tasks.inbox import Inbox
 from workflows.plans.inputs import missing_of
 from workflows.plans.models import Cycle, Document

@@ -13,32 +13,32 @@ from flask_babel import gettext as _
 from markupsafe import Markup
 
 from engine import EngineError, Task, TaskAlreadyClaimed, TaskState
-from web import picking
-from web.acting import acting_words
-from web.composition import Reading, composition, directory, evaluate
-from web.diagrams import Step, standing_of, steps_of
-from web.effects import Shown as EffectsShown
-from web.formatting import bangkok_date
-from web.holders import holders_of
-from web.identity import Capacity, SignedIn
-from web.known_days import days_of_task
-from web.panels import Panel, Subject
+from web.core import people_picker
+from web.core.acting import acting_words
+from web.core.composition import Reading, composition, directory, evaluate
+from web.core.confirm_effects import Shown as EffectsShown
+from web.core.diagrams import Step, standing_of, steps_of
+from web.core.form_days import days_of_task
+from web.core.identity import Capacity, SignedIn
+from web.core.panels import Panel, Subject
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.answers import Answers, answers_of
-from web.tasks.beside import without_answers_beside
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
+from web.tasks.holders import holders_of
 from web.tasks.kept import given_in, is_unsent, not_recorded
 from web.tasks.older_forms import schema_of
+from web.tasks.panels import without_answers_beside
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
+from web.text.formatting import bangkok_date
 from workflows.calendar import late_from
 from workflows.clocks import is_paused
 from workflows.clocks.queries import when_they_came
 from workflows.organization.authority import OwnWork
-from workflows.organization.directory import holders_of_any
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import unit_of
 from workflows.plans.showing import Shown, offered_of, shown_by, write_shown
 
@@ -223,9 +223,9 @@ def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:
     return read.reopenings.refusal(task.id, user.actor) is None
 
 
-def colleagues(read: Reading, task: Task, user: SignedIn) -> picking.People:
+def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:
     """Return to whom somebody may give a task."""
-    return picking.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
+    return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
 
 
 def _refusal(refused: EngineError, seat: Capacity | None) -> str:

@@ -9,11 +9,11 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
-from web import labels
-from web.composition import Reading, directory
-from web.formatting import short_date
-from web.identity import SignedIn
-from web.names_then import NamesThen
+from web.core.composition import Reading, directory
+from web.core.former_names import NamesThen
+from web.core.identity import SignedIn
+from web.text import labels
+from web.text.formatting import short_date
 from workflows.organization.authority import CORRECTS
 from workflows.plans.queries.meetings import decided_in_tasks
 from workflows.plans.queries.registers import DecisionView, decision_views

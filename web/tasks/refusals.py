@@ -9,12 +9,12 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
-from web.errors import TEXTS, status_of
-from web.formatting import date_time
-from web.page_forms import mark
-from web.refused.words import fields_of, own_words
+from web.core.errors import TEXTS, status_of
+from web.core.page_forms import mark
+from web.core.refusal_words import fields_of, own_words
 from web.task_forms import BoundForm, Control
 from web.tasks.enclosures import edition_choice, told_missing, told_reason, told_twice
+from web.text.formatting import date_time
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
 from workflows.plans.doubles import NamedTwice

@@ -24,25 +24,23 @@ from engine import (
     TaskState,
     UnitOfWork,
 )
-from web import labels
-from web.access import opens, signed_in
-from web.approving import waiting_acts, waiting_proposals, waiting_repairs
-from web.composition import Reading, composition, directory, reading, unit_of_work
-from web.effects import MARK, NotShown, told_effects, transact_shown
-from web.errors import status_of
-from web.formatting import Urgency
-from web.holders import NAMED, holders_of
-from web.intake import takes_long_form
-from web.ladder_words import present_names
-from web.repeats import was_done
-from web.sight import task_filter, visible_task
+from web.core.approvals import waiting_acts, waiting_proposals, waiting_repairs
+from web.core.composition import Reading, composition, directory, reading, unit_of_work
+from web.core.confirm_effects import MARK, NotShown, told_effects, transact_shown
+from web.core.double_submit import was_done
+from web.core.errors import status_of
+from web.core.request_limits import takes_long_form
+from web.core.route_guards import opens, signed_in
+from web.core.visibility import task_filter, visible_task
 from web.task_forms import BoundForm
 from web.tasks import drafts
 from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
+from web.tasks.holders import NAMED, holders_of
 from web.tasks.inbox import Wish, read_inbox
+from web.tasks.inbox_rows import row_writer
 from web.tasks.kept import UNSENT, told_end
-from web.tasks.optional import OptionalPage, optional_work
+from web.tasks.optional_work import OptionalPage, optional_work
 from web.tasks.other_positions import work_elsewhere
 from web.tasks.owed_inputs import counted_with, owed_inputs
 from web.tasks.page import (
@@ -52,7 +50,9 @@ from web.tasks.page import (
     read_form,
 )
 from web.tasks.refusals import UNFIT, mark_refusal
-from web.tasks.rows import row_writer
+from web.text import labels
+from web.text.formatting import Urgency
+from web.text.ladders import present_names
 from workflows.effects import Effects
 from workflows.errors import DomainError
 from workflows.organization.lanes import with_present_names

@@ -7,8 +7,8 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import HistoryEntry, Task, TaskState
-from web.composition import Reading, directory
-from web.history_lines import read_lines
+from web.core.composition import Reading, directory
+from web.core.history_lines import read_lines
 
 _WITHDRAWN: Final = "task_cancelled"
 _RUN_ENDED: Final = "instance_cancelled"

@@ -7,7 +7,7 @@ leaves a row, and a worker tells of all that is there together.
 from __future__ import annotations
 
 from workflows.arrivals.batch import LATER
-from workflows.arrivals.keeper import ArrivalKeeper, sent_back
+from workflows.arrivals.listener import ArrivalKeeper, sent_back
 from workflows.arrivals.telling import Arrivals
 
 __all__ = ["LATER", "ArrivalKeeper", "Arrivals", "sent_back"]

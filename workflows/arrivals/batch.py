@@ -19,8 +19,8 @@ from workflows.arrivals.starters import notices_of_matters
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
 from workflows.notifications import Arrival, Notice, tell
-from workflows.notifications.keeping_back import take_back
 from workflows.notifications.models import ARRIVED, Notification
+from workflows.notifications.muting import take_back
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork

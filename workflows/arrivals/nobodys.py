@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import appointing
-from workflows.organization.directory import filled, holders_of_any
+from workflows.organization.capacities import filled, holders_of_any
 from workflows.organization.geography import province_of
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.titles import position_title

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from workflows.calendar.area_calendar import AwaitedDay, Calendar
+from workflows.calendar.commands import Change, add_holidays, change_calendar, seed_holidays, withdraw_holiday
 from workflows.calendar.counting import Count, Unit, count, end_of_period
 from workflows.calendar.days_off import DayOff, DaysOff
 from workflows.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
@@ -23,7 +24,6 @@ from workflows.calendar.moments import (
 from workflows.calendar.orders import days_left, extend, go_on
 from workflows.calendar.periods import THAT_DAY, CountedDate, Period, read_period
 from workflows.calendar.reader import own_hours, read_calendar, shipped_calendar
-from workflows.calendar.register import Change, add_holidays, change_calendar, seed_holidays, withdraw_holiday
 from workflows.calendar.seed import Kind, SeedHoliday
 from workflows.thai import BUDDHIST_ERA
 

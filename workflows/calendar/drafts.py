@@ -8,10 +8,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
+from workflows.calendar.commands import Change, announced_until_now
 from workflows.calendar.days_off import DayOff
 from workflows.calendar.hours import Hours
 from workflows.calendar.models import Holiday, WorkingHours
-from workflows.calendar.register import Change, announced_until_now
 from workflows.calendar.seed import SeedHoliday
 
 

@@ -6,13 +6,13 @@ read `find_clock` and `sum_of`; `explain` is behind `saanphaen clocks explain`.
 
 from __future__ import annotations
 
-from workflows.clocks.climbing import LadderSweep
 from workflows.clocks.counts import keep_counts
-from workflows.clocks.deeds import Deeds
+from workflows.clocks.escalation import LadderSweep
 from workflows.clocks.explanation import Explanation, explain
-from workflows.clocks.keeper import ClockKeeper
 from workflows.clocks.ladder import Audience, Ladder, Rung
+from workflows.clocks.ladder_actions import Deeds
 from workflows.clocks.ladders import read_ladders
+from workflows.clocks.listener import ClockKeeper
 from workflows.clocks.positions import OrganizationPositions, Positions
 from workflows.clocks.queries import ClockLine, ClockView, find_clock, is_paused, plan_ahead, sum_of, sum_of_rule
 from workflows.clocks.states import ClockEventKind, ClockState

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.calendar import AreasOf, day_of, end_of, late_from, moment_of, read_calendar
 from workflows.clocks.audience import Told, ownership_of
-from workflows.clocks.climbing import people_of_step
+from workflows.clocks.escalation import people_of_step
 from workflows.clocks.ladder import Step, moment_of_rung
 from workflows.clocks.ladders import Book, read_ladders
 from workflows.clocks.models import Clock

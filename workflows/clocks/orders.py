@@ -31,7 +31,7 @@ from workflows.calendar import (
 )
 from workflows.clocks.counts import keep_counts
 from workflows.clocks.errors import OrderRefused
-from workflows.clocks.keeper import line
+from workflows.clocks.listener import line
 from workflows.clocks.models import Clock, ClockEvent, ClockOrder
 from workflows.clocks.states import ClockEventKind, ClockState
 

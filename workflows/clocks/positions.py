@@ -9,7 +9,7 @@ from typing import Protocol
 from sqlalchemy.orm import Session
 
 from workflows.errors import DomainError
-from workflows.organization import directory, roles
+from workflows.organization import capacities, roles
 from workflows.organization.absences import away
 
 
@@ -43,8 +43,8 @@ class OrganizationPositions:
 
     def holders_of(self, session: Session, groups: Collection[str], at: dt.datetime) -> Mapping[str, Sequence[Holder]]:
         """Return who may act in each group at a moment; of those who are away only where nobody else is there."""
-        found: dict[str, list[directory.Holder]] = {}
-        for holder in directory.holders_of_any(session, groups, at):
+        found: dict[str, list[capacities.Holder]] = {}
+        for holder in capacities.holders_of_any(session, groups, at):
             found.setdefault(holder.position, []).append(holder)
         gone = away(session, [holder.person for holders in found.values() for holder in holders], at) if found else {}
         return {

@@ -13,8 +13,8 @@ from engine import Prepared
 from workflows.calendar import day_of
 from workflows.clocks.models import ClockEvent
 from workflows.clocks.states import ClockEventKind
-from workflows.notifications.keeping_back import take_back
 from workflows.notifications.models import Notification
+from workflows.notifications.muting import take_back
 
 OVER: Final = "over"
 """The reason that stands in the delivery log."""

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, func, insert, select, update
 from sqlalchemy.orm import Session
 
-from workflows.clocks.keeper import line
+from workflows.clocks.listener import line
 from workflows.clocks.models import RUNNING, Clock, ClockEvent
 from workflows.clocks.states import ClockEventKind
 from workflows.deadlines.board import DaysOffOf, Lateness
@@ -18,7 +18,7 @@ from workflows.deadlines.extent import Extent
 from workflows.deadlines.models import CAUSE, DelayCause
 from workflows.deadlines.worklist import WorkItem, find_item
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 
 if TYPE_CHECKING:
     import datetime as dt

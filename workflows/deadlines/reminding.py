@@ -9,8 +9,8 @@ from sqlalchemy import insert, select
 
 from workflows.calendar import came_late, day_of
 from workflows.clocks.audience import Ownership, Told, people_of
-from workflows.clocks.keeper import line
 from workflows.clocks.ladder import Audience
+from workflows.clocks.listener import line
 from workflows.clocks.models import RUNNING, Clock, ClockEvent
 from workflows.clocks.positions import OrganizationPositions, Remembered
 from workflows.clocks.states import ClockEventKind
@@ -21,7 +21,7 @@ from workflows.deadlines.extent import Extent
 from workflows.deadlines.worklist import WorkItem, find_item
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

@@ -19,12 +19,12 @@ from sqlalchemy import Row, and_, func, select, text, update
 from sqlalchemy.orm import Session
 
 from workflows.notifications.channels import Channel
+from workflows.notifications.digests import IS_WAITING, let_rest, let_sleep, pack_digest, pack_new_tasks
 from workflows.notifications.kinds import OF_ACCOUNTS, OF_OFFICE_HOURS, MessageKind
 from workflows.notifications.messages import Message
 from workflows.notifications.models import WAITING, Delivery, Notification, Preference
-from workflows.notifications.packing import IS_WAITING, let_rest, let_sleep, pack_digest, pack_new_tasks
+from workflows.notifications.preferences import Wishes, read_wishes
 from workflows.notifications.states import DeliveryState
-from workflows.notifications.wishes import Wishes, read_wishes
 
 LEASE: Final = dt.timedelta(minutes=10)
 """For how long a parcel belongs to who has taken it."""

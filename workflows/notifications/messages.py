@@ -17,8 +17,8 @@ from workflows.notifications.gathering import is_newest, open_gatherings
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import ARRIVED, Delivery, Notification
 from workflows.notifications.planning import plan
+from workflows.notifications.preferences import NOWHERE, NewTasks, Reach, reach_of
 from workflows.notifications.states import DeliveryState
-from workflows.notifications.wishes import NOWHERE, NewTasks, Reach, reach_of
 
 LONGEST_PAGE: Final = 200
 MOST_TOGETHER: Final = 2_000

@@ -13,9 +13,9 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.errors import DomainError
 from workflows.notifications.channels import Channel
-from workflows.notifications.keeping_back import keep_back
 from workflows.notifications.models import Address, Mute, Preference
-from workflows.notifications.wishes import Wishes, read_wishes
+from workflows.notifications.muting import keep_back
+from workflows.notifications.preferences import Wishes, read_wishes
 
 LONGEST_SILENCE: Final = dt.timedelta(days=92)
 LONGEST_REASON: Final = 500

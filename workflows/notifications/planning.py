@@ -13,7 +13,7 @@ from typing import Final
 from workflows.calendar import BANGKOK, OFFICE_OPENS, day_of, moment_of
 from workflows.notifications.channels import OUTWARD, Channel
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.wishes import NewTasks, Quiet, Reach
+from workflows.notifications.preferences import NewTasks, Quiet, Reach
 
 GATHERING: Final = dt.timedelta(minutes=2)
 """How long a digest waits for what is told at the same hour: the ladders speak when the offices open, too."""

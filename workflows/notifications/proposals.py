@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import SYSTEM
-from workflows.notifications.keeping_back import take_back
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Notification
-from workflows.organization.directory import holders_of_any
+from workflows.notifications.muting import take_back
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
 SETTLED: Final = "settled"

@@ -13,7 +13,7 @@ from engine import Actor, InstanceNotActive, Prepared, TaskNotActive
 from workflows.organization.acting import ActingKind, lock, make_order
 from workflows.organization.appointments import bring_to_end, get_person
 from workflows.organization.authority import Authority
-from workflows.organization.directory import capacities_of
+from workflows.organization.capacities import capacities_of
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
 from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, covers, overlaps
 from workflows.organization.roles import role_of, split_group

@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.organization.directory import Directory, capacities_of, is_active
+from workflows.organization.capacities import Directory, capacities_of, is_active
 from workflows.organization.doers import choosers, first_positions, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of

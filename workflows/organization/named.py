@@ -10,8 +10,8 @@ from sqlalchemy import Engine, func, select
 from sqlalchemy.orm import Session
 
 from engine import Named, Prepared, sought_words
-from workflows.organization.finding import people_called, position_words
 from workflows.organization.models import Position
+from workflows.organization.people_search import people_called, position_words
 from workflows.organization.units import RENAMED, hear_of_names
 from workflows.organization.words import PART
 

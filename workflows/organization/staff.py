@@ -11,7 +11,6 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, case, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session
 
-from workflows.organization.finding import Among, Candidate, Others, find_people
 from workflows.organization.geography import NATION
 from workflows.organization.models import (
     ActingOrder,
@@ -23,6 +22,7 @@ from workflows.organization.models import (
     comes_later,
     covers,
 )
+from workflows.organization.people_search import Among, Candidate, Others, find_people
 from workflows.organization.roles import UnitKind
 from workflows.organization.staff_lists.names import name_key
 from workflows.thai import tidy

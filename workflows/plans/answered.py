@@ -8,8 +8,8 @@ from collections import Counter
 from sqlalchemy.orm import Session
 
 from workflows.notifications import MessageKind, Notice, notify
-from workflows.notifications.keeping_back import withdraw
-from workflows.organization.directory import holders_of_any
+from workflows.notifications.muting import withdraw
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import group
 from workflows.plans.consultations import invitations_of, opinions_of
 from workflows.plans.models import Consultation, Document, Opinion

@@ -12,7 +12,7 @@ from workflows.clocks import OrganizationPositions, keep_counts
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
 from workflows.plans import bundles, carrying, copies, cycles, decisions, documents, files
 from workflows.plans.answerers import answerers_in

@@ -15,7 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import LeftOut, Process, Variables
 from workflows.notifications import MessageKind, Notice, notify
-from workflows.organization.directory import holders_of_any
+from workflows.organization.capacities import holders_of_any
 from workflows.plans.models import LeftOutStep, Step
 from workflows.plans.states import Body, Outcome
 from workflows.plans.values import mapping, rows, text

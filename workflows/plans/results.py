@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.notifications import MessageKind, Notice, notify
-from workflows.organization.directory import holders_of_any, split_capacity
+from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import NATIONAL, Body, DocumentState, Level, Outcome, Subject

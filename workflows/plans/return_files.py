@@ -15,7 +15,7 @@ from workflows.files.errors import FileRefused
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
-from workflows.organization.directory import split_capacity
+from workflows.organization.capacities import split_capacity
 from workflows.organization.roles import group, split_group
 from workflows.plans.documents import find_document
 from workflows.plans.errors import PlanNotFound

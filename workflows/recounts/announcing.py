@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.calendar import Change, change_calendar
 from workflows.calendar.errors import HolidayRefused
-from workflows.clocks.climbing import look_again, wait_for_count
+from workflows.clocks.escalation import look_again, wait_for_count
 from workflows.organization.geography import areas_of_code
 from workflows.recounts.clocks import closing_of, count_clocks
 from workflows.recounts.errors import NoteRequired

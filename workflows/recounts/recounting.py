@@ -18,8 +18,8 @@ from engine import Prepared
 from workflows.calendar import AreasOf, read_calendar
 from workflows.calendar.models import CalendarRevision, Holiday
 from workflows.clocks import Positions
-from workflows.clocks.climbing import go_on
 from workflows.clocks.counts import keep_counts
+from workflows.clocks.escalation import go_on
 from workflows.clocks.models import Clock
 from workflows.recounts.clocks import Closing, Counter, MovedClock, closing_of, read_clocks
 from workflows.recounts.models import UNFINISHED, Recount, RecountedClock

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from engine import NotAuthorized, UnitOfWork
 from workflows.notifications import MessageKind
 from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
-from workflows.organization.directory import Directory
+from workflows.organization.capacities import Directory
 from workflows.organization.last_administrator import stands_alone
 from workflows.organization.models import Holding, Person
 from workflows.organization.roles import ADMIN

@@ -13,12 +13,12 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from workflows import install
-from workflows.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.files.store import DirectoryStore
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import CALENDAR
+from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock
 from workflows.replay.fresh import NotFresh, holds_work
 from workflows.replay.player import NATION, Player

@@ -12,7 +12,6 @@ from sqlalchemy import select
 from engine import Actor, Task
 from workflows.arrivals import LATER
 from workflows.calendar import OFFICE_OPENS, day_of, moment_of
-from workflows.cast import Performer
 from workflows.errors import DomainError
 from workflows.files.store import FileStore
 from workflows.plans import commands
@@ -21,6 +20,7 @@ from workflows.plans.models import Step
 from workflows.plans.queries import subjects
 from workflows.plans.states import FileRole
 from workflows.plans.values import mapping, rows, text
+from workflows.replay.cast import Performer
 from workflows.replay.clock import ScriptClock
 from workflows.replay.report import StepLine
 from workflows.replay.script import Reissue, Scene

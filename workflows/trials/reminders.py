@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.calendar import late_from, read_calendar
 from workflows.clocks import read_ladders
-from workflows.clocks.keeper import LADDER, role_of
 from workflows.clocks.ladder import next_step
+from workflows.clocks.listener import LADDER, role_of
 from workflows.organization.areas import areas_of
 from workflows.organization.roles import unit_of
 

@@ -17,7 +17,7 @@ from engine import Actor, DatabaseUnavailable, NotAuthorized, ProcessEngine, hea
 from engine.store import open_connections
 from tests.support.bpmn import process
 from tests.support.driver import Driver
-from web.bench.throwaway_postgres import Postgres
+from web.cli.bench.throwaway_postgres import Postgres
 
 ONE_TASK = process("p").start().user_task("look", groups="clerks").end()
 

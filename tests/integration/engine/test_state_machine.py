@@ -38,7 +38,7 @@ from engine import (
 from tests.integration.engine.office import processes
 from tests.support.clock import ManualClock
 from tests.support.soundness import look
-from web.bench.throwaway_postgres import Postgres
+from web.cli.bench.throwaway_postgres import Postgres
 
 Door = Callable[[], Any]  # a context manager that yields the url of a database with all tables
 

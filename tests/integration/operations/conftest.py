@@ -24,7 +24,7 @@ from engine import ProcessEngine, SigningKey, SystemClock, open_database
 from tests.support.bpmn import process
 from tests.support.hosts import nobody
 from web.cli import cli
-from web.operations.life_signs import LifeSign
+from web.operations.worker import LifeSign
 from workflows.install import open_engine
 
 
@@ -38,7 +38,7 @@ def known_hosts(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[str, int]]:
             raise OSError("nobody knows it")
         return [known[host]]
 
-    monkeypatch.setattr("web.outgoing.addresses_of", look_up)
+    monkeypatch.setattr("web.core.http_client.addresses_of", look_up)
     return known
 
 

@@ -18,11 +18,11 @@ from tests.integration.operations.conftest import Installation
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
 from tests.support.mail_clerk import Clerk, mail_clerk
-from web.anchoring.delivery import Deliveries, channels_of
-from web.anchoring.duty import Anchoring
-from web.anchoring.latest import undelivered
-from web.anchoring.models import AnchorDelivery
-from web.config import Settings
+from web.audit.anchors.delivery import Deliveries, channels_of
+from web.audit.anchors.latest import undelivered
+from web.audit.anchors.models import AnchorDelivery
+from web.audit.anchors.worker import Anchoring
+from web.core.config.settings import Settings
 
 DOCS = Path(__file__).resolve().parents[3] / "docs" / "audit.md"
 

@@ -17,7 +17,7 @@ from tests.integration.operations.conftest import Installation, unguard
 from tests.integration.operations.forging import WITH_HASHES, WITHOUT_HASHES, Forger
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from web.anchoring.delivery import write_anchor
+from web.audit.anchors.delivery import write_anchor
 
 TAMPERINGS = {"sqlite": 1_000, "postgresql": 130}
 

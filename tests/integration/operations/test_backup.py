@@ -13,7 +13,7 @@ import pytest
 
 from engine import open_database
 from tests.integration.operations.conftest import Installation
-from web.databases import make_folder
+from web.core.config.databases import make_folder
 from workflows.install import open_engine
 
 

@@ -3,8 +3,8 @@
 from sqlalchemy import make_url
 
 from tests.integration.operations.conftest import Installation
-from web.config import Settings
-from web.installing.proxies import pgbouncer_file
+from web.cli.init.proxies import pgbouncer_file
+from web.core.config.settings import Settings
 
 
 def test_the_named_server_is_asked_and_the_pool_is_not(postgres_url, tmp_path):

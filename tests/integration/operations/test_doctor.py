@@ -14,11 +14,11 @@ from tests.integration.operations.conftest import Installation, beat, checks, pa
 from tests.support.bpmn import process
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk
-from web import service_files
-from web.installing.administrator import Newcomer, make_administrator
-from web.installing.cron import cron_file
+from web.cli.init.administrator import Newcomer, make_administrator
+from web.cli.init.cron import cron_file
+from web.core.config import service_files
+from web.core.config.file import MACHINE
 from web.operations.models import WorkerSign
-from web.settings_file import MACHINE
 from workflows.notifications.models import Delivery
 
 

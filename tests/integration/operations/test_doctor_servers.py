@@ -18,8 +18,8 @@ from tests.integration.operations.conftest import Installation, checks
 from tests.support.clamd import clamd_at
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk
-from web.config import Settings
-from web.doctor import machine
+from web.cli.doctor import machine
+from web.core.config.settings import Settings
 
 
 @pytest.fixture

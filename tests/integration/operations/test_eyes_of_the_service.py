@@ -24,9 +24,9 @@ from tests.acceptance.installation import ROOT
 from tests.integration.operations.conftest import Installation
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.provider import open_provider
-from web.doctor import examining
-from web.providers import read_providers
-from web.service_account import acting_as
+from web.cli.doctor import checks
+from web.core.config.providers import read_providers
+from web.core.config.service_account import acting_as
 from workflows.install import open_engine
 
 _JUDGED = ("providers", "anchors_key", "push", "backups", "certificates")
@@ -95,7 +95,7 @@ def test_root_looks_with_the_rights_of_the_service(
     if os.geteuid() != 0:  # others have only their own
         assert installation("doctor", "--as", "nobody").exit_code == 2
         return
-    monkeypatch.setattr(examining, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
+    monkeypatch.setattr(checks, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
 
     found = failing(installation, "--as", "nobody")
 
@@ -115,7 +115,7 @@ def test_whatever_the_service_may_not_use_is_named_with_the_command_that_mends_i
 ) -> None:
     if os.geteuid() != 0:  # others have only their own eyes
         return
-    monkeypatch.setattr(examining, "unreadable_program", lambda: None)
+    monkeypatch.setattr(checks, "unreadable_program", lambda: None)
     import_module("web.accounts.openid_client")  # while root can still read it
     open_engine(sqlite_url).close()
     files = {name: open_place / name for name in ("providers.toml", "anchors.pem", "push.pem", "office-ca.pem")}

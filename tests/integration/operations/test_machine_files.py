@@ -20,15 +20,15 @@ from tests.scale import programs
 from tests.soak.harness.site import free_port, wait_for
 from tests.support.hosts import nobody
 from tests.support.system_packages import find_program
-from web import service_files
-from web.config import Settings
-from web.installing import cron
-from web.installing.cron import cron_file, rotation_file
-from web.installing.proxies import nginx_file, pgbouncer_file
-from web.installing.services import BY_SYSTEMD, described, write_services
-from web.installing.systemd import write_units
-from web.installing.wishes import Wishes, settings_text
-from web.settings_file import MACHINE
+from web.cli.init import cron
+from web.cli.init.choices import Wishes, settings_text
+from web.cli.init.cron import cron_file, rotation_file
+from web.cli.init.proxies import nginx_file, pgbouncer_file
+from web.cli.init.services import BY_SYSTEMD, described, write_services
+from web.cli.init.systemd import write_units
+from web.core.config import service_files
+from web.core.config.file import MACHINE
+from web.core.config.settings import Settings
 
 DOCS = Path(__file__).resolve().parents[3] / "docs"
 SETTINGS = Settings(

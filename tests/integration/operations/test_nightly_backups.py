@@ -13,8 +13,8 @@ import pytest
 from engine import SigningKey, SystemClock
 from tests.integration.operations.conftest import Installation
 from web.backups.archive import written
-from web.backups.keeping import drop_old, kept_in, last_good
 from web.backups.manifest import AuditState, Manifest
+from web.backups.nightly_folder import drop_old, kept_in, last_good
 
 
 def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:

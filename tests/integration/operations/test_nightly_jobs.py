@@ -14,14 +14,14 @@ import pytest
 from engine import SystemClock
 from tests.integration.operations.conftest import Installation, checks
 from tests.support.web import Office
-from web import disks, service_files, timetable
-from web.config import Settings
-from web.doctor.findings import Finding
-from web.doctor.nightly import nightly
-from web.installing.cron import cron_file
-from web.installing.systemd import Service, write_units
-from web.service_account import own_account
-from web.settings_file import MACHINE
+from web.cli.doctor.findings import Finding
+from web.cli.doctor.nightly import nightly
+from web.cli.init.cron import cron_file
+from web.cli.init.systemd import Service, write_units
+from web.core.config import disks, nightly_timer, service_files
+from web.core.config.file import MACHINE
+from web.core.config.service_account import own_account
+from web.core.config.settings import Settings
 from workflows.calendar.moments import BANGKOK
 
 
@@ -96,7 +96,7 @@ def test_systemd_is_asked_for_its_timers(machine: Path, monkeypatch: pytest.Monk
 def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
     machine: Path, sqlite_url: str, no_pages: dict[str, str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(timetable, "_cron_runs", lambda: True)
+    monkeypatch.setattr(nightly_timer, "_cron_runs", lambda: True)
     file, data = machine / "own 100%" / "environment", machine / "data"
     file.parent.mkdir()
     file.write_text(f"SAANPHAEN_BACKUP_DIR={machine}\n")
@@ -123,11 +123,11 @@ def test_an_installation_in_its_own_folder_counts_its_own_jobs_alone(
 
 
 def test_the_timers_of_another_installation_do_not_count(machine: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(timetable, "_ask", lambda *_words: "ActiveState=active")
+    monkeypatch.setattr(nightly_timer, "_ask", lambda *_words: "ActiveState=active")
     (machine / "SYSTEMD_RUNS").mkdir()
     file, now = machine / "environment", SystemClock().now()
     list(write_units(machine / "UNITS", Service(account="plans", settings=file, folders=[], backups=machine)))
 
-    states = [timetable.plan_of("backup", now, own_file=whose).state for whose in (file, machine / "other", None)]
+    states = [nightly_timer.plan_of("backup", now, own_file=whose).state for whose in (file, machine / "other", None)]
 
     assert states == ["planned", "missing", "missing"]

@@ -16,7 +16,7 @@ from tests.scale import programs
 from tests.soak.harness.site import free_port
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from web.bench.throwaway_postgres import Postgres
+from web.cli.bench.throwaway_postgres import Postgres
 
 
 @pytest.fixture

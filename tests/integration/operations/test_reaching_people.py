@@ -13,7 +13,7 @@ from engine import SystemClock
 from tests.integration.operations.conftest import Installation, checks, pages
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk
-from web.installing.administrator import Newcomer, make_administrator
+from web.cli.init.administrator import Newcomer, make_administrator
 
 
 def test_the_address_that_people_type_is_asked(

@@ -15,8 +15,8 @@ import pytest
 from engine import sqlite3
 from tests.integration.operations.conftest import Installation
 from web.backups.archive import opened
+from web.backups.disk_space import needing_room
 from web.backups.errors import DiskFull, NoBackup
-from web.backups.room import needing_room
 
 HOLDS = """
 import sqlite3, sys

@@ -6,10 +6,10 @@ import dataclasses
 import os
 from pathlib import Path
 
-from web.config import Settings
-from web.doctor.findings import Status
-from web.doctor.in_force import settings_in_force
-from web.running import forget_running, note_running
+from web.cli.doctor.findings import Status
+from web.cli.doctor.loaded_settings import settings_in_force
+from web.core.config.running_processes import forget_running, note_running
+from web.core.config.settings import Settings
 
 
 def test_what_runs_with_older_settings_is_told_until_it_has_ended(tmp_path: Path) -> None:

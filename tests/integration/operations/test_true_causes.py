@@ -20,12 +20,12 @@ from tests.integration.operations.conftest import Installation, checks, pages
 from tests.support.hosts import nobody
 from tests.support.mail_clerk import mail_clerk
 from tests.support.sending import Sending
+from web.cli.doctor import database
+from web.cli.doctor.database_access import shut_out
+from web.cli.doctor.website import website
+from web.cli.init.administrator import Newcomer, make_administrator
 from web.cli.serve.application import make_application
-from web.config import Settings
-from web.doctor import database
-from web.doctor.shut_out import shut_out
-from web.doctor.website import website
-from web.installing.administrator import Newcomer, make_administrator
+from web.core.config.settings import Settings
 from workflows.notifications import Channel
 
 REJECTED = 'password authentication failed for user "plans"'

@@ -13,8 +13,9 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, ProcessEngine, open_database
 from tests.support.clock import ManualClock
-from web.bench.throwaway_postgres import Postgres
-from workflows import cast, install
+from web.cli.bench.throwaway_postgres import Postgres
+from workflows import install
+from workflows.replay import cast
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 CLERK = Actor("clerk", "system_admin@TH")

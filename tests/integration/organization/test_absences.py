@@ -15,7 +15,7 @@ from tests.support.clock import ManualClock
 from workflows.clocks import OrganizationPositions
 from workflows.organization.absences import absences_of, come_back, go_away, left_alone
 from workflows.organization.appointments import appoint
-from workflows.organization.directory import capacities_of, holders_of
+from workflows.organization.capacities import capacities_of, holders_of
 from workflows.organization.errors import AbsenceRefused
 from workflows.organization.substitutes import able_positions, holders_at
 

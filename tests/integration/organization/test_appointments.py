@@ -16,7 +16,7 @@ from engine import SYSTEM, Actor, open_database, upgrade
 from tests.integration.organization.conftest import CLERK, NOW
 from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding, leave, register_person
-from workflows.organization.directory import (
+from workflows.organization.capacities import (
     Directory,
     capacities_of,
     holders_of,

@@ -13,13 +13,13 @@ from engine import SYSTEM, Actor, NotAuthorized, ProcessEngine, Task, TaskAlread
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from workflows.cast import people
 from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import leave
 from workflows.organization.authority import Authority
-from workflows.organization.directory import Directory, capacities_of, capacities_of_any, holders_of
+from workflows.organization.capacities import Directory, capacities_of, capacities_of_any, holders_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK
 from workflows.organization.second_person import SecondPersonNeeded, save_rule
+from workflows.replay.cast import people
 
 DAY = dt.timedelta(days=1)
 LAMPANG, LAMPHUN = "province_strategy@TH-52", "province_strategy@TH-51"

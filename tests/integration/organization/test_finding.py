@@ -6,8 +6,8 @@ from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
 from workflows.organization.appointments import appoint, end_holding, leave, register_person
-from workflows.organization.finding import Among, Others, Post, find_choosable, find_people
 from workflows.organization.models import Holding, Unit, Words
+from workflows.organization.people_search import Among, Others, Post, find_choosable, find_people
 
 EVERYBODY = Among(others=Others.EVERYBODY)
 

@@ -12,8 +12,8 @@ from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from workflows import install
 from workflows.organization.appointments import appoint, correct_person, get_person, register_person
+from workflows.organization.capacities import capacities_of, holders_of
 from workflows.organization.corrections import corrections_of
-from workflows.organization.directory import capacities_of, holders_of
 from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, PositionTaken, UnknownUnit
 from workflows.organization.models import Position
 from workflows.organization.office_names import same_name

@@ -13,8 +13,8 @@ from tests.integration.organization.test_successions import a_planner, a_task_of
 from tests.support.clock import ManualClock
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.capacities import holders_of
 from workflows.organization.corrections import corrections_of
-from workflows.organization.directory import holders_of
 from workflows.organization.errors import PeriodRefused, PositionTaken
 from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.organization.reversals import (

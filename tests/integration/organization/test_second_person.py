@@ -8,7 +8,7 @@ from engine import Actor, Instance, NotAuthorized, ProcessEngine, RepairAct, Rep
 from tests.support.bpmn import process
 from tests.support.walls import A_FORM
 from workflows.notifications import Message, page
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.roles import ADMIN
 from workflows.organization.second_person import SecondPersonNeeded, save_rule
 from workflows.repairs import (

@@ -14,8 +14,8 @@ from tests.support.staff_lists import line, listed
 from workflows import install
 from workflows.calendar import day_of, moment_of
 from workflows.organization.appointments import appoint, correct_person, end_holding, leave, register_person
+from workflows.organization.capacities import holders_of
 from workflows.organization.corrections import correct
-from workflows.organization.directory import holders_of
 from workflows.organization.models import Holding, Person, Unit
 from workflows.organization.reversals import correct_holding, take_back_appointment, take_back_end
 from workflows.organization.staff_lists.proposal import Choice, State

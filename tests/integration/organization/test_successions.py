@@ -12,7 +12,7 @@ from workflows.notifications import MessageKind, page
 from workflows.organization.absences import absences_of, away, go_away
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, register_person
-from workflows.organization.directory import capacities_of, holders_of
+from workflows.organization.capacities import capacities_of, holders_of
 from workflows.organization.models import Holding
 from workflows.organization.successions import succeed
 

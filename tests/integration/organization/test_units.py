@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import ProcessEngine
 from tests.integration.organization.conftest import NOW
-from workflows import cast, install
+from workflows import install
 from workflows.organization.errors import PeriodRefused, UnknownUnit
 from workflows.organization.models import ClusterMembership, Position, Unit
 from workflows.organization.roles import UnitKind
@@ -28,6 +28,7 @@ from workflows.organization.units import (
 from workflows.plans.errors import CycleRefused
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.states import Level, Sector
+from workflows.replay import cast
 
 LATER = NOW + dt.timedelta(days=100)
 

@@ -15,8 +15,8 @@ from engine import Actor, NotAuthorized
 from migrations.models import metadata_of_all_rooms
 from tests.support.product import Product
 from web.accounts.models import Account, WebSession
-from web.privacy.anonymising import NothingToErase, Preview, ReasonNeeded, StillActing, anonymise, preview
-from web.privacy.exporting import export
+from web.privacy.anonymisation import NothingToErase, Preview, ReasonNeeded, StillActing, anonymise, preview
+from web.privacy.exports import export
 from web.privacy.kept import Way
 from web.privacy.models import PrivacyAct
 from web.privacy.person import PersonUnknown, find_subject, named_subject

@@ -15,8 +15,8 @@ from engine import SYSTEM
 from tests.support.hostile_files import PDF, office
 from tests.support.product import Product
 from web.accounts.models import Account, WebSession
-from web.config import Settings
-from web.privacy import sweeping
+from web.core.config.settings import Settings
+from web.privacy import retention
 from web.privacy.models import PrivacyAct
 from web.privacy.worker import EVERY, DailySweep
 from web.tasks.models import TaskDraft
@@ -100,10 +100,10 @@ def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: 
     fill(product, LONG_AGO)
     fill(product, 30)
     before = left(product)
-    shown = {each.kind: each.count for each in sweeping.look(product.engine, Settings(), store)}
+    shown = {each.kind: each.count for each in retention.look(product.engine, Settings(), store)}
 
     assert left(product) == before
-    swept = {each.kind: each.count for each in sweeping.sweep(product.engine, Settings(), store)}
+    swept = {each.kind: each.count for each in retention.sweep(product.engine, Settings(), store)}
 
     assert swept == shown
     assert {kind: swept[kind] for kind in before} == dict.fromkeys(before, 1)
@@ -128,7 +128,7 @@ def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store:
     (unfinished,) = store.unfinished()
     age(unfinished)
 
-    swept = {each.kind: each.count for each in sweeping.sweep(product.engine, Settings(), store)}
+    swept = {each.kind: each.count for each in retention.sweep(product.engine, Settings(), store)}
 
     assert swept["files"] == 2
     assert sorted(path.name for path in store.held()) == sorted([used.sha256, fresh.sha256])

@@ -8,7 +8,7 @@ import pytest
 from lxml import etree
 
 from engine import DiagramSteps, merge_diagrams, touched_parts, validate
-from web.processes.pieces import PIECES
+from web.processes.editor.pieces import PIECES
 from workflows.definitions import bundle
 
 FILE = "provincial-plan.bpmn"

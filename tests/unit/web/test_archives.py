@@ -7,7 +7,7 @@ import zipfile
 
 import pytest
 
-from web.processes.archives import UnreadableArchive, packed, unpacked
+from web.processes.drafts.archives import UnreadableArchive, packed, unpacked
 
 FILES = {"plan.bpmn": b"<a/>", "แบบ.form": b"{}", "overdue.th.txt": "ช้า".encode()}
 

@@ -8,7 +8,7 @@ import pytest
 from babel.messages.catalog import Catalog
 from babel.messages.pofile import write_po
 
-from web import catalogues
+from web.release import translations
 
 
 def test_each_kind_of_gap_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
@@ -23,10 +23,10 @@ def test_each_kind_of_gap_is_named(tmp_path: Path, monkeypatch: pytest.MonkeyPat
     file.parent.mkdir(parents=True)
     with file.open("wb") as stream:
         write_po(stream, found)
-    monkeypatch.setattr(catalogues, "HERE", tmp_path)
-    monkeypatch.setattr(catalogues, "TRANSLATIONS", tmp_path / "translations")
-    monkeypatch.setattr(catalogues, "collect", lambda: wanted)
+    monkeypatch.setattr(translations, "HERE", tmp_path)
+    monkeypatch.setattr(translations, "TRANSLATIONS", tmp_path / "translations")
+    monkeypatch.setattr(translations, "collect", lambda: wanted)
 
-    problems = {problem.partition(": ")[2] for problem in catalogues.find_problems()}
+    problems = {problem.partition(": ")[2] for problem in translations.find_problems()}
 
     assert problems == {"missing: Missing", "no longer used: Old", "empty: Empty", "fuzzy: Doubtful"}

@@ -5,8 +5,8 @@ from __future__ import annotations
 import pytest
 
 from engine import GridColumn
-from web.processes.cells import plain_words, shown_cell, told_cells, value_of, written_cell
-from web.task_forms.figures import unit_in
+from web.processes.text.cells import plain_words, shown_cell, told_cells, value_of, written_cell
+from web.task_forms.numbers import unit_in
 
 OUTCOMES = plain_words([("approve", "เห็นชอบ"), ("return", "ส่งกลับ"), ("both", "ก, ข"), ("x", "ซ้ำ"), ("y", "ซ้ำ")])
 

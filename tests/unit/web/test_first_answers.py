@@ -6,9 +6,9 @@ import pytest
 
 from engine import DiagramSteps, validate
 from tests.support.bpmn_xml import bpmn_file, flow, line
-from web.processes.first_answers import first_answer
-from web.processes.known_values import KnownValue
-from web.processes.step_order import StepOrder, steps_before
+from web.processes.text.first_answers import first_answer
+from web.processes.text.known_values import KnownValue
+from web.processes.text.step_order import StepOrder, steps_before
 from workflows.definitions import ORDER, bundle
 
 OUTCOME = KnownValue("outcome", "ผล", "choice", (("approve", "เห็นชอบ"), ("reject", "ไม่เห็นชอบ"), ("x", "ส่งกลับ")))

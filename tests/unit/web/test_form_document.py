@@ -7,11 +7,11 @@ from typing import Any
 
 import pytest
 
-from web.processes.forms.document import FormDocument, Part, mark_of
-from web.processes.forms.kinds import name_of
-from web.processes.forms.names import is_usable, made_name, rename
-from web.processes.forms.options import write_options
-from web.processes.forms.settings import change_part
+from web.processes.editor.forms.document import FormDocument, Part, mark_of
+from web.processes.editor.forms.kinds import name_of
+from web.processes.editor.forms.names import is_usable, made_name, rename
+from web.processes.editor.forms.options import write_options
+from web.processes.editor.forms.settings import change_part
 from web.task_forms import FormSchemaError
 
 FORM = {

@@ -6,7 +6,7 @@ from flask import Flask
 from flask_babel import Babel
 
 from engine import FEEL_FUNCTIONS
-from web.processes import function_words
+from web.processes.editor import function_words
 
 
 def test_each_function_of_the_engine_is_explained_by_the_names_of_its_parameters() -> None:

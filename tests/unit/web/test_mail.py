@@ -7,7 +7,7 @@ from email.policy import default
 
 import pytest
 
-from web.mail import write
+from web.core.smtp import write
 
 
 @pytest.mark.parametrize(

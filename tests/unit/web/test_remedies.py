@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from engine import Problem
 from engine.decisions import DECISION_RULES
-from web.processes.gate_texts import rules, told_all
-from web.processes.remedies import REMEDIES, with_remedies
+from web.processes.editor.remedies import REMEDIES, with_remedies
+from web.processes.text.findings import rules, told_all
 
 ELSEWHERE = {"file_missing"}  # only the command line names files that are not there
 

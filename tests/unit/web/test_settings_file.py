@@ -8,7 +8,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from web.settings_file import (
+from web.core.config.file import (
     VARIABLE,
     SettingsFileError,
     add_file,
@@ -85,7 +85,7 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
 ) -> None:
     for name in ("flag", "variable", "machine"):
         (tmp_path / name).write_text(f"SAANPHAEN_MAIL_FROM={name}")
-    monkeypatch.setattr("web.settings_file.MACHINE", tmp_path / "machine")
+    monkeypatch.setattr("web.core.config.file.MACHINE", tmp_path / "machine")
     named = {VARIABLE: str(tmp_path / "variable")}
 
     def found(environment: dict[str, str], flag: Path | None = None) -> str | None:
@@ -96,7 +96,7 @@ def test_the_file_that_is_named_counts_then_that_of_the_machine(
     assert found(named) == "variable"
     assert found({}) == "machine"
     assert found(without_installation(named)) is None
-    monkeypatch.setattr("web.settings_file.MACHINE", tmp_path / "none")
+    monkeypatch.setattr("web.core.config.file.MACHINE", tmp_path / "none")
     assert found({}) is None
     with pytest.raises(SettingsFileError, match="there is none"):
         found({VARIABLE: str(tmp_path / "none")})

@@ -10,9 +10,9 @@ from flask import Flask
 from flask_babel import Babel
 
 from engine import Grid, GridColumn, GridRule
-from web.processes.cells import NUMBER, written_cell
-from web.processes.known_values import KnownValue
-from web.processes.table_story import otherwise_of, remarks_on
+from web.processes.text.cells import NUMBER, written_cell
+from web.processes.text.known_values import KnownValue
+from web.processes.text.table_story import otherwise_of, remarks_on
 
 KNOWN = {
     "days": KnownValue("days", "Days", "number", limits=(Decimal(0), Decimal(90))),

@@ -16,7 +16,7 @@ from flask import Flask
 
 from web.cli.serve import server as serving
 from web.cli.serve.turns import Turns
-from web.computing import computing
+from web.core.cpu_slots import computing
 
 AGES = 30.0
 

@@ -11,8 +11,8 @@ import pytest
 
 from engine import compile_expression
 from web.frontend.build import HERE, find_node
-from web.processes.conditions import Clause, Condition, read_condition, write_condition
-from web.processes.written import Due, read_due, read_wait, read_who, write_due, write_wait, write_who
+from web.processes.text.conditions import Clause, Condition, read_condition, write_condition
+from web.processes.text.diagram_values import Due, read_due, read_wait, read_who, write_due, write_wait, write_who
 
 CASES: dict[str, list[dict[str, Any]]] = json.loads(
     (Path(__file__).parents[2] / "fixtures" / "written.json").read_text("utf-8")

@@ -5,8 +5,8 @@ import io
 import pytest
 from openpyxl import Workbook
 
-from web.areas import find_area
-from workflows.calendar.reading import decode, province_in_title, read_lines
+from web.text.areas import find_area
+from workflows.calendar.imports import decode, province_in_title, read_lines
 
 
 def read(text):

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from web.areas import find_area
-from workflows.calendar.reading import ReadLine, Trouble, decode, read_lines
+from web.text.areas import find_area
+from workflows.calendar.imports import ReadLine, Trouble, decode, read_lines
 
 
 def read(*entries: str) -> list[ReadLine]:

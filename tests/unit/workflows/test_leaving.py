@@ -11,7 +11,7 @@ from hypothesis import strategies as st
 from workflows.calendar import BANGKOK
 from workflows.notifications import Channel, MessageKind
 from workflows.notifications.planning import after_quiet, next_morning, plan
-from workflows.notifications.wishes import NOWHERE, NewTasks, Quiet, Reach, Wishes
+from workflows.notifications.preferences import NOWHERE, NewTasks, Quiet, Reach, Wishes
 
 NIGHT = Quiet(dt.time(20, 0), dt.time(7, 0))
 NOON_BREAK = Quiet(dt.time(12, 0), dt.time(13, 0))

@@ -15,8 +15,8 @@ from zipfile import ZIP_DEFLATED, ZipFile
 import pytest
 
 from tests.support.list_files import HEADS, PEOPLE, open_document, separated, strict, web_page, workbook
-from web.areas import find_area
-from workflows.calendar.reading import decode, read_lines
+from web.text.areas import find_area
+from workflows.calendar.imports import decode, read_lines
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.staff import read_staff
 

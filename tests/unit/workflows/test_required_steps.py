@@ -12,7 +12,7 @@ from engine import Limits, Process
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
 from workflows.definitions import ORDER, bundle
-from workflows.required_steps import laws_of, required_steps
+from workflows.deploy_rules.required_steps import laws_of, required_steps
 
 Edit = Callable[[str], str]
 RELEASED = Path(__file__).parents[2] / "fixtures/releases/1a77777/files"

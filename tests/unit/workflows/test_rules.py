@@ -10,7 +10,7 @@ from engine import Severity
 from engine.bpmn.limits import Limits
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import bpmn_file
-from workflows.rules import common_era, definition_rules, steps_of_nobody
+from workflows.deploy_rules.gate import common_era, definition_rules, steps_of_nobody
 
 DIAGRAM = """<?xml version="1.0" encoding="UTF-8"?>
 <bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0"

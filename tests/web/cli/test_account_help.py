@@ -16,7 +16,7 @@ from engine import SYSTEM, ProcessEngine
 from web.accounts import second_factor, service, sessions, throttle
 from web.accounts.sessions import Stage
 from web.cli import cli
-from web.config import Settings
+from web.core.config.settings import Settings
 
 SETTINGS = Settings(secret_key="k" * 40, sign_in_failures=2, sign_in_failures_address=3)
 

@@ -10,7 +10,7 @@ import pytest
 from engine import open_database
 from tests.support.bpmn import process
 from tests.support.command import Command
-from web.bench.throwaway_postgres import Postgres
+from web.cli.bench.throwaway_postgres import Postgres
 from workflows.install import open_engine
 
 

@@ -11,12 +11,12 @@ import pytest
 from click.testing import CliRunner, Result
 from sqlalchemy import make_url
 
-from web.bench import completion, stores
-from web.bench.measures import MEASURES
-from web.bench.rows import Row
-from web.bench.run import Run
-from web.bench.throwaway_postgres import Postgres
 from web.cli import cli
+from web.cli.bench import completion, stores
+from web.cli.bench.measures import MEASURES
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from web.cli.bench.throwaway_postgres import Postgres
 
 FIELDS = ["name", "store", "value", "unit", "floor", "ratio"]
 

@@ -19,7 +19,7 @@ import pytest
 
 from tests.support.bpmn import process
 from tests.support.packed import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
-from web.settings_file import without_installation
+from web.core.config.file import without_installation
 from workflows.install import open_engine
 
 pytestmark = pytest.mark.timeout(900)  # the first one waits for a build and an installation, on a machine that is busy

@@ -20,11 +20,12 @@ from tests.support.bpmn import process
 from web.accounts import service
 from web.accounts.links import Standing, find_link, use_link
 from web.accounts.passwords import hash_password
-from web.bench.throwaway_postgres import Postgres
 from web.cli import cli
-from web.installing import beginning, places, questions
-from web.installing.systemd import Service, write_units
-from web.settings_file import read_file
+from web.cli.bench.throwaway_postgres import Postgres
+from web.cli.init import folders as places
+from web.cli.init import questions, steps
+from web.cli.init.systemd import Service, write_units
+from web.core.config.file import read_file
 from workflows.install import open_engine
 
 ADMINISTRATOR = ("--admin-name", "นายสมชาย  ใจดี (สมมติ)", "--admin-email", "Somchai@example.go.th")
@@ -135,7 +136,7 @@ def test_settings_and_keys_are_for_the_service_alone(alone: Machine) -> None:
     "step", ["write_settings", "make_audit_key", "deploy_missing", "make_administrator", "invite_administrator"]
 )
 def test_whatever_interrupted_it_it_is_run_again(alone: Machine, monkeypatch: pytest.MonkeyPatch, step: str) -> None:
-    room = places if hasattr(places, step) else beginning
+    room = places if hasattr(places, step) else steps
     act: Callable[..., object] = getattr(room, step)
 
     def act_and_fail(*given: object, **named: object) -> None:
@@ -177,7 +178,7 @@ def test_what_the_environment_says_wins_over_what_is_usual(alone: Machine, monke
 def test_what_root_brought_back_is_given_to_the_service(monkeypatch: pytest.MonkeyPatch) -> None:
     if os.geteuid() != 0:  # only root can give
         return
-    monkeypatch.setattr(beginning, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
+    monkeypatch.setattr(steps, "unreadable_program", lambda: None)  # the tests' own may stand in root's home
     with tempfile.TemporaryDirectory() as name:  # pytest's own folders are for one account alone
         Path(name).chmod(0o755)
         _give_back(Path(name))

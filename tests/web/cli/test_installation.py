@@ -16,7 +16,7 @@ from engine import SigningKey
 from tests.support.command import Command
 from tests.support.hosts import nobody
 from web.cli import cli
-from web.settings_file import VARIABLE
+from web.core.config.file import VARIABLE
 
 MAY_MAKE_ONE = {"db upgrade", "demo", "init", "restore"}
 NEED_NONE = {

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
-from web.bench.served import Browser
-from web.bench.sign_ins import office, sign_in_at_once
+from web.cli.bench.served import Browser
+from web.cli.bench.sign_ins import office, sign_in_at_once
 
 GUESSES = 20
 

@@ -12,7 +12,7 @@ import pytest
 
 from tests.support.command import Command
 from web.cli import NOUNS
-from web.config import Settings
+from web.core.config.settings import Settings
 
 
 def test_help_names_every_command_and_every_command_has_its_own(command: Command) -> None:

@@ -12,9 +12,9 @@ from tests.support.command import Command
 from web.accounts import service
 from web.accounts.models import AccountAct, SecondFactor
 from web.accounts.passwords import is_password
-from workflows.cast import people
 from workflows.install import open_engine
 from workflows.organization.appointments import leave
+from workflows.replay.cast import people
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 
@@ -22,7 +22,7 @@ PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 @pytest.fixture
 def staffed(prepared: Command) -> Command:
     """The same with the people of the demo in the organisation."""
-    from workflows.cast import seed
+    from workflows.replay.cast import seed
 
     engine = open_engine(prepared.url)
     with engine.unit_of_work() as uow:

@@ -13,11 +13,11 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.for_two.conftest import FIRST, SECOND
 from tests.web.test_plan_pages import words
-from workflows.calendar.listing import holidays_of
+from workflows.calendar.queries import holidays_of
 from workflows.notifications import MessageKind, page
-from workflows.organization.directory import holders_of
-from workflows.organization.finding import Among, Others, find_choosable
+from workflows.organization.capacities import holders_of
 from workflows.organization.models import Holding
+from workflows.organization.people_search import Among, Others, find_choosable
 from workflows.plans.enclosures import SendingStep, rules_of
 from workflows.plans.states import FileRole
 from workflows.repairs import acts_asked, note_alone

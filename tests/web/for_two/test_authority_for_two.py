@@ -18,7 +18,7 @@ from tests.web.test_staff_list_pages import fields, send, workbook
 from web.accounts.links import Standing, find_link
 from web.accounts.models import Account, OneTimeLink, SecondFactor
 from web.accounts.service import any_account, create_account, disable_account
-from workflows.organization.directory import holders_of
+from workflows.organization.capacities import holders_of
 from workflows.organization.last_administrator import stands_alone
 from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.organization.second_person import save_rule

@@ -17,7 +17,7 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
 
     Timers and reminders need `saanphaen worker` beside it. Started by root, it works as the account of the service.
     """
-    from web.cli.opening import begin_service, read_settings
+    from web.cli.context import begin_service, read_settings
     from web.cli.serve.application import serve
     from web.cli.worker import end_with_parent
 

@@ -10,12 +10,12 @@ from functools import partial
 from flask import Flask
 
 from web import create_app
-from web.assets import manifest
 from web.cli.serve.processes import listening, run_processes
-from web.config import Settings
-from web.databases import shown
-from web.directory import OrganizationDirectory
-from web.log_setup import log
+from web.core.assets import manifest
+from web.core.config.databases import shown
+from web.core.config.settings import Settings
+from web.core.logs import log
+from web.core.people_directory import OrganizationDirectory
 from workflows.demo import DemoRefused, is_demo
 from workflows.install import open_engine
 

@@ -7,7 +7,7 @@ from contextlib import nullcontext
 
 import click
 
-from web.bench.bare_app import create_app
+from web.cli.bench.bare_app import create_app
 from web.cli.serve.processes import run_processes
 
 

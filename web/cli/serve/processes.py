@@ -19,10 +19,10 @@ from typing import Final
 import click
 from flask import Flask
 
-from web.cli.leaving import leave
+from web.cli.exit_process import leave
 from web.cli.serve.server import BACKLOG, Server
-from web.databases import sqlite_file
-from web.log_setup import log
+from web.core.config.databases import sqlite_file
+from web.core.logs import log
 
 _LONGEST_GOODBYE: Final = 8  # seconds that requests in hand have when the server is stopped
 _LONGEST_HANG: Final = 120  # seconds after which a process that looks after nobody is ended

@@ -14,9 +14,9 @@ from waitress.parser import HTTPRequestParser
 from waitress.task import ErrorTask
 from waitress.utilities import Error
 
-from web.intake import ORDINARY
-from web.log_setup import log
-from web.security import headers_of
+from web.core.logs import log
+from web.core.request_limits import ORDINARY
+from web.core.security_headers import headers_of
 
 LONGEST_HEAD: Final = 64 * 1024  # bytes
 _LONGEST_FIRST_LINE: Final = 4094  # bytes

@@ -14,7 +14,7 @@ from functools import partial
 from typing import Final
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
-from web.computing import COMPUTING
+from web.core.cpu_slots import COMPUTING
 
 _PATIENCE: Final = 0.05  # seconds after which a request no longer waits for the one before
 _MOST_COMPUTING: Final = 64  # requests that compute for long, or wait for it, beside those at work

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, and_, func, select
 from sqlalchemy.orm import Session
 
-from workflows.organization.directory import capacities_by_order
+from workflows.organization.capacities import capacities_by_order
 from workflows.plans.models import Cycle, Document, Step
 from workflows.plans.states import StepState
 

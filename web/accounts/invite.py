@@ -1,0 +1,189 @@
+"""Pages on which administrators invite people: by mail, or by slips of paper that are printed, cut and handed over."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.accounts.account_log import Deed, keep_acts
+from web.accounts.invitation_status import count_letters, invitations_of
+from web.accounts.invitations import Admission, invite
+from web.accounts.invitees import MOST_AT_ONCE, Hindrance, count_invitees, find_invitees, positions_of
+from web.accounts.link_mail import has_mail, post
+from web.accounts.links import Purpose, address_to_type
+from web.accounts.reauthentication import confirmed
+from web.accounts.security_log import note
+from web.accounts.slips import slip_of
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.hosts import opens_here_only
+from web.core.route_guards import background, requires_role
+from web.text.areas import area_choices
+from workflows.organization.geography import NATION, province_of
+from workflows.organization.titles import unit_name
+from workflows.organization.units import units_below
+
+ADMINISTRATOR: Final = "system_admin"
+PAGE: Final = 100
+LONGEST_CODE: Final = 64
+ANYWAY: Final = "here_only"
+"""The field by which somebody says that links may lead to this machine."""
+HINDRANCES: Final[dict[Hindrance, LazyString]] = {
+    Hindrance.NO_ADDRESS: _l("no e-mail address"),
+    Hindrance.SHARED_ADDRESS: _l("shares the address with others"),
+}
+blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """Which people a page lists: of an office or area, who have no account, or one and have not come yet; or one."""
+
+    area: str
+    invited: bool
+    page: int
+    person: str = ""
+
+    @property
+    def kept(self) -> dict[str, Any]:
+        """What addresses and forms carry along."""
+        return {"area": self.area, "show": "invited" if self.invited else None}
+
+
+@blueprint.get("")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def show() -> str:
+    """List who can be invited, office by office."""
+    with reading() as read:
+        return _page(read, _asked())
+
+
+@blueprint.post("")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def send() -> str | Response:
+    """Invite the ticked people or everybody in the list: by mail, else by slips that are shown for printing."""
+    if question := ask_about_address():
+        return question
+    asked, form = _asked(), request.form
+    everybody, by_mail = form.get("who") == "all", form.get("way") == "mail"
+    ticked = None if everybody else set(form.getlist("person")[:MOST_AT_ONCE])
+    settings = composition().settings
+
+    def act(uow: UnitOfWork) -> tuple[list[Admission], int]:
+        found = find_invitees(uow.session, now=uow.now, area=asked.area, persons=ticked, invited=asked.invited)
+        reached = [each for each in found if not by_mail or each.gets_letter(shared=bool(form.get("shared")))]
+        admitted = invite(uow.session, reached, now=uow.now, settings=settings, made_by=current_user.account_id)
+        way = Deed.INVITED if by_mail else Deed.INVITED_BY_SLIP
+        keep_acts(uow, [each.person_id for each in admitted], way, by=uow.actor.id)
+        if by_mail:
+            post(uow.session, admitted, Purpose.INVITATION, now=uow.now, settings=settings, by=current_user.person_id)
+        return admitted, len(found) - len(reached)
+
+    admitted, left_out = transact(act) if not by_mail or has_mail(settings) else ([], 0)
+    for each in admitted:
+        note("invited", account=each.account_id, by=current_user.account_id, way="mail" if by_mail else "paper")
+    if admitted and not by_mail:
+        return slips_page(admitted)
+    if admitted:
+        flash(ngettext("%(num)d invitation leaves now.", "%(num)d invitations leave now.", len(admitted)), "done")
+    if left_out:
+        told = ngettext(
+            "%(num)d person gets no letter, as the list says: make a slip of paper instead.",
+            "%(num)d people get no letter, as the list says: make slips of paper instead.",
+            left_out,
+        )
+        flash(told, "due")
+    elif not admitted:
+        flash(_("Nobody was invited: tick some people first."), "due")
+    return redirect(url_for("inviting.show", **asked.kept), code=303)
+
+
+def ask_about_address() -> str | None:
+    """Ask before links are made that open on this machine alone: slips of paper are shown once, and would help nobody.
+
+    None where others can open them, or somebody has said that these are meant.
+    """
+    if ANYWAY in request.form or not opens_here_only(_site()):
+        return None
+    kept = [(name, value) for name, value in request.form.items(multi=True) if name != "csrf_token"]
+    act = request.full_path.rstrip("?")
+    return render_template("accounts/here_only.html", address=_site(), kept=kept, act=act, anyway=ANYWAY)
+
+
+def slips_page(admitted: Sequence[Admission]) -> str:
+    """Return a page of slips for printing, one for each person; their links stand nowhere else."""
+    site = _site()
+    with reading() as read:
+        positions = positions_of(read.session, [each.person_id for each in admitted], read.now)
+        titles = directory().group_titles(read.session, {title for held in positions.values() for title in held})
+        slips = [slip_of(each, [titles[held] for held in positions.get(each.person_id, ())], site) for each in admitted]
+    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site))
+
+
+@blueprint.get("/letters")
+@requires_role(ADMINISTRATOR)
+@background
+def letters() -> str:
+    """Answer the page of those who were invited how many letters have left by now."""
+    with reading() as read:
+        return render_template("accounts/_letters.html", asked=_asked(), letters=_letters(read, _asked()))
+
+
+def _site() -> str:
+    """Return where links lead."""
+    return composition().settings.site_url or request.url_root
+
+
+def _letters(read: Reading, asked: Asked) -> Mapping[str, int]:
+    return {str(state): count for state, count in count_letters(read.session, asked.area, read.now).items()}
+
+
+def _page(read: Reading, asked: Asked) -> str:
+    found = find_invitees(
+        read.session,
+        now=read.now,
+        area=asked.area,
+        persons=[asked.person] if asked.person else None,
+        invited=asked.invited,
+        skipped=(asked.page - 1) * PAGE,
+        limit=PAGE + 1,
+    )
+    shown = found[:PAGE]
+    titles = directory().group_titles(read.session, {held for each in shown for held in each.positions})
+    accounts = {each.person_id: each.account_id for each in shown if each.account_id is not None}
+    home = province_of(asked.area)
+    offices = [(unit.code, unit_name(unit)) for unit in units_below(read.session, [home])] if home else []
+    return render_template(
+        "accounts/invite.html",
+        asked=asked,
+        areas=area_choices(clusters_too=True),
+        home=home,
+        offices=offices,
+        count=0 if asked.person else count_invitees(read.session, now=read.now, area=asked.area, invited=asked.invited),
+        people=[(each, [titles[held] for held in each.positions]) for each in shown],
+        invitations=invitations_of(read.session, accounts) if asked.invited else {},
+        letters=_letters(read, asked),
+        now=read.now,
+        hindrances=HINDRANCES,
+        mail=has_mail(composition().settings),
+        here_only=_site() if opens_here_only(_site()) else "",
+        next=asked.page + 1 if len(found) > PAGE else None,
+    )
+
+
+def _asked() -> Asked:
+    area, office = (request.values.get(name, "")[:LONGEST_CODE] for name in ("area", "office"))
+    area = office if office and province_of(office) == area else area or NATION  # an office of the province before
+    page = request.args.get("page", 1, type=int)
+    person = request.args.get("person", "")[:LONGEST_CODE]
+    return Asked(area, request.values.get("show") == "invited", min(max(page, 1), 1_000), person)

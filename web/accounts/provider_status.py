@@ -1,0 +1,45 @@
+"""Whether a provider answers just now: looked at before people are sent there, and remembered for a moment."""
+
+from __future__ import annotations
+
+import datetime as dt
+from http import HTTPStatus
+from typing import Final
+from urllib.parse import urlsplit
+
+from flask import current_app
+
+from web.core.composition import composition
+from web.core.config.providers import Provider
+from web.core.http_client import AddressForbidden, NoAnswer, get
+
+REMEMBERED: Final = dt.timedelta(seconds=20)
+_PATIENCE, _WHOLE_PATIENCE = 3.0, 4.0  # seconds: somebody waits for it
+_SEEN: Final = "saanphaen_providers_seen"
+
+
+def trouble_with(provider: Provider) -> str:
+    """Return why a provider cannot be used now, as a code for the log; empty where it answers."""
+    seen: dict[str, tuple[dt.datetime, str]] = current_app.extensions.setdefault(_SEEN, {})
+    now = composition().engine.clock.now()
+    looked_at, trouble = seen.get(provider.issuer, (None, ""))
+    if looked_at is None or not dt.timedelta() <= now - looked_at < REMEMBERED:
+        trouble = _look(provider)
+        seen[provider.issuer] = now, trouble
+    return trouble
+
+
+def _look(provider: Provider) -> str:
+    from web.accounts.openid_client import trusted_directly
+
+    host = (urlsplit(provider.issuer).hostname or "").rstrip(".")
+    try:
+        trusts = trusted_directly(provider.document)
+        if trusts is None:  # the proxy would answer, whoever else does not
+            return ""
+        said = get(provider.document, allowed={host}, trusts=trusts, patience=_PATIENCE, whole_patience=_WHOLE_PATIENCE)
+    except AddressForbidden:  # a name with letters of other scripts: its client knows how to ask it
+        return ""
+    except (OSError, NoAnswer) as error:
+        return str(error) if isinstance(error, NoAnswer) else type(error).__name__
+    return "" if said.status < HTTPStatus.INTERNAL_SERVER_ERROR else str(said.status)

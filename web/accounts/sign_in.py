@@ -1,0 +1,305 @@
+"""Pages of signing in and out: name and password, second step, capacity, the demo's one click."""
+
+from __future__ import annotations
+
+import ipaddress
+import math
+from collections.abc import Sequence
+
+from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import SYSTEM, UnitOfWork
+from web.accounts import open_session, second_factor, service, sessions, throttle
+from web.accounts.identities import may_use_password
+from web.accounts.names import find_account
+from web.accounts.open_session import Entrance
+from web.accounts.passwords import hash_password, is_outdated, is_password
+from web.accounts.security_log import note, warn
+from web.accounts.session_end_words import WHY, position_over, why_here
+from web.accounts.sessions import OpenSession, Stage
+from web.accounts.throttle import Bucket, minutes_of
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.cpu_slots import computing
+from web.core.encryption import SealBroken, present_sealer
+from web.core.errors import WHY_SIGNED_OUT
+from web.core.people import DemoUnit
+from web.core.preferences import own_page
+from web.core.route_guards import public, signed_in
+
+blueprint = Blueprint("accounts", __name__)
+blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
+
+
+@blueprint.get("/sign-in")
+@public
+def sign_in() -> str:
+    """Ask for name and password; in demo mode also list the demo people."""
+    return _sign_in_page()
+
+
+@blueprint.post("/sign-in")
+@public
+def sign_in_submit() -> tuple[str, int] | Response:
+    """Check name and password.
+
+    The same is read, written and hashed whether the name is unknown, its account is closed or the password is wrong.
+    """
+    typed, password = request.form.get("login", ""), request.form.get("password", "")
+    with reading() as read:
+        account = find_account(read.session, typed, now=read.now)
+        login = account.login if account is not None else service.clean_login(typed)
+        is_open = account is not None and account.is_open(read.now) and may_use_password(login, composition().settings)
+        stored = account.password_hash if account is not None and is_open else None
+        account_id = account.id if account is not None else None
+        buckets = throttle.sign_in_buckets(
+            login,
+            request.remote_addr or "",
+            account_id=account_id,
+            known=sessions.is_known_address(read.session, login, request.remote_addr or ""),
+            settings=composition().settings,
+        )
+        wait = throttle.waiting(read.session, buckets, read.now)
+    renewed: str | None = None
+    if wait is None:
+        with computing():  # counted in here: of many who come at once, only those count whose turn it is
+            wait = transact(lambda uow: throttle.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+            if wait is None and is_password(stored, password):
+                renewed = hash_password(password) if is_outdated(stored or "") else stored
+    if wait is not None:
+        warn("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
+        return refused(_too_many(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds()))
+    if renewed is None:
+        warn("sign_in_failed", account=account_id)
+        return refused(_wrong(typed), 422)
+    entrance = transact(lambda uow: _open(uow, login, stored, renewed, buckets), actor=SYSTEM)
+    if entrance is None:  # closed, or the password was changed, while it was being compared
+        return refused(_wrong(typed), 422)
+    return let_in(entrance, account_id)
+
+
+@blueprint.get("/sign-in/code")
+@public
+def second_step() -> str | Response:
+    """Ask for the code of the authenticator."""
+    with reading() as read:
+        if _second_step(read) is None:
+            return _begin_again()
+    return _code_page()
+
+
+@blueprint.post("/sign-in/code")
+@public
+def second_step_submit() -> tuple[str, int] | str | Response:
+    """Check the code of the authenticator, or a recovery code."""
+    settings = composition().settings
+    with reading() as read:
+        opened = _second_step(read)
+        if opened is None:
+            return _begin_again()
+        known = sessions.is_known_address(read.session, opened.login, request.remote_addr or "")
+        buckets = throttle.code_buckets(opened.account_id, request.remote_addr or "", known=known, settings=settings)
+        wait = throttle.waiting(read.session, buckets, read.now)
+    wait = wait or transact(lambda uow: throttle.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    if wait is not None:
+        warn("second_step_throttled", account=opened.account_id, session=opened.id)
+        return _code_page(_too_many(minutes_of(wait))), 429
+    try:
+        with reading() as read:
+            typed = request.form.get("code", "")
+            proof = second_factor.find_proof(read.session, opened.account_id, typed, present_sealer(), read.now)
+    except SealBroken:
+        warn("second_factor_unreadable", account=opened.account_id)
+        return _code_page(_("The authenticator cannot be checked at the moment. Use a recovery code.")), 422
+    entrance = None
+    if proof is not None:
+        entrance = transact(lambda uow: _pass_second_step(uow, opened, proof, buckets), actor=SYSTEM)
+    if proof is None or entrance is None:
+        warn("second_step_failed", account=opened.account_id, session=opened.id)
+        return _code_page(_("This code is not right, or was used already. Type the one that is shown now.")), 422
+    if proof.recovery_code is not None:
+        with reading() as read:
+            left = second_factor.recovery_codes_left(read.session, opened.account_id)
+        note("recovery_code_used", account=opened.account_id, left=left)
+        told = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", left)
+        answer = let_in(entrance, opened.account_id)
+        flash(told, "due" if left <= second_factor.FEW_LEFT else "done")
+        return answer
+    return let_in(entrance, opened.account_id)
+
+
+@blueprint.get("/sign-out")
+@public
+def ask_sign_out() -> str:
+    """Offer the button to whoever has typed the address: a link that somebody sends signs nobody out."""
+    return render_template("accounts/sign_out.html")
+
+
+@blueprint.post("/sign-out")
+@public
+def sign_out() -> Response:
+    """End this session."""
+    if current_user.is_authenticated:
+        note("signed_out", account=current_user.account_id, session=current_user.session_id)
+    came_with = session.pop(open_session.CAME_WITH, None)
+    transact(open_session.give_up, actor=SYSTEM)
+    flash(_("You have signed out."), "done")
+    return redirect(url_for("accounts.sign_in", left=came_with), code=303)
+
+
+@blueprint.post("/capacity")
+@signed_in
+def capacity() -> Response:
+    """Act in another of one's positions from now on; with its rights the session gets a new token."""
+    chosen = next((held for held in current_user.capacities if held.id == request.form.get("capacity")), None)
+    if chosen is None:
+        abort(403)
+    session_id = current_user.session_id
+
+    def act(uow: UnitOfWork) -> str:
+        sessions.choose_capacity(uow.session, session_id, chosen.id)
+        return sessions.renew(uow.session, session_id, now=uow.now)
+
+    open_session.give_renewed(transact(act))
+    flash(_("You now act as %(title)s.", title=chosen.called), "done")
+    return redirect(own_page(request.form.get("next"), "/"), code=303)
+
+
+@blueprint.post("/demo/switch")
+@public
+def demo_switch() -> Response:
+    """Become a demo person; exists in demo mode only, and only on this machine."""
+    if not _is_demo():
+        abort(404)
+
+    def act(uow: UnitOfWork) -> Entrance | None:
+        account = service.find_account_of_person(uow.session, request.form.get("person", ""), now=uow.now)
+        if account is None:
+            return None
+        return open_session.open_entrance(uow, account, capacity=request.form.get("capacity", ""), is_enough=True)
+
+    entrance = transact(act, actor=SYSTEM)
+    if entrance is None:
+        abort(404)
+    return let_in(entrance, None)
+
+
+def _open(
+    uow: UnitOfWork, login: str, stored: str | None, renewed: str | None, buckets: Sequence[Bucket]
+) -> Entrance | None:
+    account = service.find_account(uow.session, login, now=uow.now)
+    if account is None or account.password_hash != stored:
+        return None
+    throttle.refund(uow.session, buckets)
+    account.password_hash = renewed
+    return open_session.open_entrance(uow, account)
+
+
+def _pass_second_step(
+    uow: UnitOfWork, opened: OpenSession, proof: second_factor.Proof, buckets: Sequence[Bucket]
+) -> Entrance | None:
+    """Let a sign-in go on with a code that is right, unless it was used up, or the account closed, meanwhile."""
+    settings = composition().settings
+    token = open_session.second_step_token() or ""
+    if sessions.find_second_step(uow.session, token, now=uow.now, settings=settings) is None:
+        return None
+    if not second_factor.use_up(uow.session, opened.account_id, proof, now=uow.now):
+        return None
+    throttle.refund(uow.session, buckets)
+    renewed = sessions.promote(uow.session, opened.id, Stage.FULL, now=uow.now, settings=settings)
+    return Entrance(opened.id, renewed, Stage.FULL)
+
+
+def let_in(entrance: Entrance, account_id: int | None, *, wanted: str | None = None, **facts: str) -> Response:
+    """Give the browser its session and go where the person wanted to go, as the form says unless given."""
+    wanted = own_page(request.form.get("next") if wanted is None else wanted, "")
+    open_session.give(entrance)
+    if entrance.stage is Stage.CODE:
+        note("first_step_passed", account=account_id, session=entrance.session_id, **facts)
+        return redirect(url_for("accounts.second_step", next=wanted or None), code=303)
+    note("signed_in", account=account_id, session=entrance.session_id, stage=entrance.stage, **facts)
+    if entrance.stage is Stage.ENROL:
+        return redirect(url_for("own_factor.show", next=wanted or None), code=303)
+    return redirect(wanted or "/", code=303)
+
+
+def _second_step(read: Reading) -> OpenSession | None:
+    token = open_session.second_step_token()
+    if token is None:
+        return None
+    return sessions.find_second_step(read.session, token, now=read.now, settings=composition().settings)
+
+
+def _begin_again() -> Response:
+    if current_user.is_authenticated:  # came back to the form by the browser's own button
+        return redirect(own_page(request.values.get("next"), "/"), code=303)
+    flash(_("That took too long, or was ended. Begin again with name and password."), "due")
+    return redirect(url_for("accounts.sign_in", next=own_page(request.values.get("next"), "") or None), code=303)
+
+
+def _wrong(typed: str) -> str:
+    """Say that name or password is wrong; with an address also what to do where colleagues have the same one."""
+    told = _("Name or password is not right. Nothing else was checked.")
+    if "@" not in typed:
+        return str(told)
+    shared = _(
+        "If colleagues use the same e-mail address, sign in with the six-digit name of your account: "
+        "“Forgotten your password?” sends it, and administrators can tell it."
+    )
+    return f"{told} {shared}"
+
+
+def _too_many(minutes: int) -> str:
+    return str(
+        ngettext(
+            "There were too many attempts. Try again in %(num)d minute.",
+            "There were too many attempts. Try again in %(num)d minutes.",
+            minutes,
+        )
+    )
+
+
+def refused(problem: str, status: int, *, retry_after: int | None = None, wanted: str = "") -> Response:
+    """Return the page for signing in with what went wrong."""
+    answer = make_response(_sign_in_page(problem, wanted), status)
+    if retry_after is not None:
+        answer.headers["Retry-After"] = str(retry_after)
+    return answer
+
+
+def _code_page(problem: str = "") -> str:
+    wanted = own_page(request.values.get("next"), "")
+    return render_template("accounts/second_step.html", problem=problem, wanted=wanted)
+
+
+def _sign_in_page(problem: str = "", wanted: str = "") -> str:
+    groups: Sequence[DemoUnit] = ()
+    demo, settings = _is_demo(), composition().settings
+    if demo:
+        with reading() as read:
+            groups = directory().demo_people(read.session, read.now)
+    return render_template(
+        "accounts/sign_in.html",
+        problem=problem,
+        why=WHY.get(reason, "") if not problem and (reason := why_here()) else "",
+        login=request.form.get("login", ""),
+        wanted=own_page(wanted or request.values.get("next"), ""),
+        providers=settings.sign_in_providers,
+        left=next((each for each in settings.sign_in_providers if each.key == request.args.get("left")), None),
+        only_emergency=bool(settings.emergency_account),
+        demo=demo,
+        groups=groups,
+    )
+
+
+def _is_demo() -> bool:
+    """Tell whether one click may make a visitor somebody: in demo mode, to a browser of this machine."""
+    if not composition().settings.demo:
+        return False
+    try:
+        return ipaddress.ip_address(request.remote_addr or "").is_loopback
+    except ValueError:
+        return False

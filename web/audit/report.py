@@ -1,0 +1,40 @@
+"""One plan on paper, for a chief: what was decided on which files, who read them, and whether the record holds."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import render_template
+from flask_login import current_user
+from sqlalchemy import func, select
+
+from web.audit.proof import proof_of
+from web.audit.views import blueprint
+from web.core.composition import directory, reading
+from web.core.route_guards import requires_role
+from web.plans.page import build_view, visible_document
+from workflows.organization.authority import AUDITOR
+from workflows.plans.cycles import plan_key
+from workflows.plans.models import FileRead
+
+MOST_READERS: Final = 1_000
+
+
+@blueprint.get("/plans/<cycle>/<unit>")
+@requires_role(AUDITOR)
+def report(cycle: str, unit: str) -> str:
+    """Show the report of a plan, made to be printed."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        same = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256)
+        first, last = func.min(FileRead.at).label("first"), func.max(FileRead.at).label("last")
+        wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
+        readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
+        return render_template(
+            "audit/report.html",
+            view=build_view(read, current_user, document),
+            readers=readers[:MOST_READERS],
+            has_more=len(readers) > MOST_READERS,
+            names=directory().names_then(read.session, {current_user.person_id, *(one.person_id for one in readers)}),
+            proof=proof_of(read),
+        )

@@ -1,0 +1,147 @@
+"""What commands open: the settings of the installation, and the engine with the domain plugged in."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.core.config.databases import ensure_installed, shown
+from web.core.config.file import SettingsFile, SettingsFileError, add_file, installed_file
+from web.core.config.service_account import acting_as, become, may, own_account, owner_of_first, unreadable_program
+from web.core.config.settings import Settings
+
+if TYPE_CHECKING:
+    from engine import Duty, ProcessEngine
+
+_TOLD: Final = "saanphaen.database"
+_OF_LIBRARIES: Final = frozenset({"HTTPS_PROXY", "NO_PROXY", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE"})
+"""What they ask the environment for by themselves, beside what the client of PostgreSQL does."""
+
+
+def read_settings(*, signs: bool = False) -> Settings:
+    """Read the settings of the installation: the environment, then the settings file for what that does not say.
+
+    `signs` is for commands that need the secret key.
+
+    Raises:
+        SettingsFileError: The file cannot be read, or a line of it cannot be used.
+        SettingsError: Some settings cannot be used.
+    """
+    file = settings_file()
+    if file is None:
+        return read_environment(signs=signs)
+    for name, setting in file.settings.items():
+        if name.startswith("PG") or name in _OF_LIBRARIES:
+            os.environ.setdefault(name, setting.value)
+    places = {name: file.place_of(name) for name in file.settings if name not in os.environ}
+    return replace(Settings.from_env(add_file(os.environ, file), signs=signs, places=places), settings=file.path)
+
+
+def read_environment(*, signs: bool = False) -> Settings:
+    """Read the settings of the environment alone, for what must know nothing of this machine's installation.
+
+    Raises:
+        SettingsError: Some cannot be used.
+    """
+    return Settings.from_env(os.environ, signs=signs)
+
+
+def become_service(settings: Settings) -> str | None:
+    """Let root work as the account of the service from now on: what it writes stays usable for the others.
+
+    Returns the account where that has changed anything.
+
+    Raises:
+        SettingsFileError: The service may not read the settings file, or the program.
+    """
+    file = settings_file()
+    path = None if file is None else file.path
+    service = owner_of_first([settings.data_dir, path])
+    with acting_as(service):  # what is wrong is told while the program can still be read
+        name, hidden = own_account(), unreadable_program()
+        is_readable = path is None or may(path, os.R_OK)
+    if hidden is not None:
+        raise SettingsFileError(
+            f"Expected a program that the account of the service may read, but {name} may not read {hidden}: install it"
+            " elsewhere, such as in /opt/saanphaen."
+        )
+    if not is_readable:
+        raise SettingsFileError(
+            f"Expected settings that the account of the service may read, but {name} may not read {path}:"
+            f" chown {name}: {path}"
+        )
+    return name if become(service) else None
+
+
+def begin_service(settings: Settings) -> None:
+    """Begin `serve` or `worker`: as the account of the service, with a log; refused like any command before that.
+
+    Raises:
+        SettingsFileError: The service may not read the settings file, or the program.
+        DatabaseUnavailable: There is no installation, or the service may not use its file.
+    """
+    from web.core.config.running_processes import note_running
+    from web.core.logs import configure_logging, log
+
+    account = become_service(settings)
+    ensure_installed(settings.database_url)
+    note_running(settings)
+    configure_logging(settings)
+    if account is not None:
+        log.info("account_changed", account=account)
+
+
+def settings_file() -> SettingsFile | None:
+    """Read the settings file of the installation, where there is one.
+
+    Raises:
+        SettingsFileError: It cannot be read, or a line of it cannot be used.
+    """
+    return installed_file(os.environ, named_file())
+
+
+def named_file() -> Path | None:
+    """Return the settings file that `saanphaen --settings FILE` names."""
+    context = click.get_current_context(silent=True)
+    named: Path | None = None if context is None else context.find_root().params.get("settings")
+    return None if named is None else named.absolute()
+
+
+@contextmanager
+def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = None) -> Iterator[ProcessEngine]:
+    """Open the engine of the installation; with duties where what falls due is done. No database is ever made.
+
+    Which one it is, is told to people, or in the way of `tell`.
+
+    Raises:
+        DatabaseUnavailable: It does not answer, is of another version, or there is none.
+    """
+    from web.accounts.models import who_signs_in
+    from workflows.install import open_engine
+    from workflows.organization.last_administrator import keep_administrator
+
+    settings = read_settings()
+    url = settings.database_url
+    ensure_installed(url)
+    (tell or tell_database)(url)
+    engine = open_engine(url, duties=duties)
+    try:
+        keep_administrator(engine, who_signs_in(demo=settings.demo))
+        yield engine
+    finally:
+        engine.close()
+
+
+def tell_database(url: str) -> None:
+    """Say once which database a command speaks of; to standard error, so that results stay what they are."""
+    context = click.get_current_context(silent=True)
+    told = {} if context is None else context.meta
+    if told.setdefault(_TOLD, None) != url:
+        told[_TOLD] = url
+        click.echo(f"Database: {shown(url)}", err=True)

@@ -1,0 +1,120 @@
+"""`saanphaen doctor`: what is wrong with this installation, and what to do."""
+
+from __future__ import annotations
+
+import os
+from pwd import struct_passwd
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from web.cli.doctor.findings import Finding
+    from web.core.config.settings import Settings
+
+_SIGNS: Final = {"good": "✓", "warning": "!", "failing": "✗"}
+_STATUS: Final = {"good": 0, "failing": 1, "warning": 3}
+
+
+@click.command("doctor", short_help="Say what is wrong with this installation.")
+@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@click.option("--quiet", is_flag=True, help="Say only what is wrong; nothing where all is well.")
+@click.option("--mail", "by_mail", is_flag=True, help="Send what is wrong to the administrators, too.")
+@click.option("--letter", "always", is_flag=True, help="Send the administrators a letter, also where all is well.")
+@language_option
+@click.option("--as", "account", help="Look with the rights of this account; root looks with those of the service.")
+@click.pass_context
+def command(
+    ctx: click.Context,
+    *,
+    as_json: bool,
+    quiet: bool,
+    by_mail: bool,
+    always: bool,
+    language: str | None,
+    account: str | None,
+) -> None:
+    """Look at database, migrations, workers, waiting jobs, clock, disk, data folder, mail and keys; change nothing.
+
+    Root looks with the eyes of the service: of whom the data folder belongs to, else the settings file. Exit status:
+    0 all is well, 3 there are warnings, 1 something hinders people or will.
+    """
+    from web.cli.context import read_settings, settings_file, tell_database
+    from web.cli.doctor.checks import examine
+    from web.cli.doctor.findings import worst
+    from web.core.config.service_account import acting_as, own_account, owner_of_first
+
+    settings, file = read_settings(), settings_file()
+    service = owner_of_first([settings.data_dir, None if file is None else file.path])
+    if not quiet:
+        tell_database(settings.database_url)
+    with acting_as(_chosen(account) if account else service):
+        if not quiet:
+            click.echo(f"Account: {own_account()}", err=True)
+        found = list(examine(settings, file))
+        if by_mail or always:
+            with speaking(language):
+                _send(settings, found, always=always)
+    status = worst(found)
+    with speaking(language):
+        told = [
+            {"check": one.check, "status": str(one.status), "message": str(one.message), "facts": dict(one.facts)}
+            for one in found
+            if not quiet or one.status != "good"
+        ]
+    if as_json:
+        say_json({"status": str(status), "checks": told})
+    else:
+        for line in told:
+            say(f"{_SIGNS[str(line['status'])]} {line['check']}: {line['message']}")
+    ctx.exit(_STATUS[str(status)])
+
+
+def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None:
+    """Write to the administrators where something is wrong, or always; where no letter can leave, say why."""
+    from sqlalchemy.exc import SQLAlchemyError
+
+    from engine import DatabaseUnavailable
+    from web.cli.doctor.report_mail import read_receivers, send_findings
+    from web.core.smtp import MailUnavailable
+    from web.operations.words import NOBODY_IS_TOLD
+    from web.text.labels import DELIVERY_TROUBLES
+
+    wrong = [f"{_SIGNS[str(one.status)]} {one.message}" for one in found if one.status != "good"]
+    if not settings.smtp_url:
+        if always:
+            click.echo("No letter has left: no mail server is set, see SAANPHAEN_SMTP_URL.", err=True)
+        return
+    if not wrong and not always:
+        return
+    try:
+        receivers = read_receivers(settings)
+        if not receivers:
+            click.echo(f"No letter has left. {NOBODY_IS_TOLD}", err=True)
+            return
+        refused = send_findings(settings, receivers, wrong)
+        for receiver, refusal in refused.items():
+            click.echo(f"No letter has left for {receiver}: the mail server says {refusal.answer}.", err=True)
+        if always:
+            click.echo(f"A letter has left for {', '.join(one for one in receivers if one not in refused)}.", err=True)
+    except (DatabaseUnavailable, SQLAlchemyError):
+        click.echo("No letter has left: only the database knows the administrators.", err=True)
+    except MailUnavailable as error:
+        why = DELIVERY_TROUBLES.get(error.reason, "") if error.answer else ""
+        click.echo(f"No letter has left: {error} {why}".rstrip(), err=True)
+
+
+def _chosen(name: str) -> struct_passwd:
+    from web.core.config.service_account import account_named, own_account
+
+    account = account_named(name)
+    if account is None:
+        raise click.BadParameter(f"Expected an account of this machine, but {name!r} is none.", param_hint="--as")
+    if os.geteuid() != 0 and name != own_account():
+        raise click.BadParameter("Expected root: only root may look with the rights of others.", param_hint="--as")
+    return account

@@ -1,0 +1,279 @@
+"""What the doctor asks the database: does it answer, is it of this version, what waits, whose clock is right."""
+
+from __future__ import annotations
+
+import datetime as dt
+import time
+from collections.abc import Iterator
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import Engine, select, text
+from sqlalchemy.exc import DBAPIError, SQLAlchemyError
+from sqlalchemy.orm import Session
+
+from engine import (
+    DatabaseUnavailable,
+    ProcessEngine,
+    UnitOfWork,
+    current_revision,
+    head_revision,
+    knows_revision,
+    open_database,
+    words_are_indexed,
+)
+from web.audit.anchors.delivery import channels_of
+from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
+from web.cli.doctor.database_access import shut_out
+from web.cli.doctor.findings import Finding, Status, failing, good, warning
+from web.cli.doctor.providers import emergency_account
+from web.cli.doctor.report_mail import addresses_of_administrators
+from web.core.config.databases import is_read_only, revision_at
+from web.core.config.settings import Settings
+from web.operations.models import WorkerSign
+from web.operations.unattended import unattended
+from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
+from web.operations.worker import LATE_AFTER
+from web.text.labels import trouble_in_words
+from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
+from workflows.organization.capacities import filled
+from workflows.organization.last_administrator import administrators
+from workflows.organization.second_person import lowered
+from workflows.plans.movers import movers
+
+_FEW_SECONDS: Final = 120
+_SLOW: Final = 0.5  # seconds for an answer to nothing
+_WAITS: Final = dt.timedelta(minutes=2)
+_WAITS_LONG: Final = dt.timedelta(minutes=15)
+_MESSAGE_WAITS: Final = dt.timedelta(minutes=30)
+_MOST_WORKERS: Final = 100
+_SKEW: Final = dt.timedelta(seconds=5)
+_SKEW_HARMFUL: Final = dt.timedelta(minutes=1)
+
+
+def look(settings: Settings) -> Iterator[Finding]:
+    """Look at everything that the database tells; what cannot be asked is left out after the reason for it."""
+    patience = settings.database_patience.total_seconds()
+    try:
+        if revision_at(settings.database_url, patience=patience) is None:
+            yield failing("database", _l("There is no installation in this database: `saanphaen init` begins one."))
+            return
+        database = open_database(settings.database_url, patience=patience)
+    except (DatabaseUnavailable, DBAPIError) as error:
+        yield shut_out(settings, error)
+        return
+    except SQLAlchemyError:
+        yield failing("database", _l("The address of the database cannot be used."))
+        return
+    try:
+        yield from _look(settings, database)
+    except (SQLAlchemyError, DatabaseUnavailable) as error:
+        yield shut_out(settings, error)
+    finally:
+        database.dispose()
+
+
+def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
+    answers = _answers(database)
+    yield answers
+    revision, head = current_revision(database), head_revision()
+    if revision != head:
+        told = {"found": revision or "-", "wanted": head}
+        words = _l("The database is at %(found)s, this version needs %(wanted)s: run `saanphaen db upgrade`.", **told)
+        if revision is not None and not knows_revision(revision):
+            words = _l("A later version of Saanphaen has made the database (%(found)s): start that version.", **told)
+        yield failing("migrations", words, database=revision, product=head)
+        return
+    yield good("migrations", _l("The database is of this version."), database=revision, product=head)
+    yield _clock(database)
+    yield _search(database)
+    engine = ProcessEngine.open(settings.database_url)
+    try:
+        with engine.reading() as read:
+            if answers.status is not Status.FAILING:  # where nothing can be written no worker tells of itself
+                yield _heartbeat(read.session, read.now, how=how_to_start_a_worker(settings))
+            yield _waiting(read.jobs.earliest_due(), read.jobs.count_due(), read.now)
+            yield _stuck(read, settings)
+            yield _messages(read.session, read.now)
+            if settings.smtp_url:
+                yield _who_is_told(read.session, read.now)
+            yield _second_person(read.session, read.now, settings)
+            if settings.emergency_account:
+                yield emergency_account(read.session, settings)
+            if settings.audit_key is not None:
+                yield _anchors(read.session, read.now, settings)
+    finally:
+        engine.close()
+
+
+def _search(database: Engine) -> Finding:
+    with database.connect() as connection:
+        indexed = words_are_indexed(connection)
+    if indexed:
+        return good("search", _l("Searches use an index of words."))
+    return warning(
+        "search",
+        _l("Searches read every subject, because the database has no index of words: see docs/performance.md, Search."),
+        store=database.dialect.name,
+    )
+
+
+def _answers(database: Engine) -> Finding:
+    with database.connect() as connection:
+        begun = time.perf_counter()
+        connection.execute(text("SELECT 1"))
+        took = time.perf_counter() - begun
+        only_reads = is_read_only(connection)
+    facts = {"store": database.dialect.name, "seconds": round(took, 4)}
+    if only_reads:
+        words = _l(
+            "The database can be read, but nobody can save anything: its server is a standby, or has"
+            " default_transaction_read_only on. Name the primary in SAANPHAEN_DATABASE_URL, or set that off."
+        )
+        return failing("database", words, cause="read_only", **facts)
+    if took > _SLOW:
+        return warning("database", _l("The database answers slowly."), **facts)
+    return good("database", _l("The database answers."), **facts)
+
+
+def _clock(database: Engine) -> Finding:
+    """Compare with the clock of the database's machine, and with what was written last."""
+    from engine import SystemClock
+
+    with database.connect() as connection:
+        asked = SystemClock().now()
+        if connection.dialect.name == "postgresql":
+            theirs: dt.datetime = connection.execute(text("SELECT clock_timestamp()")).scalar_one()
+        else:
+            theirs = asked  # the same machine
+        answered = SystemClock().now()
+        latest = connection.execute(text("SELECT max(seen_at) FROM web_worker")).scalar()
+    skew = theirs - (asked + (answered - asked) / 2)
+    if isinstance(latest, str):
+        latest = dt.datetime.fromisoformat(latest).replace(tzinfo=dt.UTC)
+    seconds = round(abs(skew.total_seconds()), 1)
+    facts = {"skew_seconds": round(skew.total_seconds(), 3)}
+    if latest is not None and latest - answered > _SKEW_HARMFUL:
+        return failing("clock", _l("The clock went back: a worker has told of itself in the future."), **facts)
+    if abs(skew) > _SKEW_HARMFUL:
+        return failing("clock", _differs(seconds), **facts)
+    if abs(skew) > _SKEW:
+        return warning("clock", _differs(seconds), **facts)
+    return good("clock", _l("The clocks of this machine and of the database agree."), **facts)
+
+
+def _differs(seconds: float) -> LazyString:
+    return _l(
+        "The clocks of this machine and of the database differ by %(seconds)s s: set both by NTP.", seconds=seconds
+    )
+
+
+def _heartbeat(session: Session, now: dt.datetime, *, how: LazyString) -> Finding:
+    """Look for workers that live; a sign in the future is of before the clock was set back, and proves nothing."""
+    told = select(WorkerSign.seen_at).where(WorkerSign.seen_at <= now + _SKEW).order_by(WorkerSign.seen_at.desc())
+    seen = session.scalars(told.limit(_MOST_WORKERS)).all()
+    if not seen:
+        return failing("worker", _l("No worker has told of itself: what falls due is not done. %(how)s", how=how))
+    age = max(now - seen[0], dt.timedelta())
+    alive = sum(now - moment <= LATE_AFTER for moment in seen)
+    facts = {"heartbeat_age_seconds": round(age.total_seconds()), "workers": alive}
+    if age > LATE_AFTER:
+        words = _l("No worker has told of itself for %(time)s. %(how)s", time=_time_of(age), how=how)
+        return failing("worker", words, **facts)
+    return good("worker", _l("Workers that told of themselves lately: %(count)s.", count=alive), **facts)
+
+
+def _time_of(age: dt.timedelta) -> LazyString:
+    seconds = int(age.total_seconds())
+    if seconds < _FEW_SECONDS:
+        return _l("%(count)s seconds", count=seconds)
+    return _l("%(count)s minutes", count=seconds // 60)
+
+
+def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Finding:
+    late = now - earliest if earliest is not None else dt.timedelta()
+    facts = {"due": due, "oldest_due_seconds": max(0, round(late.total_seconds()))}
+    told = {"count": due, "minutes": max(0, int(late.total_seconds() // 60))}
+    sentence = _l("%(count)s jobs are due, the oldest for %(minutes)s minutes.", **told)
+    if late > _WAITS_LONG:
+        return failing("oldest_job", sentence, **facts)
+    if late > _WAITS:
+        return warning("oldest_job", sentence, **facts)
+    return good("oldest_job", _l("No job waits longer than it should."), **facts)
+
+
+def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
+    incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_stuck]
+    tasks = len(unattended(read, demo=settings.demo, besides=plans))
+    facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
+    if count := incidents + len(plans):
+        return warning("stuck", _l("Steps that are stuck: %(count)s. See the page “Stuck”.", count=count), **facts)
+    if tasks:
+        words = _l("Every plan can go on. Tasks that reach nobody: %(count)s. See the page “Stuck”.", count=tasks)
+        return warning("stuck", words, **facts)
+    return good("stuck", _l("Nothing is stuck."), **facts)
+
+
+def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+    """Tell where one administrator does alone what usually takes two: somebody has decided that, so it is no fault."""
+    has_two = len(administrators(session, now)) > 1
+    alone = sorted(lowered(session)) if has_two else []
+    if settings.single_administrator and has_two:
+        told = _l("One administrator does alone what usually takes two, as SAANPHAEN_SINGLE_ADMINISTRATOR says.")
+    elif alone:
+        told = _l("One administrator does alone what usually takes two: see the page “Repairs of running plans”.")
+    elif has_two:
+        told = _l("What changes rules or rights takes two administrators.")
+    else:
+        told = _l("There is one administrator, who does everything alone. Appoint a second one.")
+    return good("second_person", told, alone=", ".join(alone))
+
+
+def _who_is_told(session: Session, now: dt.datetime) -> Finding:
+    """Look whether a letter about what is wrong would reach anybody."""
+    count = len(addresses_of_administrators(session, now))
+    if not count:
+        return warning("told", NOBODY_IS_TOLD, addresses=0)
+    words = _l("Administrators who are told by mail what is wrong: %(count)s.", count=count)
+    return good("told", words, addresses=count)
+
+
+def _messages(session: Session, now: dt.datetime) -> Finding:
+    """Look whether what people are told also reaches them."""
+    dead, since = count_dead(session), waiting_since(session, now)
+    waits = now - since if since is not None else dt.timedelta()
+    facts = {"dead_letters": dead, "oldest_waiting_seconds": round(waits.total_seconds())}
+    refused, trouble = refusals(session)
+    if refused:
+        told = _l(
+            "Messages that were refused, and are tried again: %(count)s. %(why)s",
+            count=refused,
+            why=LazyString(trouble_in_words, trouble),
+        )
+        return warning("messages", told, refused=refused, **facts)
+    if dead:
+        told = _l("Messages that did not reach their persons: %(count)s. See the page “Messages sent”.", count=dead)
+        return warning("messages", told, **facts)
+    if waits > _MESSAGE_WAITS:
+        minutes = int(waits.total_seconds() // 60)
+        told = _l("The oldest message has been on its way for %(minutes)s minutes.", minutes=minutes)
+        return warning("messages", told, **facts)
+    return good("messages", _l("All messages have arrived, or left a short while ago."), **facts)
+
+
+def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+    latest, new = latest_anchor_at(session), is_anything_new(session)
+    age = now - latest if latest is not None else None
+    waiting = undelivered(session, channels_of(settings))
+    facts = {"undelivered": waiting, "age_seconds": None if age is None else round(age.total_seconds())}
+    if new and age is not None and age > 2 * settings.audit_interval:
+        told = _l(
+            "The last anchor of the audit trail was made %(minutes)s minutes ago: look into the log of the worker.",
+            minutes=int(age.total_seconds() // 60),
+        )
+        return failing("anchors", told, **facts)
+    if waiting and age is not None and age > _WAITS_LONG:
+        told = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
+        return warning("anchors", told, **facts)
+    return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)

@@ -1,0 +1,220 @@
+"""What the doctor looks at on the machine: keys, data folder, disk, the built pages."""
+
+from __future__ import annotations
+
+import datetime as dt
+import errno
+import os
+import shutil
+import stat
+import sys
+import tempfile
+from pathlib import Path
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from engine import InvalidArgument, SigningKey, SystemClock
+from web.backups.nightly_folder import kept_in
+from web.cli.doctor.findings import Finding, Status, failing, good, warning
+from web.cli.doctor.permissions import denied
+from web.core.assets import AssetsMissing, manifest
+from web.core.config.databases import sqlite_file
+from web.core.config.file import SettingsFile
+from web.core.config.service_account import may, mending, own_account
+from web.core.config.service_files import is_for_workers_alone
+from web.core.config.settings import Settings
+from web.core.config.values import MIN_SECRET
+from web.notifications.push import PushNotInstalled, PushNotReady, signer
+
+_MEGABYTE: Final = 1_000_000
+_LITTLE: Final = 0.10  # of the disk
+_LITTLE_BYTES: Final = 2_000 * _MEGABYTE
+_ALMOST_NOTHING: Final = 200 * _MEGABYTE
+COPIED: Final = "copied-elsewhere"  # touched in the folder of the backups after each copy
+_NIGHT_MISSED: Final = dt.timedelta(hours=30)
+_WEEK_MISSED: Final = dt.timedelta(days=7)
+
+
+def secret_key(settings: Settings) -> Finding:
+    """Look whether `serve` would start."""
+    if len(settings.secret_key) < MIN_SECRET:
+        return failing(
+            "secret_key", _l("There is no secret key: the pages do not start. `saanphaen secret` makes one.")
+        )
+    return good("secret_key", _l("The secret key is set."))
+
+
+def pages(settings: Settings) -> Finding:
+    """Look whether the front end was built."""
+    del settings
+    try:
+        manifest()
+    except AssetsMissing as error:
+        return failing("pages", str(error))
+    return good("pages", _l("Scripts and styles are built."))
+
+
+def data_dir(settings: Settings) -> Finding:
+    """Look whether uploads can be stored: by storing one, or where none ever was, by the rights."""
+    folder = settings.data_dir / "files"
+    told = {"folder": str(folder)}
+    try:
+        if folder.exists():
+            with tempfile.NamedTemporaryFile(dir=folder, prefix="incoming-") as file:
+                file.write(b"x")
+                file.flush()
+        elif not may(_existing(folder), os.W_OK | os.X_OK):
+            raise PermissionError(errno.EACCES, os.strerror(errno.EACCES))
+    except OSError as error:
+        told |= {"account": own_account(), "why": str(error.strerror)}
+        words = _l("The account %(account)s cannot store uploaded files in %(folder)s: %(why)s.", **told)
+        if command := mending(folder, own=True) or mending(settings.data_dir, own=True):
+            words = _l(
+                "The account %(account)s cannot store uploaded files in %(folder)s. As root: `%(command)s`",
+                command=command,
+                **told,
+            )
+        return failing("data_dir", words)
+    return good("data_dir", _l("Uploaded files can be stored in %(folder)s.", **told))
+
+
+def settings_file(file: SettingsFile) -> Finding:
+    """Look whether only those may read the settings file who must: it holds keys and passwords."""
+    told = {"file": str(file.path)}
+    if found := denied("settings_file", file.path, own=True):
+        return found
+    if file.path.stat().st_mode & stat.S_IRWXO:
+        return failing("settings_file", _l("Others may read the keys in %(file)s: set its mode to 0600.", **told))
+    return good("settings_file", _l("The settings stand in %(file)s.", **told))
+
+
+def backups(settings: Settings) -> Finding:
+    """Look when the last good backup was made, by what really lies in the folder."""
+    folder = settings.backup_dir
+    if is_for_workers_alone(settings.own_file):
+        return good("backups", _l("This machine is for workers alone: another one makes the backups."))
+    if folder is None:
+        words = _l("No folder for backups is set, so that nobody sees whether there are any: see SAANPHAEN_BACKUP_DIR.")
+        return warning("backups", words)
+    found = denied("backups", folder, own=True) or _last_backup(folder)
+    return found if found.status is not Status.GOOD else _alone(settings, folder) or found
+
+
+def _last_backup(folder: Path) -> Finding:
+    told = {"folder": str(folder)}
+    try:
+        good_ones = [one for one in kept_in(folder) if one.is_sound]
+    except OSError as error:
+        words = _l("The folder of the backups %(folder)s cannot be read: %(why)s.", why=error.strerror, **told)
+        return failing("backups", words, good=0)
+    if not good_ones:
+        words = _l("There is no good backup in %(folder)s: `saanphaen backup` makes one.", **told)
+        return failing("backups", words, good=0)
+    age = SystemClock().now() - good_ones[0].made_at
+    facts = {"good": len(good_ones), "age_seconds": round(age.total_seconds())}
+    if age > _NIGHT_MISSED:
+        words = _l(
+            "The last good backup in %(folder)s is %(hours)s hours old: see why the nightly one is not made.",
+            hours=int(age.total_seconds() // 3600),
+            **told,
+        )
+        return (failing if age > _WEEK_MISSED else warning)("backups", words, **facts)
+    return good("backups", _l("Good backups in %(folder)s: %(count)s.", count=len(good_ones), **told), **facts)
+
+
+def _alone(settings: Settings, folder: Path) -> Finding | None:
+    """Tell of backups on the disk of the data of which no copy elsewhere was made lately, as its mark says."""
+    mark, told = folder / COPIED, {"folder": str(folder)}
+    if folder.stat().st_dev != _existing(settings.data_dir).stat().st_dev:
+        return None
+    if not mark.exists():
+        words = _l(
+            "The backups in %(folder)s are lost with this disk: nothing tells of a copy elsewhere. docs/operations.md,"
+            " “Elsewhere”, has the line that makes one each morning.",
+            **told,
+        )
+        return warning("backups", words)
+    hours = (SystemClock().now().timestamp() - mark.stat().st_mtime) / 3600
+    if hours <= _NIGHT_MISSED.total_seconds() / 3600:
+        return None
+    words = _l(
+        "The backups in %(folder)s were last copied elsewhere %(hours)s hours ago: run the line in"
+        " /etc/cron.d/saanphaen-elsewhere by hand and see what it says.",
+        hours=int(hours),
+        **told,
+    )
+    return warning("backups", words)
+
+
+def disk(settings: Settings) -> Finding:
+    """Look at the room on the disks of the data folder and, with SQLite, of the database."""
+    places = {settings.data_dir}
+    file = sqlite_file(settings.database_url)
+    if file is not None:
+        places.add(file.parent)
+    room = [(shutil.disk_usage(place), place) for place in map(_existing, places)]
+    usage, place = min(room, key=lambda one: one[0].free)
+    facts = {"free_bytes": usage.free, "total_bytes": usage.total, "folder": str(place)}
+    told = {"megabytes": f"{usage.free // _MEGABYTE:,}", "folder": str(place)}
+    if usage.free < _ALMOST_NOTHING:
+        return failing("disk", _l("The disk of %(folder)s is full: %(megabytes)s MB are left.", **told), **facts)
+    if usage.free < min(_LITTLE * usage.total, _LITTLE_BYTES):
+        return warning("disk", _l("The disk of %(folder)s is filling up: %(megabytes)s MB are left.", **told), **facts)
+    return good("disk", _l("%(megabytes)s MB are free on the disk of %(folder)s.", **told), **facts)
+
+
+def push(settings: Settings) -> Finding:
+    """Look whether web push could be signed, where a key is set."""
+    if settings.push_key is None:
+        return good("push", _l("Web push is not set up."), configured=False)
+    if found := denied("push", settings.push_key, own=True):
+        return found
+    try:
+        signer(settings.push_key)
+    except PushNotInstalled:
+        words = _l(
+            "Web push cannot be signed, because a part of the program is missing. As root: `%(python)s -m pip install"
+            " pywebpush`; then start pages and worker anew.",
+            python=sys.executable,
+        )
+        return failing("push", words, configured=True)
+    except PushNotReady:
+        words = _l(
+            "%(file)s holds no key for web push. Make one: `openssl ecparam -name prime256v1 -genkey -noout -out"
+            " %(file)s`.",
+            file=settings.push_key,
+        )
+        return failing("push", words, configured=True)
+    if not settings.push_contact:
+        words = _l(
+            "Web push has no contact, so that some services refuse it, Apple's among them: set SAANPHAEN_MAIL_FROM to"
+            " an address that can be reached, or SAANPHAEN_SITE_URL to one with https://."
+        )
+        return warning("push", words, configured=True)
+    told = _l("Web push is ready; push services are told %(contact)s as contact.", contact=settings.push_contact)
+    return good("push", told, configured=True)
+
+
+def anchors_key(settings: Settings) -> Finding:
+    """Look whether the anchors' key can be used, and by nobody else."""
+    if settings.audit_key is None:
+        return warning(
+            "anchors_key",
+            _l("No key for the anchors of the audit trail is set: rewriting the whole history would not be found."),
+        )
+    if found := denied("anchors_key", settings.audit_key, own=True):
+        return found
+    told = {"file": str(settings.audit_key)}
+    try:
+        key = SigningKey.read(settings.audit_key)
+    except (OSError, InvalidArgument):
+        words = _l("The account %(account)s cannot read the anchors' key %(file)s.", account=own_account(), **told)
+        return failing("anchors_key", words)
+    if settings.audit_key.stat().st_mode & (stat.S_IRWXG | stat.S_IRWXO):
+        return failing("anchors_key", _l("Others may read the anchors' key %(file)s: set its mode to 0600.", **told))
+    return good("anchors_key", _l("The anchors' key can be used."), key=key.id)
+
+
+def _existing(path: Path) -> Path:
+    return next(place for place in (path.absolute(), *path.absolute().parents) if place.exists())

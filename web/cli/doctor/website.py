@@ -1,0 +1,113 @@
+"""What the doctor asks the pages: whether they run, and whether people reach them at the address that they type."""
+
+from __future__ import annotations
+
+import json
+import ssl
+from http.client import HTTPConnection, HTTPException
+from typing import Final
+from urllib.parse import urlsplit
+
+from flask_babel import lazy_gettext as _l
+
+from web.cli.doctor.findings import Finding, failing, good, warning
+from web.core.config.service_files import is_for_workers_alone
+from web.core.config.settings import Settings
+from web.core.hosts import opens_here_only
+from web.core.http_client import Answer, NoAnswer, get
+from web.operations.words import how_to_start_the_pages
+
+_PATIENCE: Final = 5  # seconds
+_TO_FIND_SILENCE: Final = 15  # seconds more, in which the pages greet a silent database and call it anew
+_LONGEST: Final = 10_000  # bytes of an answer
+_EVERYWHERE: Final = {"0.0.0.0": "127.0.0.1", "::": "::1"}  # noqa: S104 - who listens everywhere is asked here
+
+
+def website(settings: Settings) -> Finding:
+    """Ask the pages of this machine for a sign of life; beside a database that hangs they take their time to say so."""
+    host = _EVERYWHERE.get(settings.host, settings.host)
+    told = {"address": f"http://{f'[{host}]' if ':' in host else host}:{settings.port}"}
+    line = HTTPConnection(host, settings.port, timeout=_PATIENCE)
+    try:
+        line.connect()
+        line.sock.settimeout(_time_to_answer(settings))
+        line.request("GET", "/healthz")
+        said = line.getresponse().read(_LONGEST)
+    except (OSError, HTTPException) as error:
+        if is_for_workers_alone(settings.own_file):
+            return good("website", _l("This machine is for workers alone: others have the pages."), **told)
+        words = _l("The pages do not answer at %(address)s. %(how)s", how=how_to_start_the_pages(settings), **told)
+        return failing("website", words, kind=type(error).__name__, **told)
+    finally:
+        line.close()
+    if not _is_ours(said):
+        words = _l("Another program answers at %(address)s, where the pages should: see SAANPHAEN_PORT.", **told)
+        return failing("website", words, **told)
+    if str(json.loads(said).get("reason")).startswith("database_"):
+        words = _l(
+            "The pages run at %(address)s, but cannot use the database: see “database”. If that is well, they have"
+            " older settings or connections: start them anew.",
+            **told,
+        )
+        return failing("website", words, **told)
+    return good("website", _l("The pages answer at %(address)s.", **told), **told)
+
+
+def site_url(settings: Settings) -> Finding:
+    """Ask the address that people type, to which links lead, too: where nothing answers, nobody gets in."""
+    told = {"address": settings.site_url}
+    if not settings.site_url:
+        return good("site_url", _l("No address of this site is set: messages hold no links."))
+    if opens_here_only(settings.site_url):
+        words = _l("Links lead to %(address)s, which opens on this machine alone: see SAANPHAEN_SITE_URL.", **told)
+        return warning("site_url", words)
+    if is_for_workers_alone(settings.own_file):
+        return good("site_url", _l("Links lead to %(address)s.", **told))
+    try:
+        said = _ask(settings.site_url, _time_to_answer(settings))
+    except NoAnswer as error:
+        return _silent(settings.site_url, str(error))
+    if not _is_ours(said.body):
+        words = _l(
+            "At %(address)s something else answers than the pages (%(status)s): see nginx.", status=said.status, **told
+        )
+        return failing("site_url", words, status=said.status)
+    return good("site_url", _l("Links lead to %(address)s, where the pages answer.", **told))
+
+
+def _time_to_answer(settings: Settings) -> float:
+    return settings.database_patience.total_seconds() + _TO_FIND_SILENCE
+
+
+def _ask(site_url: str, patience: float) -> Answer:
+    host = (urlsplit(site_url).hostname or "").rstrip(".")
+    address = f"{site_url.rstrip('/')}/healthz"
+    trusts = ssl.create_default_context()
+    return get(address, allowed={host}, trusts=trusts, patience=patience, whole_patience=patience + _PATIENCE)
+
+
+def _silent(address: str, kind: str) -> Finding:
+    """Tell silence from a certificate that browsers warn of, and from a name that leads here only from outside."""
+    if kind == ssl.SSLCertVerificationError.__name__:
+        words = _l(
+            "Browsers warn of the certificate at %(address)s: it is out of date, for another name, or signed by nobody"
+            " whom they know.",
+            address=address,
+        )
+        return warning("site_url", words, kind=kind)
+    if kind == ConnectionRefusedError.__name__:
+        words = _l("Nothing answers at %(address)s, so that nobody gets in: see whether nginx runs.", address=address)
+        return failing("site_url", words, kind=kind)
+    words = _l(
+        "This machine does not reach %(address)s. Try it from another one: if it stays silent, nobody gets in.",
+        address=address,
+    )
+    return warning("site_url", words, kind=kind)
+
+
+def _is_ours(said: bytes) -> bool:
+    try:
+        found = json.loads(said)
+    except ValueError:
+        return False
+    return isinstance(found, dict) and "status" in found

@@ -1,0 +1,127 @@
+"""What an installation shall be like, and the settings that follow from it."""
+
+from __future__ import annotations
+
+import os
+import secrets
+import socket
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+from typing import Final, Self
+from urllib.parse import urlsplit
+
+from web.core.config.databases import sqlite_file
+from web.core.config.file import line_of
+from web.core.config.settings import PREFIX, read_variables
+from web.core.hosts import is_this_machine
+
+_PORT: Final = 8000
+_HOST_SAID: Final = f"{PREFIX}HOST"
+_PORT_SAID: Final = f"{PREFIX}PORT"
+_MOST_TRIED: Final = 100
+_OF_THE_SYSTEM: Final = 1024  # ports below are root's
+_ANSWERED: Final = {"DATABASE_URL", "DATA_DIR", "SITE_URL", "SMTP_URL"}  # options, which win over the environment
+_HEAD: Final = """\
+# Saanphaen: the settings of this installation. Its services and the command `saanphaen` read them here.
+# NAME=value, one a line; comments have lines of their own. docs/configuration.md tells what there is.
+# Pages and workers read them when they begin. After a change `saanphaen doctor` says how to start them anew.
+"""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Wishes:
+    """What was answered."""
+
+    database_url: str = field(repr=False)
+    data_dir: Path
+    site_url: str
+    smtp_url: str = field(default="", repr=False)
+    mail_from: str = ""
+    backup_dir: Path | None = None
+    said: Mapping[str, str] = field(
+        default_factory=dict, repr=False
+    )  # by the environment, which wins over what is usual
+
+    @property
+    def folders(self) -> list[Path]:
+        """Where the service writes: data, a database of SQLite that stands elsewhere, backups."""
+        file = sqlite_file(self.database_url)
+        folders = (self.data_dir, None if file is None else file.parent, self.backup_dir)
+        return list(dict.fromkeys(folder for folder in folders if folder is not None))
+
+    def with_database(self, url: str) -> Self:
+        """Return the same with another address of the database."""
+        return replace(self, database_url=url)
+
+
+def settings_text(wishes: Wishes, *, audit_key: Path) -> str:
+    """Write the settings file, with a new secret key."""
+    host, port = place_to_listen(wishes.site_url)
+    values = {
+        "DATABASE_URL": wishes.database_url,
+        "DATA_DIR": str(wishes.data_dir),
+        "SITE_URL": wishes.site_url,
+        "HOST": host,
+        "PORT": str(port),
+        **({} if serves_itself(wishes.site_url) else {"TRUSTED_PROXIES": "1"}),
+        **({"COOKIE_SECURE": "1"} if wishes.site_url.startswith("https:") else {}),
+        **({"SMTP_URL": wishes.smtp_url, "MAIL_FROM": wishes.mail_from} if wishes.smtp_url else {}),
+        **({} if wishes.backup_dir is None else {"BACKUP_DIR": str(wishes.backup_dir)}),
+        "SECRET_KEY": secrets.token_urlsafe(48),
+        "AUDIT_KEY": str(audit_key),
+    }
+    values |= {name: value for name, value in wishes.said.items() if name not in _ANSWERED}
+    return _HEAD + "".join(f"{line_of(f'SAANPHAEN_{name}', value)}\n" for name, value in values.items())
+
+
+def said_in(environment: Mapping[str, str]) -> dict[str, str]:
+    """Return the settings of an environment as the file has them: whole paths, for services begin in another folder.
+
+    Raises:
+        SettingsError: One of them is unknown, or cannot be used.
+    """
+    found = {name.upper(): value for name, value in read_variables(environment).items()}
+    return {
+        name: str(value.absolute()) if isinstance(value, Path) else environment[PREFIX + name]
+        for name, value in found.items()
+        if PREFIX + name in environment
+    }
+
+
+def usual_site() -> str:
+    """Return an address that works at once on this machine."""
+    return f"http://127.0.0.1:{os.environ.get(_PORT_SAID) or free_port()}"
+
+
+def serves_itself(site_url: str) -> bool:
+    """Tell whether people reach the pages without a proxy before them: `http://` with a port that is not root's."""
+    parts = urlsplit(site_url)
+    return parts.scheme == "http" and (parts.port or 0) >= _OF_THE_SYSTEM
+
+
+def place_to_listen(site_url: str) -> tuple[str, int]:
+    """Return where `saanphaen serve` listens for a site: where the environment says, else behind a proxy here only."""
+    parts = urlsplit(site_url)
+    host, port = "127.0.0.1", 0
+    if serves_itself(site_url):
+        host = host if is_this_machine(parts.hostname or "") else "0.0.0.0"  # noqa: S104 - as the address asks
+        port = parts.port or _PORT
+    return os.environ.get(_HOST_SAID) or host, int(os.environ.get(_PORT_SAID) or port or free_port())
+
+
+def free_port() -> int:
+    """Return the first port from the usual one on that nobody uses."""
+    ports = range(_PORT, _PORT + _MOST_TRIED)
+    return next((port for port in ports if is_free("127.0.0.1", port)), _PORT)
+
+
+def is_free(host: str, port: int) -> bool:
+    """Tell whether nobody listens there."""
+    with socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET) as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            probe.bind((host, port))
+        except OSError:
+            return False
+    return True

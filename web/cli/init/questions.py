@@ -1,0 +1,192 @@
+"""The questions at the beginning: five, each with what it is for and an answer that is usual."""
+
+from __future__ import annotations
+
+import os
+import socket
+from pathlib import Path
+from typing import Final
+from urllib.parse import quote, urlsplit
+
+from flask_babel import gettext as _
+from sqlalchemy import make_url
+from sqlalchemy.exc import ArgumentError
+
+from web.accounts.service import clean_login
+from web.cli.init.administrator import Newcomer
+from web.cli.init.choices import Wishes, is_free, place_to_listen, usual_site
+from web.cli.init.interview import Interview
+from web.core.config.databases import is_kept, sqlite_file
+from web.core.config.settings import read_setting
+from web.core.hosts import is_this_machine
+from workflows.lists.emails import find_addresses
+from workflows.thai import canonical, tidy
+
+_KINDS: Final = ("sqlite", "postgresql")
+_LONGEST_NAME: Final = 200
+_ADMINISTRATOR: Final = "ผู้ดูแลระบบ"
+
+
+def ask_wishes(interview: Interview, *, usual_data_dir: Path) -> Wishes:
+    """Ask what the installation shall be like."""
+    data_dir = interview.answer(
+        "data-dir",
+        _("Data folder"),
+        _("Uploaded files are kept here, and the database, unless it is on a server."),
+        usual=str(usual_data_dir),
+        read=_read_folder,
+    )
+    database = interview.answer(
+        "database",
+        _("Database"),
+        _(
+            "A file of SQLite needs nothing else and serves a province on one machine. For more machines, or a whole"
+            " country: postgresql://user@host/name, a database that is there and empty."
+        ),
+        usual=f"sqlite:///{data_dir / 'saanphaen.db'}",
+        read=_read_database,
+    )
+    site = interview.answer(
+        "site-url",
+        _("Address of the site"),
+        _(
+            "As people type it, such as https://plans.example.go.th; links in messages lead there. The usual one is for"
+            " trying it out on this machine, and can be changed later."
+        ),
+        usual=usual_site(),
+        read=_read_site,
+    )
+    server = interview.answer(
+        "mail-server",
+        _("Mail server"),
+        _(
+            "Invitations, reminders and forgotten passwords go by mail: smtp+starttls://user@host, smtps://… or"
+            " smtp://host. Without one (Enter) you hand links over yourself."
+        ),
+        usual="",
+        read=_read_server,
+    )
+    if not server:
+        return Wishes(database_url=database, data_dir=data_dir, site_url=site)
+    sender = interview.answer(
+        "mail-from",
+        _("Sender"),
+        _("The address from which its messages come."),
+        usual=f"saanphaen@{_domain(site, server)}",
+        read=read_address,
+    )
+    server = _with_password(interview, server)
+    return Wishes(database_url=database, data_dir=data_dir, site_url=site, smtp_url=server, mail_from=sender)
+
+
+def ask_administrator(interview: Interview) -> Newcomer:
+    """Ask who the first administrator is."""
+    name = interview.answer(
+        "admin-name",
+        _("Name of the first administrator"),
+        _("With title, as it shall stand in the history. This person invites all others."),
+        usual=_ADMINISTRATOR,
+        read=_read_name,
+    )
+    email = interview.answer(
+        "admin-email",
+        _("E-mail address"),
+        _("For messages and a forgotten password; Enter for none."),
+        usual="",
+        read=lambda text: read_address(text) if text.strip() else "",
+    )
+    login = interview.answer(
+        "admin-login",
+        _("Account name"),
+        _("By which this person signs in."),
+        usual=email.partition("@")[0] or "admin",
+        read=_read_login,
+    )
+    return Newcomer(name, email, login)
+
+
+def ask_database_password(interview: Interview, url: str) -> str:
+    """Return the url with a password that is asked for."""
+    parsed = make_url(url)
+    words = _("Password of %(user)s on %(host)s", user=parsed.username, host=parsed.host)
+    return parsed.set(password=interview.secret(words)).render_as_string(hide_password=False)
+
+
+def _with_password(interview: Interview, server: str) -> str:
+    parts = urlsplit(server)
+    if not parts.username or parts.password or not interview.asks:
+        return server
+    words = _("Password of %(user)s on %(host)s", user=parts.username, host=parts.hostname)
+    password = quote(interview.secret(words), safe="")
+    return server.replace("@", f":{password}@", 1) if password else server
+
+
+def _read_folder(text: str) -> Path:
+    if not text.strip():
+        raise ValueError(_("Expected a folder."))
+    return Path(os.path.abspath(Path(tidy(text)).expanduser()))  # noqa: PTH100 - links stay as they were named
+
+
+def _read_database(text: str) -> str:
+    try:
+        url = make_url(text.strip())
+    except (ArgumentError, ValueError) as error:
+        raise ValueError(_("Expected sqlite:///FILE or postgresql://user@host/name.")) from error
+    text = url.render_as_string(hide_password=False)
+    if url.get_backend_name() not in _KINDS or not is_kept(text):
+        raise ValueError(_("Expected sqlite:///FILE or postgresql://user@host/name."))
+    path = sqlite_file(text)
+    return text if path is None else url.set(database=str(path.absolute())).render_as_string(hide_password=False)
+
+
+def _read_site(text: str) -> str:
+    try:
+        site = str(read_setting("site_url", canonical(text)))
+    except ValueError:
+        site = ""
+    if not site:
+        raise ValueError(_("Expected the address of this site with https:// or http:// before it."))
+    host, port = place_to_listen(site)
+    if not is_free(host, port):
+        raise ValueError(_("Expected a port that is free, but another program listens on %(port)s.", port=port))
+    return site
+
+
+def _read_server(text: str) -> str:
+    try:
+        return str(read_setting("smtp_url", canonical(text)))
+    except ValueError as error:
+        raise ValueError(_("Expected smtp://host, smtp+starttls://user@host or smtps://user@host.")) from error
+
+
+def read_address(text: str) -> str:
+    """Return an e-mail address.
+
+    Raises:
+        ValueError: It is none, or more than one.
+    """
+    found = find_addresses(text)
+    if len(found) != 1 or found[0] != canonical(text).lower():
+        raise ValueError(_("Expected an e-mail address, such as somchai@example.go.th."))
+    return found[0]
+
+
+def _read_name(text: str) -> str:
+    name = tidy(text)
+    if not name or len(name) > _LONGEST_NAME:
+        raise ValueError(_("Expected a name."))
+    return name
+
+
+def _read_login(text: str) -> str:
+    login = clean_login(canonical(text))
+    if not login or " " in login:
+        raise ValueError(_("Expected a name without spaces."))
+    return login
+
+
+def _domain(site: str, server: str) -> str:
+    host = urlsplit(site).hostname or ""
+    if not is_this_machine(host) and not host.replace(".", "").isdigit() and "." in host:
+        return host
+    return urlsplit(server).hostname or socket.getfqdn()

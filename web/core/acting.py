@@ -1,0 +1,39 @@
+"""Why somebody has the work of a position that is not theirs: by which order or absence, and until when."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading
+from web.text.formatting import long_date, period
+from web.text.template_texts import language
+from workflows.organization.acting import ActingKind
+from workflows.organization.capacities import Holder, names_of
+from workflows.organization.models import Absence, ActingOrder
+from workflows.organization.titles import order_words
+
+
+def order_in_words(kind: ActingKind, number: str, dated: dt.date | None) -> str:
+    """Return how and by which order somebody acts; of number and date what was given."""
+    return order_words(kind, number, long_date(dated) if dated else "", language=language())
+
+
+def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
+    """Return by which order, or for whom and why, the person who has a task acts; empty where it is their position.
+
+    `able` are those who may act in one of its positions.
+    """
+    mine = [one for one in able if one.person == task.assignee]
+    if not mine or mine[0].kind is None or mine[0].order is None:  # own positions come first
+        return ""
+    order = read.session.get_one(ActingOrder, mine[0].order)
+    time = period(order.valid_from, order.valid_to)
+    absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
+    if absence is None:
+        return f"{order_in_words(mine[0].kind, order.number, order.dated)} · {time}"
+    away = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
+    return str(_("for %(person)s (%(reason)s) · %(time)s", person=away, reason=absence.reason, time=time))

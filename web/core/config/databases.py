@@ -1,0 +1,149 @@
+"""Where a database stands, how that is told, and whether there is an installation in it."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from pathlib import Path
+from typing import Final
+
+from sqlalchemy import Connection, inspect, make_url, text
+
+from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
+from web.core.config.service_account import may, own_account
+
+_SECRETS: Final = ("password", "sslpassword")  # that libpq also takes behind the question mark
+
+
+def make_folder(database_url: str) -> None:
+    """Make the folder in which a SQLite file stands; SQLite makes the file only."""
+    path = sqlite_file(database_url)
+    if path is not None:
+        path.parent.mkdir(parents=True, exist_ok=True)
+
+
+def past_the_pool(database_url: str, server: str) -> str:
+    """Return the url of a database at its server `HOST:PORT`, where it leads to a pool and the server is named."""
+    url = make_url(database_url)
+    if not server or "pooler" not in url.query:
+        return database_url
+    host, _, port = server.rpartition(":")
+    direct = url.set(host=host.strip("[]"), port=int(port)).difference_update_query(["pooler"])
+    return direct.render_as_string(hide_password=False)
+
+
+def sqlite_file(database_url: str) -> Path | None:
+    """Return the file of a SQLite database, None for one in memory or on a server."""
+    url = make_url(database_url)
+    return Path(str(url.database)) if url.get_backend_name() == "sqlite" and is_kept(database_url) else None
+
+
+def is_kept(database_url: str) -> bool:
+    """Tell whether a database outlives its process."""
+    url = make_url(database_url)
+    return url.get_backend_name() != "sqlite" or url.database not in (None, "", ":memory:")
+
+
+def shown(database_url: str) -> str:
+    """Name a database for people: the file, or the server without its password."""
+    path = sqlite_file(database_url)
+    if path is not None:
+        return str(path.absolute())
+    return make_url(database_url).difference_update_query(_SECRETS).render_as_string(hide_password=True)
+
+
+def revision_at(database_url: str, *, patience: float | None = None) -> str | None:
+    """Name the revision of a database, None where there is none or it is empty; nothing is made or changed by looking.
+
+    A server has `patience` seconds for each answer, where that is given.
+
+    Raises:
+        DatabaseUnavailable: This account may not use the file.
+    """
+    path = sqlite_file(database_url)
+    if path is not None:
+        with _looking(path) as connection:
+            if connection is None or "alembic_version" not in _tables(connection):
+                return None
+            row = connection.execute("SELECT version_num FROM alembic_version").fetchone()
+            return None if row is None else str(row[0])
+    if not is_kept(database_url):
+        return None
+    database = open_database(database_url, patience=patience)
+    try:
+        return current_revision(database)
+    finally:
+        database.dispose()
+
+
+def is_read_only(connection: Connection) -> bool:
+    """Tell whether a server refuses whatever is written: a standby does, and one that was set so."""
+    if connection.dialect.name != "postgresql":
+        return False
+    return bool(connection.scalar(text("SELECT current_setting('transaction_read_only') = 'on'")))
+
+
+def tables_at(database_url: str) -> set[str]:
+    """Name the tables of a database, whoever made them; nothing is made or changed by looking.
+
+    Raises:
+        DatabaseUnavailable: This account may not use the file.
+    """
+    path = sqlite_file(database_url)
+    if path is not None:
+        with _looking(path) as connection:
+            return set() if connection is None else _tables(connection)
+    database = open_database(database_url)
+    try:
+        return set(inspect(database).get_table_names())
+    finally:
+        database.dispose()
+
+
+@contextmanager
+def _looking(path: Path) -> Iterator[sqlite3.Connection | None]:
+    """Open a file as it is, for our own way of opening would change it; None where nothing is in it."""
+    try:
+        is_empty = path.stat().st_size == 0
+    except (FileNotFoundError, NotADirectoryError):
+        is_empty = True
+    except PermissionError as error:
+        raise _not_allowed(path) from error
+    if is_empty:
+        yield None
+        return
+    # SQLite keeps its journal beside the file.
+    if not may(path, os.R_OK | os.W_OK) or not may(path.absolute().parent, os.W_OK | os.X_OK):
+        raise _not_allowed(path)
+    with closing(sqlite3.connect(path)) as connection:
+        yield connection
+
+
+def _tables(connection: sqlite3.Connection) -> set[str]:
+    return {str(name) for (name,) in connection.execute("SELECT name FROM sqlite_master WHERE type = 'table'")}
+
+
+def ensure_installed(database_url: str) -> None:
+    """Refuse a database that holds no installation: its address is wrong, and all that is said of it would be true.
+
+    Raises:
+        DatabaseUnavailable: It holds none, or this account may not use its file.
+    """
+    if revision_at(database_url) is None:
+        raise DatabaseUnavailable(
+            f"Expected the database of an installation, but {shown(database_url)} holds none: `saanphaen init` makes"
+            " one; where there is one, name it by --settings FILE or SAANPHAEN_DATABASE_URL.",
+            reason="empty",
+        )
+
+
+def _not_allowed(path: Path) -> DatabaseUnavailable:
+    remedy = "run the command as root, or as the account of the service (`sudo -u saanphaen saanphaen …`)"
+    if os.getuid() == 0:  # and looks with the rights of the service
+        remedy = f"chown -R {own_account()}: {path.absolute().parent}"
+    return DatabaseUnavailable(
+        f"Expected to read and write the database {path} and its folder, but the account {own_account()} may not:"
+        f" {remedy}.",
+        reason="not_allowed",
+    )

@@ -1,0 +1,123 @@
+"""The providers with whose accounts people may sign in (OpenID Connect), as the file of the installation names them."""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any, Final
+from urllib.parse import urlsplit
+
+from web.core.config.service_account import mending, own_account
+
+HERE: Final = "here"
+BY_PROVIDER: Final = "provider"
+_KEY: Final = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
+_NEEDED: Final = ("name", "issuer", "client_id", "client_secret")
+_GIVEN: Final = re.compile(r"[!-~]([ -~]*[!-~])?")  # what providers give as name and secret (RFC 6749, A.1 and A.2)
+_KINDS: Final[dict[str, type | tuple[type, ...]]] = {
+    **dict.fromkeys((*_NEEDED, "scope"), str),
+    "match_email": bool,
+    "second_factor": (str, list),
+}
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Provider:
+    """A provider of accounts, and how far it is trusted."""
+
+    key: str  # as addresses name it
+    name: str  # as the button says it
+    issuer: str
+    client_id: str
+    client_secret: str = field(repr=False)
+    scope: str = "openid profile email"
+    match_email: bool = False  # an address that it states as verified finds the person of the register
+    second_factor: str | tuple[str, ...] = HERE  # or BY_PROVIDER, or what a token must say of how somebody signed in
+    file: Path | None = field(default=None, compare=False)  # where it stands
+
+    @property
+    def document(self) -> str:
+        """The address at which it says of itself how it is asked (OpenID Connect Discovery 1.0, 4)."""
+        return f"{self.issuer.rstrip('/')}/.well-known/openid-configuration"
+
+
+def read_providers(file: str) -> tuple[Provider, ...]:
+    """Read the providers of a file in TOML, one table each; none where no file is named.
+
+    Raises:
+        ValueError: The file cannot be used; the message says what was expected.
+    """
+    if not file:
+        return ()
+    try:
+        tables = tomllib.loads(Path(file).read_text("utf-8"))
+    except OSError as error:
+        mended = f"; as root: {mending(Path(file))}" if isinstance(error, PermissionError) else ""
+        raise ValueError(f"a file that the account {own_account()} may read ({error.strerror}{mended})") from error
+    except ValueError as error:  # also what is no UTF-8
+        raise ValueError(f"a file in TOML ({error})") from error
+    problems = [f"[{key}] {problem}" for key, table in tables.items() for problem in _problems(key, table)]
+    if problems or not tables:
+        raise ValueError(f"a file of providers ({'; '.join(problems) or 'it names none'})")
+    return tuple(_provider(key, table, Path(file)) for key, table in tables.items())
+
+
+def missing_beside(providers: tuple[Provider, ...], site_url: str, emergency_account: str) -> str:
+    """Say which setting is missing beside those for signing in, empty where none is."""
+    if providers and not site_url:
+        return (
+            "SAANPHAEN_SITE_URL: expected the address of this site, since SAANPHAEN_SIGN_IN_PROVIDERS is set: providers"
+            " lead people back to it"
+        )
+    if emergency_account and not providers:
+        return (
+            "SAANPHAEN_SIGN_IN_PROVIDERS: expected a file of providers, since SAANPHAEN_EMERGENCY_ACCOUNT switches the"
+            " passwords of all others off"
+        )
+    return ""
+
+
+def _provider(key: str, table: dict[str, Any], file: Path) -> Provider:
+    asked = table.get("second_factor", HERE)
+    return Provider(
+        key=key, file=file, **{**table, "second_factor": tuple(asked) if isinstance(asked, list) else asked}
+    )
+
+
+def _problems(key: str, table: Any) -> Iterator[str]:
+    """Say what is wrong with a table; never what stands in it, for it holds a secret."""
+    if not isinstance(table, dict):
+        yield "stands outside of a table"
+        return
+    if _KEY.fullmatch(key) is None:
+        yield "needs a short name of small letters, digits and -"
+    yield from (f"has no {name}" for name in _NEEDED if not table.get(name))
+    yield from (f"knows no {name}" for name in table if name not in _KINDS)
+    wrong = {name for name, value in table.items() if name in _KINDS and not isinstance(value, _KINDS[name])}
+    yield from (f"has a {name} of another kind" for name in sorted(wrong))
+    if wrong:
+        return
+    for name in ("client_id", "client_secret"):
+        if table.get(name) and _GIVEN.fullmatch(table[name]) is None:
+            yield f"has a {name} that no provider gives (Thai letters, or blanks at its ends): copy it anew"
+    if table.get("issuer") and not _is_issuer(table["issuer"]):
+        yield "needs an issuer that begins with https://"
+    if "openid" not in table.get("scope", "openid").split():
+        yield "needs openid in its scope"
+    asked = table.get("second_factor", HERE)
+    is_named = isinstance(asked, list) and asked and all(isinstance(each, str) and each for each in asked)
+    if not is_named and asked not in (HERE, BY_PROVIDER):
+        yield f'needs "{HERE}", "{BY_PROVIDER}" or a list such as ["mfa"] as second_factor'
+
+
+def _is_issuer(text: str) -> bool:
+    """Tell whether this is the address of a provider; without TLS only on this machine."""
+    try:
+        parts = urlsplit(text)
+    except ValueError:
+        return False
+    is_here = parts.scheme == "http" and parts.hostname in {"localhost", "127.0.0.1", "::1"}
+    return (parts.scheme == "https" or is_here) and bool(parts.hostname) and not set(text) & set("?#@ ")

@@ -1,0 +1,68 @@
+"""The one cookie: signed, out of reach of scripts and other sites, and over TLS bound to this host."""
+
+from __future__ import annotations
+
+from typing import Any, Final
+
+from flask import Flask, has_request_context, request
+from flask.sessions import SecureCookieSessionInterface
+from itsdangerous import URLSafeTimedSerializer
+from itsdangerous.encoding import base64_encode
+from typing_extensions import override
+
+from web.core.config.settings import Settings
+from web.core.https_redirect import lead_to_https
+
+NAME = "saanphaen"
+# Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.
+SECURE_NAME = f"__Host-{NAME}"
+_SHORT: Final = 1_000  # bytes, for which a smaller cookie is not worth the time of packing it
+
+
+class _Signed(URLSafeTimedSerializer):
+    """Signs as Flask does, and reads the same cookies, but packs only what is long."""
+
+    @override
+    def dump_payload(self, obj: Any) -> bytes:
+        plain = self.serializer.dumps(obj).encode()
+        return base64_encode(plain) if len(plain) <= _SHORT else super().dump_payload(obj)
+
+
+class Cookie(SecureCookieSessionInterface):
+    """Sends the cookie over TLS only as soon as the site is reached over TLS, also where nobody set it so."""
+
+    def __init__(self, settings: Settings) -> None:
+        self._always_secure = settings.cookie_secure
+        self._signing: URLSafeTimedSerializer | None = None
+
+    @override
+    def get_signing_serializer(self, app: Flask) -> URLSafeTimedSerializer | None:
+        if self._signing is None and (made := super().get_signing_serializer(app)) is not None:
+            self._signing = _Signed(
+                made.secret_keys, salt=made.salt, serializer=self.serializer, signer_kwargs=made.signer_kwargs
+            )
+        return self._signing
+
+    @override
+    def get_cookie_name(self, app: Flask) -> str:
+        return SECURE_NAME if self.get_cookie_secure(app) else NAME
+
+    @override
+    def get_cookie_secure(self, app: Flask) -> bool:
+        return self._always_secure or (has_request_context() and request.is_secure)
+
+
+def install_cookie(app: Flask, settings: Settings) -> None:
+    """Keep the session's token, the language and the form token in this cookie."""
+    app.session_interface = Cookie(settings)
+    app.config.update(
+        SESSION_COOKIE_HTTPONLY=True,
+        SESSION_COOKIE_SAMESITE="Lax",
+        SESSION_COOKIE_PATH="/",
+        SESSION_COOKIE_DOMAIN=None,
+        # It outlives the session, of which the database knows the end: language and form token stay usable.
+        PERMANENT_SESSION_LIFETIME=30 * settings.session_absolute,
+        # Sent when it changes only: an answer to an older request must not bring an older token back.
+        SESSION_REFRESH_EACH_REQUEST=False,
+    )
+    lead_to_https(app, settings)

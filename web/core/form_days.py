@@ -1,0 +1,87 @@
+"""What forms know of days: those of a plan and its cycle in words, and the days off of an office."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection
+from functools import cache
+from typing import Final
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Task
+from web.core.composition import Reading
+from web.task_forms.date_limits import Days, KnownDay
+from web.text.formatting import bangkok_date, weekday_date
+from workflows.calendar import read_calendar
+from workflows.organization.geography import NATION, areas_or_nation
+from workflows.organization.roles import unit_of
+from workflows.plans.cycle_dates import CYCLE_DUE
+from workflows.plans.known_days import PLAN_DAY, PlanDay, TaskDays
+from workflows.plans.steps import CALENDAR_NAMES
+
+_PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
+    PlanDay.CIRCULAR: _l("the date of the circular that began the cycle"),
+    PlanDay.NOTICE: _l("the first day for which a consultative meeting can be called"),
+    PlanDay.INVITED: _l("the day on which the invitation was signed here"),
+    PlanDay.EDITION: _l("the day on which the files of this edition were uploaded"),
+    PlanDay.CONSULTED: _l("the day of the consultative meeting"),
+    PlanDay.COMMITTEE: _l("the day on which the committee of the province or cluster resolved"),
+    PlanDay.SUBMITTED: _l("the day on which the plan was submitted"),
+    PlanDay.REGIONAL: _l("the day on which the regional sub-committee resolved"),
+    PlanDay.NATIONAL: _l("the day on which the policy committee resolved"),
+    PlanDay.CABINET: _l("the day on which cabinet resolved"),
+}
+
+
+def day_names() -> dict[str, str]:
+    """Return in words the days that limits can name."""
+    path = {f"{PLAN_DAY}{day}": str(words) for day, words in _PLAN_DAYS.items()}
+    due = {f"{CYCLE_DUE}{code}": _("the due date of “%(step)s”", step=name) for code, name in CALENDAR_NAMES.items()}
+    return path | due
+
+
+def days_of_task(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
+    """Return the days of a task's form; nothing is read until a limit asks."""
+    days = cache(lambda: TaskDays(read.session, task, today=bangkok_date(read.now), plans=plans))
+
+    @cache
+    def known(name: str) -> KnownDay | None:
+        what = day_names().get(name)
+        if what is None:
+            return None
+        kind = name.partition(":")[2]
+        day = days().due(kind) if name.startswith(CYCLE_DUE) else days().of(PlanDay(kind))
+        if day is None:
+            return None
+        cycle = days().cycle
+        is_notice = cycle is not None and name == f"{PLAN_DAY}{PlanDay.NOTICE}"
+        return KnownDay(day, what, told_notice(cycle.notice_days, day) if cycle and is_notice else "")
+
+    return Days(known, days_off(read, unit_of(task.candidate_groups)))
+
+
+def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:
+    """Return what tells the name of a day off at a unit, and nothing of a working day."""
+
+    def name(day: dt.date) -> str:
+        found = read_calendar(read.session, areas_or_nation(unit)).days_off.find(day)
+        return found.name if found is not None else ""
+
+    return name
+
+
+def told_notice(days: int, first: dt.date) -> str:
+    """Say how long before a consultative meeting it is called, and for which day it can be."""
+    if not days:
+        return str(_("This day is past. The first day for which you can invite is %(day)s.", day=weekday_date(first)))
+    return str(
+        ngettext(
+            "A notice of %(num)d day is needed. The first day for which you can invite is %(day)s.",
+            "A notice of %(num)d days is needed. The first day for which you can invite is %(day)s.",
+            days,
+            day=weekday_date(first),
+        )
+    )

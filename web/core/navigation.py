@@ -1,0 +1,203 @@
+"""The places of the application: those of everybody on the rail, those of administrators folded into groups."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import Blueprint, current_app, g, render_template, request
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from web.core.route_guards import may_open, signed_in
+from web.core.url_cache import address
+
+blueprint = Blueprint("navigation", __name__)
+ON_A_PHONE: Final = 4
+"""Places in the bar of a phone; all others stand on the page behind "More"."""
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """Places of administrators that belong together; on the rail one fold."""
+
+    label: LazyString
+    icon: str
+
+
+SYSTEM: Final = Group(_l("Processes and system"), "gear")
+DATES: Final = Group(_l("Dates and messages"), "calendar-event")
+PEOPLE: Final = Group(_l("People and rights"), "people")
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """One entry; `key` is the second key of the shortcut "g …", `about` says what one does there."""
+
+    endpoint: str
+    label: LazyString
+    icon: str
+    key: str
+    about: LazyString
+    group: Group | None = None  # None: a place of everybody's work
+
+
+PLACES: Final = (
+    Place("audit.index", _l("Audit"), "shield-lock", "KeyA", _l("Search all histories, verify and export them")),
+    Place("tasks.inbox", _l("My work"), "inbox", "KeyI", _l("What waits for you and your office")),
+    Place("plans.index", _l("Plans"), "journal-text", "KeyP", _l("Every plan that you may see, with its documents")),
+    Place("cycles.index", _l("Planning cycles"), "kanban", "KeyB", _l("How the units of a cycle stand, and its dates")),
+    Place(
+        "deadlines.index", _l("Deadlines"), "calendar-check", "KeyT", _l("What is late, why, and what may become late")
+    ),
+    Place(
+        "holidays.index",
+        _l("Days off"),
+        "calendar-event",
+        "KeyH",
+        _l("By which due dates are counted; add and correct them"),
+    ),
+    Place(
+        "first_steps.index",
+        _l("First steps"),
+        "list-check",
+        "KeyF",
+        _l("From an empty installation to the first task"),
+        SYSTEM,
+    ),
+    Place("processes.index", _l("Processes"), "diagram-3", "KeyD", _l("Diagrams in use and their versions"), SYSTEM),
+    Place(
+        "enclosures.index",
+        _l("Files asked for"),
+        "file-earmark-text",
+        "KeyQ",
+        _l("What must be with a plan at each step"),
+        SYSTEM,
+    ),
+    Place(
+        "operations.index", _l("Stuck"), "exclamation-triangle", "KeyS", _l("What cannot go on, and its repair"), SYSTEM
+    ),
+    Place(
+        "deliveries.index", _l("Messages sent"), "send", "KeyM", _l("What reached its person, and what did not"), DATES
+    ),
+    Place(
+        "message_texts.index", _l("Texts of messages"), "chat-left-text", "KeyX", _l("What people read in mail"), DATES
+    ),
+    Place(
+        "operations.health", _l("Health"), "activity", "KeyV", _l("Whether the workers live, and what waits"), SYSTEM
+    ),
+    Place(
+        "ladders.index",
+        _l("Reminders"),
+        "megaphone",
+        "KeyE",
+        _l("Who is told of a due date, and who of a late one"),
+        DATES,
+    ),
+    Place(
+        "staffing.offices",
+        _l("Offices and people"),
+        "people",
+        "KeyO",
+        _l("Who works where, who holds which position, and who acts in it"),
+        PEOPLE,
+    ),
+    Place(
+        "substitutes.index",
+        _l("Who may act for whom"),
+        "person-check",
+        "KeyW",
+        _l("Who may be named in acting orders and for absences"),
+        PEOPLE,
+    ),
+    Place("processes.roles", _l("Names of roles"), "pencil", "KeyN", _l("What uses a role, and its name"), PEOPLE),
+    Place("users.index", _l("Accounts"), "people", "KeyU", _l("Accounts, their sessions and second steps"), PEOPLE),
+    Place(
+        "rights.index", _l("Access rights"), "shield-lock", "KeyR", _l("Who is answered what at which address"), PEOPLE
+    ),
+    Place(
+        "privacy.index",
+        _l("Personal data"),
+        "person-badge",
+        "KeyL",
+        _l("What is kept of whom, and for how long"),
+        PEOPLE,
+    ),
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """A place with its address, as the template shows it."""
+
+    place: Place
+    url: str
+    here: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Fold:
+    """A group with the places of it that the present person may open."""
+
+    group: Group
+    links: tuple[Link, ...]
+
+    @property
+    def here(self) -> bool:
+        """Tell whether the present page is in it."""
+        return any(link.here for link in self.links)
+
+
+@dataclass(frozen=True, slots=True)
+class Rail:
+    """All places of the present person."""
+
+    own: tuple[Link, ...]
+    folds: tuple[Fold, ...]
+
+    @property
+    def links(self) -> tuple[Link, ...]:
+        """Return every place, those of everybody first."""
+        return (*self.own, *(link for fold in self.folds for link in fold.links))
+
+    @property
+    def behind(self) -> tuple[Link, ...]:
+        """Return the places that a phone's bar has no room for."""
+        return tuple(link for link in self.links if link not in self.own[:ON_A_PHONE])
+
+
+def rail() -> Rail:
+    """Return the places for the present person; made once for a page."""
+    known: Rail | None = g.get("rail")
+    if known is None:
+        known = g.rail = _rail(current_user._get_current_object())  # noqa: SLF001 - asked often, found once
+    return known
+
+
+def _rail(user: Any) -> Rail:
+    here = _here()
+    links = [
+        Link(place, address(place.endpoint), here=place is here)
+        for place in PLACES
+        if may_open(current_app, place.endpoint, user)
+    ]
+    folds = [
+        Fold(group, tuple(link for link in links if link.place.group is group)) for group in (SYSTEM, DATES, PEOPLE)
+    ]
+    return Rail(tuple(link for link in links if link.place.group is None), tuple(fold for fold in folds if fold.links))
+
+
+@blueprint.get("/places")
+@signed_in
+def index() -> str:
+    """List every place with what one does there: what a phone's bar has no room for."""
+    return render_template("places.html")
+
+
+def _here() -> Place | None:
+    """Return the place of the present page: that of its address, else the first of its room."""
+    endpoint = request.endpoint or ""
+    room = endpoint.partition(".")[0]
+    exact = next((place for place in PLACES if place.endpoint == endpoint), None)
+    return exact or next((place for place in PLACES if place.endpoint.partition(".")[0] == room), None)

@@ -1,0 +1,92 @@
+"""What an administrator types to put a run right: an entry of its data with another value, why, and what is wrong."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from flask_babel import gettext as _
+from werkzeug.datastructures import MultiDict
+
+from web.core.composition import typed_feel
+from web.core.variables import UnreadableValue, ValueKind, Variable, read_value
+
+LONGEST_REASON: Final = 1_000
+LONGEST_NAME: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class EntryError:
+    """What is wrong with one field."""
+
+    html_id: str
+    message: str
+
+
+@dataclass(slots=True, kw_only=True)
+class TypedRepair:
+    """A repair as it was typed, with what is wrong with it."""
+
+    entry: str = ""  # the value that was picked, by its path; else one is given by name, kind and value
+    answers: Mapping[str, Sequence[str]] | None = None  # all fields of forms, as typed
+    picked: Mapping[str, object] = field(default_factory=dict)  # the variable that has the picked value
+    name: str = ""
+    kind: str = ValueKind.TEXT
+    value: str = ""
+    reason: str = ""
+    read: object = None
+    errors: list[EntryError] = field(default_factory=list)
+
+    @property
+    def changes(self) -> dict[str, object]:
+        """The variable that is corrected, with its new value."""
+        return dict(self.picked) or ({self.name: self.read} if self.name else {})
+
+    def error_of(self, html_id: str) -> str:
+        """Return what is wrong with one field."""
+        return next((error.message for error in self.errors if error.html_id == html_id), "")
+
+    def refuse(self, html_id: str, message: str) -> None:
+        """Say what is wrong with a field."""
+        self.errors.append(EntryError(html_id, message))
+
+    def take(self, form: MultiDict[str, str]) -> None:
+        """Take over what was typed."""
+        self.entry, self.answers = form.get("entry", ""), form.to_dict(flat=False)
+        self.name = form.get("name", "").strip()
+        self.kind = form.get("kind", "")
+        self.value = form.get("value", "")
+        self.reason = form.get("reason", "").strip()
+
+    def check_entry(self) -> None:
+        """Read the value, and say what is wrong with the entry."""
+        if not self.name or len(self.name) > LONGEST_NAME:
+            self.refuse("name", _("Write which entry is to be repaired."))
+        if self.kind not in set(ValueKind):
+            self.refuse("kind", _("Choose what kind of value it is."))
+            return
+        try:
+            self.read = read_value(self.kind, self.value, typed_feel)
+        except UnreadableValue as error:
+            self.refuse("value", str(error))
+
+    def check_reason(self) -> None:
+        """Say what is wrong with the reason."""
+        if problem := reason_problem(self.reason):
+            self.refuse("reason", problem)
+
+    def fill_in(self, known: list[Variable]) -> None:
+        """Fill in the present value of an entry that was named and not typed yet."""
+        chosen = next((variable for variable in known if variable.name == self.name), None)
+        if chosen is not None and not self.errors and not self.value:
+            self.kind, self.value = chosen.kind, chosen.typed
+
+
+def reason_problem(reason: str) -> str:
+    """Return what is wrong with a reason that the history of a run keeps; empty when nothing is."""
+    if not reason:
+        return str(_("Write why: it is kept in the history of the plan."))
+    if len(reason) > LONGEST_REASON:
+        return str(_("The reason is longer than 1,000 characters: shorten it."))
+    return ""

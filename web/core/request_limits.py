@@ -1,0 +1,88 @@
+"""What a request may bring: little, except where people who have signed in send files; and text that can be stored."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, Final, TypeVar
+
+from flask import Flask, Request, abort, current_app, request
+from flask_login import current_user
+from itsdangerous import BadData
+from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
+from werkzeug.http import parse_cookie
+
+from web.core.cookies import NAME, SECURE_NAME, Cookie
+
+ORDINARY: Final = 4 * 1024 * 1024
+"""Bytes of a request that brings no files; what people type into a form is far less."""
+LONG_FORM: Final = 32 * 1024 * 1024
+"""Bytes of a task's form, which may have thousands of rows: a browser sends nine for a Thai letter."""
+_MOST_ENTRIES: Final = 200_000
+_TAKES_LONG_FORM: Final = "saanphaen_takes_long_form"
+_TAKES_FILES: Final = "saanphaen_takes_files"
+View = TypeVar("View", bound=Callable[..., Any])
+
+
+def takes_files(view: View) -> View:
+    """Mark a view to which people send files: the installation's limit of one request holds for it."""
+    setattr(view, _TAKES_FILES, True)
+    return view
+
+
+def takes_long_form(view: View) -> View:
+    """Mark a view to which people send the form of a task."""
+    setattr(view, _TAKES_LONG_FORM, True)
+    return view
+
+
+def install_intake(app: Flask) -> None:
+    """Set the limit of every request before anything of it is read."""
+    app.request_class = Intake
+    app.before_request(_limit)
+
+
+def most_taken(app: Flask, cookies: str) -> int:
+    """Return the bytes that any page could take from who brings these cookies; it asks no database.
+
+    A server that keeps a request until all of it is there need not keep a longer one: the page refuses it unread.
+    """
+    interface = app.session_interface
+    signing = interface.get_signing_serializer(app) if isinstance(interface, Cookie) else None
+    for name, value in parse_cookie(cookies).items():
+        with suppress(BadData):
+            if name in {NAME, SECURE_NAME} and signing is not None and "_user_id" in signing.loads(value):
+                return max(LONG_FORM, int(app.config["MAX_CONTENT_LENGTH"]))
+    return ORDINARY
+
+
+def _limit() -> None:
+    if "\0" in request.path:
+        abort(404)  # nothing is called so, and databases do not like to be asked
+    view = current_app.view_functions.get(request.endpoint or "")
+    if getattr(view, _TAKES_LONG_FORM, False) and current_user.is_authenticated:
+        request.max_content_length = request.max_form_memory_size = LONG_FORM
+        request.max_form_parts = _MOST_ENTRIES
+    elif not getattr(view, _TAKES_FILES, False) or not current_user.is_authenticated:
+        request.max_content_length = min(ORDINARY, current_app.config["MAX_CONTENT_LENGTH"])
+
+
+class Entries(ImmutableMultiDict[str, Any]):
+    """What an address or a form says, without the sign of nothing (NUL).
+
+    PostgreSQL stores none. Nobody types it, but text that is pasted from other programs may have it.
+    """
+
+    def __init__(self, mapping: Any = None) -> None:
+        said = iter_multi_items(mapping or ())
+        super().__init__((_without_nothing(name), _without_nothing(entry)) for name, entry in said)
+
+
+class Intake(Request):
+    """A request whose entries can be stored."""
+
+    parameter_storage_class = Entries
+
+
+def _without_nothing(entry: Any) -> Any:
+    return entry.replace("\0", "") if isinstance(entry, str) else entry

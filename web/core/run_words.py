@@ -1,0 +1,155 @@
+"""A run in words, for administrators: its history line by line, its jobs, what keeps it from going on."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Incident, Instance, Process
+from web.core.composition import Reading
+from web.text import labels
+from web.text.steps import Placed, placed_names
+
+KINDS: Final[dict[str, LazyString]] = {
+    **labels.HISTORY_KINDS,
+    "element_entered": _l("Step begun"),
+    "element_cancelled": _l("Step left undone"),
+    "variables_changed": _l("Data changed"),
+    "variables_set": _l("Data repaired by an administrator"),
+    "elements_chosen": _l("Optional work chosen"),
+    "optional_work_done": _l("Optional work declared done"),
+    "values_erased": _l("A name was taken out, on request"),
+    "edition_sent": _l("Papers that were sent on"),
+    "edition_decided": _l("Papers that were decided on"),
+    "task_due_changed": _l("Due date changed"),
+    "decision_made": _l("Decision made"),
+    "message_thrown": _l("Message sent"),
+    "message_received": _l("Message arrived"),
+    "signal_thrown": _l("Announcement sent"),
+    "signal_received": _l("Announcement arrived"),
+    "job_failed": _l("An attempt failed"),
+    "job_finished": _l("Work of another system arrived"),
+    "job_threw_error": _l("Another system reported an error"),
+    "child_completed": _l("Sub-plan finished"),
+    "child_failed": _l("Sub-plan ended with an error"),
+    "child_escalated": _l("Sub-plan reported"),
+    "error_uncaught": _l("An error that no step takes up"),
+    "escalation_uncaught": _l("A report that no step takes up"),
+}
+TOLD_KINDS: Final = (
+    *labels.HISTORY_KINDS,
+    "variables_set",
+    "elements_chosen",
+    "optional_work_done",
+    "values_erased",
+    "task_due_changed",
+    "error_uncaught",
+)
+"""What people did and what happened to the whole; the rest is the machine's own book-keeping."""
+JOB_KINDS: Final[dict[str, LazyString]] = {
+    "timer": _l("wait until its time"),
+    "external": _l("work of another system"),
+    "continue": _l("go on with the next step"),
+    "message": _l("deliver a message"),
+    "signal": _l("deliver an announcement"),
+    "start_child": _l("start a sub-plan"),
+    "child_done": _l("take up the result of a sub-plan"),
+    "cancel_child": _l("end a sub-plan"),
+}
+JOB_STATES: Final[dict[str, LazyString]] = {
+    "waiting": _l("waiting"),
+    "locked": _l("in work"),
+    "done": _l("done"),
+    "failed": _l("given up"),
+    "cancelled": _l("no longer needed"),
+}
+ELEMENTS: Final[dict[str, LazyString]] = {
+    "startEvent": _l("Beginning"),
+    "endEvent": _l("End"),
+    "intermediateCatchEvent": _l("Waiting point"),
+    "intermediateThrowEvent": _l("Sending point"),
+    "boundaryEvent": _l("Side exit"),
+    "exclusiveGateway": _l("Fork"),
+    "inclusiveGateway": _l("Fork"),
+    "parallelGateway": _l("Parallel ways"),
+    "eventBasedGateway": _l("Waiting for the first of several"),
+}
+TROUBLES: Final[dict[str, LazyString]] = {
+    "expression_error": _l("A formula in the diagram cannot be worked out with the present data."),
+    "mapping_error": _l("Data cannot be handed over to or from a step as the diagram says."),
+    "timer_error": _l("A time limit in the diagram cannot be worked out with the present data."),
+    "due_date_error": _l("The due date of a step cannot be worked out with the present data."),
+    "no_flow": _l("No way leads on from here: no condition of the diagram holds."),
+    "no_start": _l("The diagram has no place to begin."),
+    "dead_join": _l("A step waits for ways that can no longer come together."),
+    "handler_error": _l("A step that the system does by itself has failed."),
+    "handler_unfit": _l("The program that does this step gives no answer that can be used. Its makers must mend it."),
+    "no_worker": _l("No program has taken the work of this step. Try again, or have the program for it started."),
+    "job_failed": _l("The work of another system has failed, as often as it was tried."),
+    "item_limit": _l("A step should be done more often than is allowed."),
+    "step_limit": _l("The process turns in a circle without waiting for anybody."),
+    "call_depth": _l("Sub-plans call each other too deeply."),
+    "decision_not_found": _l("The decision that should be made is not deployed."),
+    "decision_error": _l("A decision cannot be made from the data there are."),
+    "process_not_found": _l("The process that should be called is not deployed."),
+    "unhandled_error": _l("A step reported an error that the diagram does not take up."),
+    "error_uncaught": _l("The plan reported an error that the diagram does not take up."),
+    "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),
+    "internal_error": _l("Something went wrong inside the system."),
+}
+_STEP: Final = _l("Step")
+_TROUBLE: Final = _l("The plan cannot go on by itself.")
+
+
+def element_names(process: Process) -> dict[str, str]:
+    """Return what people call each element of a diagram, by id."""
+    return placed_names(_placed(process))
+
+
+def picked_names(process: Process) -> dict[str, str]:
+    """Return what elements are called where one is picked: of several alike each has the steps beside it."""
+    placed = _placed(process)
+    often = Counter((one.kind, one.name) for one in placed.values() if one.name)
+    return placed_names(
+        {
+            key: replace(one, name="", kind=one.name) if often[one.kind, one.name] > 1 else one
+            for key, one in placed.items()
+        }
+    )
+
+
+def _placed(process: Process) -> dict[str, Placed]:
+    return {
+        element.id: Placed(
+            name=element.name or "",
+            kind=str(ELEMENTS.get(element.kind, _STEP)),
+            host=element.attached_to or "",
+            scope=element.scope,
+            before=[process.flows[flow].source for flow in element.incoming],
+            after=[process.flows[flow].target for flow in element.outgoing],
+        )
+        for element in process.elements.values()
+    }
+
+
+def trouble_of(incident: Incident) -> str:
+    """Return in words what keeps a run from going on."""
+    return str(TROUBLES.get(incident.code, _TROUBLE))
+
+
+def stuck_elements(incidents: Sequence[Incident]) -> frozenset[str]:
+    """Return the elements at which a run is stuck."""
+    return frozenset(incident.element_id for incident in incidents if incident.element_id)
+
+
+def run_title(read: Reading, run: Instance) -> str:
+    """Name a run that is no plan and no matter, so that it can be told from others of its process."""
+    definition = read.deployments.get(run.definition_id)
+    which = run.business_key or _("matter number %(number)s", number=run.id)
+    return f"{definition.name or definition.key} · {which}"

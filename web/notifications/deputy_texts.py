@@ -1,0 +1,91 @@
+"""Messages which say that others can act in somebody's name: by an order, or through the account. They name people."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import Reading, directory
+from web.text.formatting import period
+from web.text.template_texts import language
+from workflows.notifications import Message, MessageKind
+from workflows.notifications.kinds import WayIn
+from workflows.organization.acting import ActingKind
+from workflows.organization.capacities import split_capacity
+from workflows.organization.models import ActingOrder
+from workflows.organization.titles import acting_title
+
+IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
+_PEOPLE: Final = ("person", "by", "approved_by")
+_WAYS: Final[Mapping[str, LazyString]] = {
+    WayIn.SLIP: _l("%(who)s has made a slip with a link into your account."),
+    WayIn.PASSWORD: _l("%(who)s has set a new password for your account."),
+    WayIn.SECOND_STEP: _l("%(who)s has reset the second step of your account."),
+    WayIn.ADDRESS: _l("%(who)s has changed the e-mail address to which links for your account go."),
+    WayIn.OFFICE_ACCOUNT: _l("%(who)s has taken your office account off your account."),
+    WayIn.CLOSED: _l("%(who)s has closed your account."),
+    WayIn.OPENED: _l("%(who)s has opened your account again."),
+    WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
+}
+
+
+def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
+    """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
+    messages = [_with_substitute(read, one) for one in messages]
+    facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
+    if not facts:
+        return list(messages)
+    names = directory().names_of(read.session, {str(one[key]) for one in facts for key in _PEOPLE if one.get(key)})
+    titles = directory().group_titles(read.session, {str(one["group"]) for one in facts if one.get("group")})
+
+    def named(told: Mapping[str, object]) -> Mapping[str, object]:
+        people = {f"{key}_name": names.get(str(told.get(key)), "") for key in _PEOPLE}
+        return {**told, **people, "title": titles.get(str(told.get("group")), "")}
+
+    return [replace(one, facts=named(one.facts)) if one.kind in IN_ONES_NAME else one for one in messages]
+
+
+def _with_substitute(read: Reading, message: Message) -> Message:
+    """Return a result with who decided it for another, and by which order."""
+    capacity, person = message.facts.get("capacity"), str(message.facts.get("by"))
+    if message.kind is not MessageKind.PLAN_RESULT or not capacity:
+        return message
+    order = read.session.get(ActingOrder, split_capacity(str(capacity))[1])
+    if order is None:
+        return message
+    name = directory().names_then(read.session, [person]).at(person, message.created_at)
+    title = directory().group_titles(read.session, [order.position])[order.position]
+    substitute = f"{name} {acting_title(ActingKind(order.kind), title, language=language())}"
+    return replace(message, facts={**message.facts, "substitute": substitute})
+
+
+def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
+    """Say who acts in a position, how, from when to when, and by whose order."""
+    start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
+    title = str(facts.get("title") or "")
+    how = acting_title(ActingKind(str(facts.get("how") or ActingKind.AWAY)), title, language=language())
+    time = period(start, end) if start is not None else "–"
+    said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
+    if facts.get("own"):
+        said = [_("You stand in: %(how)s, %(time)s.", how=how, time=time)]
+    if facts.get("name"):
+        said.append(_("By order %(number)s.", number=facts["name"]))
+    if facts.get("by_name"):
+        said.append(_("entered by %(who)s", who=facts["by_name"]))
+    return " ".join(said)
+
+
+def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
+    """Say who has done what with the reader's account, and who has approved it."""
+    said = [str(_WAYS[str(facts["what"])]) % {"who": facts.get("by_name") or _("The operator of the system")}]
+    if facts.get("reason"):
+        said.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
+    if facts.get("approved_by") != facts.get("by"):
+        said.append(_("%(who)s has approved it.", who=facts.get("approved_by_name")))
+    return " ".join([*said, _("If you did not ask for this, tell your superior or an auditor at once.")])

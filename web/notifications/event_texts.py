@@ -1,0 +1,45 @@
+"""Events in words: opinions have their answers, drafts their comments, tasks have gone from their reader."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text import labels
+from workflows.notifications.kinds import Loss
+from workflows.plans.values import mapping, number, text
+
+_LOST: Final[Mapping[str, LazyString]] = {
+    Loss.WITHDRAWN: _l("%(task)s was withdrawn; you need not go on with it."),
+    Loss.HANDED_ON: _l("%(task)s was handed on to another; you need not go on with it."),
+    Loss.RELEASED: _l("%(task)s was given back to its group; take it again if you want to go on with it."),
+}
+
+
+def say_answered(facts: Mapping[str, object], unit: str) -> str:
+    """Return how the opinions of the reader's office were answered."""
+    if facts.get("withdrawn"):
+        return str(_("%(unit)s has taken back its answers to your opinions, and will answer anew.", unit=unit))
+    counted = mapping(facts.get("answers"))
+    answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
+    return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
+
+
+def say_comment(facts: Mapping[str, object], _unit: str) -> str:
+    """Return a comment at a step of a draft, or its answer."""
+    said = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
+    if facts.get("result") == "answered":
+        return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **said))
+    return str(_("A comment at “%(step)s” of “%(draft)s” waits for an answer: %(note)s", **said))
+
+
+def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
+    """Return which tasks are the reader's no longer, and what has become of them."""
+    task, more = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
+    if more:
+        task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
+    return str(_LOST[text(facts, "how")]) % {"task": task}

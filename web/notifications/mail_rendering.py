@@ -1,0 +1,220 @@
+"""Writes what leaves: a message or a digest in the words of its person's language, plain and as HTML."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from flask import render_template, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from flask_login import current_user, login_user
+
+from engine import TaskNotFound
+from web.core.composition import Reading, composition, directory
+from web.core.identity import SignedIn
+from web.core.panels import Subject
+from web.notifications.default_texts import OWNER, WITH_A_REASON, act_of, due_of, say
+from web.notifications.deputy_texts import IN_ONES_NAME, with_names
+from web.notifications.mail_items import Item, Line, lines_of, write_plain
+from web.notifications.new_task_texts import name_new_tasks, reason_of
+from web.notifications.template_language import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
+from web.text.formatting import bangkok_date, long_date
+from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind
+from workflows.notifications.dispatch import Parcel
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Letter:
+    """A parcel in words."""
+
+    parcel: Parcel
+    subject: str
+    text: str
+    html: str
+    url: str  # empty where the installation does not know its own address
+    settings_url: str
+    parts: Sequence[Part]
+    items: Sequence[Item]
+    version: str  # of the text
+    lines: Sequence[Line] = ()  # the items as a list; none where the letter is about one thing
+
+
+def write_letter(read: Reading, parcel: Parcel) -> Letter:
+    """Return a parcel in the words of its reader, who sees in it what they see in the application.
+
+    It wants a request that was made up for it, and signs the reader in there.
+    """
+    with force_locale(parcel.language):
+        login_user(reader_of(read, parcel))
+        return fill_in(read, parcel, text_of(read, _texts(parcel), parcel.language, _version(read, parcel.messages)))
+
+
+def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
+    """Return a parcel in the words of a text, as the signed-in person would read it."""
+    keys = sorted({key for message in parcel.messages if isinstance(key := message.facts.get("business_key"), str)})
+    subjects = composition().panels.subjects(read, keys)
+    today = bangkok_date(read.now)
+    newest = {act_of(one): one for one in with_names(read, parcel.messages)}  # a new task may stand on two rungs
+    items = [_item(one, subjects.get(str(one.facts.get("business_key"))), today) for one in newest.values()]
+    shape = _texts(parcel)[-1]
+    values = _values(read, parcel, items, subjects)
+    if shape == NEW_TASKS:
+        about = (subjects.get(str(one.facts.get("business_key"))) for one in parcel.messages)
+        units = {subject.unit if subject is not None else "" for subject in about}
+        values["sentence"] = name_new_tasks(parcel.messages, units.pop() if len(units) == 1 else "")
+    url = _leads_to(shape, items)
+    lines = [] if shape == MESSAGE else lines_of(items)
+    settings_url = _address("notification_settings.show")
+    brief = {**values, "sentence": items[0].said.brief or values["sentence"]} if shape == MESSAGE else values
+    parts, subject = list(parts_of(text.body, values)), fill(text.subject, brief)
+    html = render_template(
+        "notifications/letter.html",
+        subject=subject,
+        parts=parts,
+        items=items,
+        lines=lines,
+        url=url,
+        settings_url=settings_url,
+        language=parcel.language,
+    )
+    return Letter(
+        parcel=parcel,
+        subject=subject,
+        text=_plain(parts, items, lines, url, settings_url),
+        html=html,
+        url=url,
+        settings_url=settings_url,
+        parts=parts,
+        items=items,
+        lines=lines,
+        version=text.version,
+    )
+
+
+def _texts(parcel: Parcel) -> list[str]:
+    """Return the names of the texts that a letter may have, the most particular first; the last one is its shape.
+
+    A summary in which there is nothing but new tasks says so, and one new task is named in the subject.
+    """
+    kinds = {message.kind for message in parcel.messages}
+    if kinds == {MessageKind.NEW_TASK}:
+        is_one = len({act_of(message) for message in parcel.messages}) == 1
+        return [str(MessageKind.NEW_TASK), MESSAGE] if is_one else [NEW_TASKS]
+    return [DIGEST] if parcel.digest else [str(parcel.messages[0].kind), MESSAGE]
+
+
+def _leads_to(shape: str, items: Sequence[Item]) -> str:
+    if shape == DIGEST:
+        return _address("notifications.index")
+    return items[0].url if shape == MESSAGE else _address("notifications.follow", message_id=items[0].said.id, all=1)
+
+
+def _version(read: Reading, messages: Sequence[Message]) -> int | None:
+    """Return the version of the process whose words a letter has: the earliest by which its tasks run.
+
+    A summary about several processes has the text for all.
+    """
+    if len({message.facts.get("process_id") for message in messages}) > 1:
+        return None
+    tasks = {str(message.facts.get("task_id")) for message in messages}
+    return min((version for task in tasks if (version := _version_of(read, task)) is not None), default=None)
+
+
+def _version_of(read: Reading, task: str) -> int | None:
+    try:
+        return read.tasks.get(task).definition_id
+    except TaskNotFound:
+        return None
+
+
+def reader_of(read: Reading, parcel: Parcel) -> SignedIn:
+    """Return the person as they would stand before the page of the first message."""
+    capacities = tuple(directory().capacities_of(read.session, parcel.person, read.now))
+    group = parcel.messages[0].facts.get("group")
+    present = next((held for held in capacities if group in held.groups), capacities[0] if capacities else None)
+    name = directory().names_of(read.session, [parcel.person]).get(parcel.person, "")
+    return SignedIn("", 0, 0, parcel.person, "", name, capacities, present)
+
+
+def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
+    said = say(message, subject, today=today)
+    name = None if message.kind in IN_ONES_NAME else message.facts.get("name")
+    pairs = (
+        (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
+        (_("Plan"), said.about),
+        (_("Unit"), subject.unit if subject is not None else ""),
+        (_("Due"), due_of(message.facts)),
+        (_("Reason"), reason_of(message.facts) if message.kind in WITH_A_REASON else ""),
+    )
+    return Item(
+        message, said, _address("notifications.follow", message_id=message.id), [pair for pair in pairs if pair[1]]
+    )
+
+
+def _values(read: Reading, parcel: Parcel, items: Sequence[Item], subjects: Mapping[str, Subject]) -> dict[str, str]:
+    first = parcel.messages[0]
+    subject = subjects.get(str(first.facts.get("business_key")))
+    return {
+        "person": current_user.name,
+        "sentence": items[0].said.text,
+        "task": str(first.facts.get("name") or ""),
+        "about": items[0].said.about,
+        "unit": subject.unit if subject is not None else "",
+        "due": due_of(first.facts),
+        "why": _why(read, first),
+        "count": str(len(items)),
+        "date": long_date(read.now),
+    }
+
+
+def _why(read: Reading, message: Message) -> str:
+    """Say why this person is told, so that nobody wonders."""
+    by_kind = {
+        MessageKind.PROPOSAL_WAITS: _(
+            "You are told because a second administrator has to approve changes of processes."
+        ),
+        MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
+        MessageKind.DRAFT_COMMENT: _("You are told because you have worked on this draft, or commented on it."),
+        MessageKind.NOBODYS_TASK: _("You are told because you can appoint people to this position."),
+        MessageKind.PLAN_RESULT: _("You are told because your office takes part in this plan."),
+        MessageKind.OPINION_ANSWERED: _("You are told because your office has given opinions on this draft."),
+        MessageKind.OWN_MATTER: _("You are told because you have started this matter."),
+        MessageKind.TAKEN_BACK: _("You are told because this task was yours."),
+        **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
+    }
+    if message.kind is MessageKind.ACTED_FOR and message.facts.get("own"):
+        return str(_("You are told because this lets you act for somebody else."))
+    if message.kind in by_kind:
+        return str(by_kind[message.kind])
+    by = str(message.facts.get("by") or "")
+    if message.facts.get("how") == Arrival.HANDED_OVER and (name := directory().names_of(read.session, [by]).get(by)):
+        return str(_("You are told because %(name)s has handed this task over to you.", name=name))
+    group = message.facts.get("group")
+    title = directory().group_title(read.session, group) if isinstance(group, str) and group else ""
+    if message.facts.get("as", OWNER) != OWNER:
+        return str(_("You are told as %(title)s, because this is work of an office below yours.", title=title))
+    if title:
+        return str(_("You are told because the task belongs to your position: %(title)s.", title=title))
+    return str(_("You are told because you have this task."))
+
+
+def _address(endpoint: str, **values: Any) -> str:
+    if not composition().settings.site_url:
+        return ""
+    return url_for(endpoint, _external=True, **values)
+
+
+def _plain(parts: Sequence[Part], items: Sequence[Item], lines: Sequence[Line], url: str, settings_url: str) -> str:
+    open_words, settings_words = _("Open"), _("How you are told")
+    blocks = {
+        "facts": "\n".join(f"{name}: {value}" for name, value in items[0].facts),
+        "messages": "\n\n".join(write_plain(lines or lines_of(items))),
+        "link": f"{open_words}: {url}" if url else "",
+    }
+    text = [part.words or blocks[part.block] for part in parts]
+    if settings_url:
+        text.append(f"-- \n{settings_words}: {settings_url}")
+    return "\n\n".join(filter(None, text)) + "\n"

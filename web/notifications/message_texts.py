@@ -1,0 +1,281 @@
+"""The pages of message texts, for all processes or in the draft of one: changed, shown as an example, taken back.
+
+What is written in a draft is a file of it, and belongs to the version that comes of it.
+"""
+
+from __future__ import annotations
+
+import uuid
+import zlib
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, force_locale
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
+from web.core.composition import Reading, directory, reading
+from web.core.route_guards import requires_role
+from web.core.second_person import transact_for_two
+from web.notifications import template_language
+from web.notifications.account_mails import fill_account_letter
+from web.notifications.deliveries import ADMINISTRATOR
+from web.notifications.deputy_texts import IN_ONES_NAME
+from web.notifications.mail_rendering import Letter, fill_in
+from web.notifications.template_language import DIGEST, LANGUAGES, MESSAGE, NEW_TASKS, Text, TextProblem
+from web.text.labels import MESSAGE_TEXTS
+from web.text.typed_text import whole
+from workflows.calendar import day_of, read_calendar
+from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind
+from workflows.notifications.custom_texts import WordingChanged, newest_wording, save_wording, wording_versions
+from workflows.notifications.dispatch import Parcel
+from workflows.notifications.kinds import WayIn
+from workflows.organization.geography import NATION
+from workflows.organization.roles import ADMIN
+
+LONGEST_REASON: Final = 500
+LATE: Final = {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW}
+_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
+SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
+_EXAMPLES: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
+_EVENTS: Final[Mapping[MessageKind, Mapping[str, object]]] = {
+    MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
+    MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
+    MessageKind.OWN_MATTER: {"how": "returned"},
+    MessageKind.TAKEN_BACK: {"how": "withdrawn"},
+}
+blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
+
+
+@dataclass(slots=True)
+class Typed:
+    """A text as it was typed, with what is wrong with it."""
+
+    subject: str
+    body: str
+    seen: int = 0  # the version that was changed
+    reason: str = ""
+    field: str = ""
+    problem: LazyString | str = ""
+    is_late: bool = False  # somebody else was faster
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """Which text a page is about; in a draft, if it is that of one process."""
+
+    name: str
+    language: str
+    draft: Draft | None
+
+    @property
+    def file(self) -> str:
+        """In which file of the draft it stands."""
+        return template_language.file_of(self.name, self.language)
+
+    @property
+    def editable(self) -> bool:
+        """Tell whether it can be changed."""
+        return self.draft is None or self.draft.state is DraftState.EDITING
+
+    def address(self, endpoint: str, language: str = "") -> str:
+        """Return where a page about the same text is, or about that of another language."""
+        draft_id = self.draft.id if self.draft is not None else None
+        return url_for(endpoint, name=self.name, language=language or self.language, draft_id=draft_id)
+
+
+@blueprint.get("")
+@requires_role(ADMINISTRATOR)
+def index() -> str:
+    """List the texts with the version that counts."""
+    with reading() as read:
+        draft = _draft(read)
+        rows = [
+            (name, title, [(language, _seen(read, Asked(name, language, draft))) for language in LANGUAGES])
+            for name, title in MESSAGE_TEXTS.items()
+            if draft is None or name not in _NOT_OF_DRAFTS
+        ]
+        can_undo = draft is not None and draft.state is DraftState.EDITING and read.drafts.can_undo(draft.id)
+        return render_template("notifications/texts.html", rows=rows, shared=SHARED, draft=draft, can_undo=can_undo)
+
+
+@blueprint.get("/edit")
+@requires_role(ADMINISTRATOR)
+def edit() -> str:
+    """Show a text for changing, with an example."""
+    with reading() as read:
+        asked = _asked(read)
+        used = _present(read, asked)
+        return _page(read, asked, Typed(used.subject, used.body, _seen(read, asked)))
+
+
+@blueprint.post("/edit")
+@requires_role(ADMINISTRATOR)
+def save() -> Response | str | tuple[str, int]:
+    """Show an example of what was typed, save it, or go back to the text that counts without it."""
+    with reading() as read:
+        asked = _asked(read)
+    form = request.form
+    seen = form.get("seen", "")
+    typed = Typed(
+        subject=form.get("subject", "").strip(),
+        body=form.get("body", "").replace("\r\n", "\n").strip(),
+        seen=int(seen) if seen.isascii() and seen.isdecimal() and len(seen) < 10 else 0,  # noqa: PLR2004 (an INTEGER)
+        reason=whole(form.get("reason", "").strip(), LONGEST_REASON),
+    )
+    is_back = form.get("act") == "shipped"
+    if not is_back:
+        try:
+            template_language.check(typed.subject, typed.body)
+        except TextProblem as problem:
+            typed.field, typed.problem = problem.field, problem.message
+    if form.get("act") == "preview" and not typed.problem:
+        with reading() as read:
+            return _page(read, asked, typed)
+    if not typed.problem and not typed.reason and asked.draft is None:
+        typed.field, typed.problem = "reason", _("Say why, in a few words.")
+    if not typed.problem:
+        kept = Typed("", "", typed.seen, typed.reason) if is_back else typed
+        try:
+            with reading() as read:
+                was = _present(read, asked)
+            anew = [kept.subject, kept.body] if kept.body else [_("the text that comes with the product")]
+            said = [str(MESSAGE_TEXTS[asked.name]), _("Until now:"), was.subject, was.body, _("From then on:"), *anew]
+            said.append(_("Reason: %(reason)s", reason=kept.reason))
+            transact_for_two("texts", [*filter(None, said)], lambda uow: _save(uow, asked, kept), when=not asked.draft)
+        except (WordingChanged, DraftChanged):
+            with reading() as read:
+                typed.field, typed.seen, typed.is_late = "body", _seen(read, asked), True
+            typed.problem = _("Somebody saved another version meanwhile. Compare, then save yours again.")
+        except DraftNotEditable:
+            typed.field, typed.problem = "body", _("This draft is not being edited any more. Nothing was changed.")
+        else:
+            general = _("Saved. Messages that leave from now on have this text.")
+            flash(
+                general if asked.draft is None else _("Kept. It belongs to the version that comes of this draft."),
+                "done",
+            )
+            return redirect(asked.address("message_texts.edit"), code=303)
+    with reading() as read:
+        return _page(read, asked, typed), 422
+
+
+def _save(uow: UnitOfWork, asked: Asked, typed: Typed) -> None:
+    """Save a text, an empty one to go back; in a draft as a change that can be undone.
+
+    Raises:
+        WordingChanged: It is not as it was seen.
+        DraftNotEditable: The draft is proposed, deployed or laid aside.
+    """
+    if asked.draft is None:
+        save_wording(
+            uow.session,
+            asked.name,
+            asked.language,
+            subject=typed.subject,
+            body=typed.body,
+            reason=typed.reason,
+            after=typed.seen,
+            actor=uow.actor,
+            now=uow.now,
+        )
+        return
+    draft = uow.drafts.get(asked.draft.id)  # before its text: what is saved between the two is found by the revision
+    if (present := _seen(uow, asked)) != typed.seen:
+        raise WordingChanged(f"Expected the text {typed.seen}, but the draft has {present}.", version=present)
+    content = template_language.write_text(typed.subject, typed.body) if typed.body else None
+    uow.drafts.save(draft.id, {asked.file: content}, revision=draft.revision, undoable=True)
+
+
+def _page(read: Reading, asked: Asked, typed: Typed) -> str:
+    versions = wording_versions(read.session, asked.name, asked.language) if asked.draft is None else ()
+    return render_template(
+        "notifications/text.html",
+        asked=asked,
+        title=MESSAGE_TEXTS[asked.name],
+        languages=LANGUAGES,
+        typed=typed,
+        theirs=_present(read, asked) if typed.is_late else None,
+        example=None if typed.problem else _example(read, asked.name, asked.language, typed),
+        words=template_language.WORDS,
+        blocks=template_language.BLOCKS,
+        versions=versions,
+        authors=directory().names_of(read.session, {version.saved_by for version in versions}),
+        longest_reason=LONGEST_REASON,
+    )
+
+
+def _asked(read: Reading) -> Asked:
+    """Return the text that is asked for; what there is none of counts as not said."""
+    name, language = request.values.get("name", ""), request.values.get("language", "")
+    known = name if name in MESSAGE_TEXTS else MESSAGE
+    return Asked(known, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
+
+
+def _draft(read: Reading) -> Draft | None:
+    """Return the draft whose texts are asked for, None for those of all processes; 404 where there is no such draft."""
+    draft_id = request.args.get("draft_id", type=int)
+    return None if draft_id is None else read.drafts.get(draft_id)
+
+
+def _seen(read: Reading, asked: Asked) -> int:
+    """Return by what a save tells later which text it was made on: the version, in a draft a mark; 0 where none is."""
+    if asked.draft is not None:
+        content = read.drafts.files(asked.draft.id).get(asked.file)
+        return 0 if content is None else 1 + zlib.crc32(content) % 100_000_000
+    newest = newest_wording(read.session, asked.name, asked.language)
+    return newest.version if newest is not None else 0
+
+
+def _present(read: Reading, asked: Asked) -> Text:
+    """Return the text that counts: in a draft its own, where it has one."""
+    content = None if asked.draft is None else read.drafts.files(asked.draft.id).get(asked.file)
+    if content is not None:
+        return template_language.read_text(content)
+    has_own = asked.name in SHARED or asked.name in OF_ACCOUNTS
+    return template_language.text_of(read, [asked.name] if has_own else [asked.name, MESSAGE], asked.language)
+
+
+def _example(read: Reading, name: str, language: str, typed: Typed) -> Letter:
+    """Return a letter to the administrator about work that does not exist."""
+    with force_locale(language):
+        kind = _EXAMPLES[name] if name in _EXAMPLES else MessageKind(name)
+        calendar = read_calendar(read.session, (NATION,))
+        away = -1 if kind in LATE else 0 if kind is MessageKind.DUE_TODAY else 3
+        due = calendar.due_moment(calendar.days_off.shift(day_of(read.now), away))
+        facts = {"due": due.isoformat(), "rung": -3, "working_days_late": 1}
+        names = [_("Draft the provincial plan"), _("Hold the public hearing")]
+        facts |= _EVENTS.get(kind, {})
+        if kind in OF_PROCESSES:
+            names = [_("Making a provincial plan")]
+            facts = {"note": _("Time for a second reading"), "result": "approved", "step": _("Hold the public hearing")}
+        if kind in OF_ACCOUNTS:
+            facts = {"account": current_user.login, "until": due.isoformat(), "by": current_user.person_id}
+        if kind in IN_ONES_NAME:
+            me = current_user.person_id
+            facts = {"what": WayIn.SLIP, "person": me, "by": me, "approved_by": me, "group": ADMIN}
+            facts["from"], names = due.isoformat(), ["2145/2567"]
+        messages = [
+            Message(id=number, kind=kind, facts={**facts, "name": task}, created_at=read.now, read_at=None)
+            for number, task in enumerate(names)
+        ]
+        parcel = Parcel(
+            id=0,
+            key=uuid.UUID(int=0),
+            person=current_user.person_id,
+            channel=Channel.EMAIL,
+            language=language,
+            digest=name == DIGEST,
+            attempts=1,
+            since=read.now,
+            until=read.now,
+            messages=tuple(messages if name in {DIGEST, NEW_TASKS} else messages[:1]),
+        )
+        text = Text(typed.subject, typed.body, "")
+        if kind in OF_ACCOUNTS:
+            return fill_account_letter(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
+        return fill_in(read, parcel, text)

@@ -1,0 +1,73 @@
+"""New tasks in words: one with its province and date, many as one line."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.formatting import due_day
+from workflows.notifications import Arrival, Message
+
+LONGEST_REASON: Final = 160
+"""Of a reason so much stands in a list, with a sign that it goes on; the letter has all of it."""
+
+MOST_NAMES: Final = 2
+
+_COME: Final[Mapping[str, LazyString]] = {
+    Arrival.OPENED: _l("New task: %(task)s"),
+    Arrival.RETURNED: _l("Returned for changes: %(task)s"),
+    Arrival.HANDED_OVER: _l("Handed over to you: %(task)s"),
+    Arrival.GIVEN_BACK: _l("Given back, to be taken: %(task)s"),
+    Arrival.REOPENED: _l("Open again: %(task)s"),
+    Arrival.WAITING: _l("Waits for you: %(task)s"),
+}
+
+
+def name_new_task(facts: Mapping[str, object], unit: str) -> str:
+    """Return how a task has come, which it is and whose, as short as a subject has to be."""
+    words = _COME.get(str(facts.get("how")), _COME[Arrival.OPENED]) % {"task": str(facts.get("name") or "")}
+    return f"{words} – {unit}" if unit else words
+
+
+def say_new_task(message: Message, unit: str) -> str:
+    """Return the same with the date until which it is to be done."""
+    facts, words = message.facts, name_new_task(message.facts, unit)
+    due = facts.get("due")
+    if isinstance(due, str):
+        moment = dt.datetime.fromisoformat(due)
+        said = {"task": words, "date": due_day(moment)}
+        is_over = moment < message.created_at
+        if is_over:
+            return str(_("%(task)s, was due on %(date)s, before it came", **said))
+        return str(_("%(task)s, due on %(date)s", **said))
+    return words
+
+
+def say_reason(facts: Mapping[str, object]) -> str:
+    """Return why a task has come, in one line; empty where nobody gave a reason."""
+    reason = " ".join(reason_of(facts).split())
+    if len(reason) > LONGEST_REASON:
+        reason = f"{reason[: LONGEST_REASON - 1].rstrip()}…"
+    return str(_("Reason: %(reason)s", reason=reason)) if reason else ""
+
+
+def name_new_tasks(messages: Sequence[Message], unit: str = "") -> str:
+    """Return how many tasks have come, what there is to do, and whose they are where all are of one unit."""
+    oldest_first = sorted(messages, key=lambda message: message.id)
+    names = list(dict.fromkeys(str(message.facts.get("name") or "") for message in oldest_first))
+    said = ", ".join(names[:MOST_NAMES])
+    if len(names) > MOST_NAMES:
+        said = str(_("%(tasks)s and others", tasks=said))
+    count = len({message.facts.get("task_id") for message in messages})
+    words = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", count, tasks=said))
+    return f"{words} – {unit}" if unit else words
+
+
+def reason_of(facts: Mapping[str, object]) -> str:
+    """Return the reason that somebody gave for handing a task over, or for sending it back."""
+    return str(facts.get("reason") or "").strip()

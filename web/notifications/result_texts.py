@@ -1,0 +1,80 @@
+"""Results in words: what was decided on a plan, why, and what follows for the reader."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text import labels
+from web.text.formatting import weekday_date
+from workflows.plans.results import Next
+from workflows.plans.states import Body, DocumentState, InputState, Outcome
+from workflows.plans.values import day, number, text
+
+_WITHOUT_A_BODY: dict[str, LazyString] = {
+    DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
+    DocumentState.UNCHANGED: _l("The plan of %(unit)s is not revised this year."),
+    DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
+    InputState.ACCEPTED: _l("%(unit)s takes the late input of your province into this edition."),
+    InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
+}
+_NEXT: dict[str, LazyString] = {
+    Next.REVISE: _l("The unit begins the revised edition."),
+    Next.SIGN_UNCHANGED: _l("The letter that says so is to be signed."),
+    Next.SIGN: _l("The plan is to be signed and handed in."),
+    Next.CORRECT: _l("The unit has to correct the plan and send it again."),
+    Next.ANSWER_REJECTION: _l("The unit has to say whether it revises the plan, objects, or lets it end."),
+    Next.NEXT_MEETING: _l("The plan comes to the next meeting; it need not be sent again."),
+    Next.DECIDES_AGAIN: _l("The body will decide anew; until then the unit need not do anything."),
+    Next.NEXT_BODY: _l("The plan goes on to the next body; it need not be sent again."),
+    Next.CIRCULATE: _l("The national desk makes the resolution known by circular; then the unit announces the plan."),
+    Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
+    Next.FOLLOW: _l("Please let projects and budget requests follow it."),
+    Next.KEEP: _l("Please go on with the plan in force."),
+    Next.NOTHING: _l("You need not do anything."),
+}
+
+
+def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
+    """Return the result alone, short enough for the subject of a letter; `who` has decided in the place of the body."""
+    body, outcome = text(facts, "body"), text(facts, "outcome")
+    if not body:
+        return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
+    if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
+        return str(_("The system has recorded the receipt of the letter that %(unit)s does not revise.", unit=unit))
+    said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
+    said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
+    if outcome == Outcome.RECALLED:
+        return str(_("%(body)s has taken back its result on the plan of %(unit)s.", **said))
+    if facts.get("corrected"):
+        return str(_("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said))
+    return str(_("%(body)s on the plan of %(unit)s: “%(outcome)s”.", **said))
+
+
+def say_result(facts: Mapping[str, object], unit: str) -> str:
+    """Return the result with what follows from it."""
+    edition = number(facts, "edition")
+    said = [
+        name_result(facts, unit, who=text(facts, "substitute")),
+        _("(edition %(number)s)", number=edition) if edition else "",
+        _NEXT[text(facts, "next")],
+        *_owed(facts),
+    ]
+    return " ".join(str(part) for part in said if part)
+
+
+def _owed(facts: Mapping[str, object]) -> Iterator[str]:
+    """Yield what the unit has to send or answer, and by when."""
+    count, last = number(facts, "remarks"), day(facts, "fix_by")
+    is_postponed = text(facts, "next") == Next.NEXT_MEETING
+    if last and not is_postponed:
+        yield _("It is to be handed in again by %(date)s.", date=weekday_date(last))
+    if count:
+        yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
+    if count and is_postponed and last:
+        yield _("The unit answers on the page of the plan by %(date)s.", date=weekday_date(last))
+    elif count and is_postponed:
+        yield _("The unit answers on the page of the plan before that meeting.")

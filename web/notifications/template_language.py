@@ -1,0 +1,167 @@
+"""The language of message texts: words with variables in double braces, and nothing that could be executed.
+
+A text is a subject and a body. A variable that stands for more than words (`{{facts}}`, `{{messages}}`, `{{link}}`)
+has a line of its own. One body makes both forms of a mail: plain, and HTML in which every word is escaped.
+
+A version of a process may bring texts of its own, as files beside its diagram (`overdue.th.txt`): the subject, an empty
+line, the body. Messages about work that runs by it have those.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache
+from importlib.resources import files
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from engine import NotFound
+from web.core.composition import Reading
+from workflows.notifications.custom_texts import newest_wording
+
+MESSAGE: Final = "message"
+DIGEST: Final = "digest"
+NEW_TASKS: Final = "new_tasks"
+LANGUAGES: Final = ("th", "en")
+LONGEST_SUBJECT: Final = 200
+LONGEST_BODY: Final = 5_000
+
+WORDS: Final[Mapping[str, LazyString]] = {
+    "person": _l("who gets the message"),
+    "sentence": _l("what there is to say, in one sentence; shorter in the subject"),
+    "task": _l("the task"),
+    "about": _l("the plan or cycle"),
+    "unit": _l("the unit"),
+    "due": _l("the due date"),
+    "why": _l("why this person is told"),
+    "count": _l("how many messages there are"),
+    "date": _l("the date of today"),
+    "account": _l("the name under which the person signs in (letters about an account)"),
+    "way_in": _l("what the person does with the link: sign in with the account of the office, or set a password"),
+    "until": _l("until when the link can be used (letters about an account)"),
+}
+BLOCKS: Final[Mapping[str, LazyString]] = {
+    "facts": _l("task, plan, unit and due date as a small table"),
+    "messages": _l("the list of the messages"),
+    "link": _l("the button that leads there"),
+}
+_PLACE: Final = re.compile(r"\{\{\s*([^{}]*?)\s*\}\}")
+_BLOCK: Final = re.compile(r"\s*\{\{\s*(\w+)\s*\}\}\s*")
+
+
+@dataclass(frozen=True, slots=True)
+class Text:
+    """A subject and a body, and which version they are: `message/th/3`, 0 for the shipped one."""
+
+    subject: str
+    body: str
+    version: str
+
+
+@dataclass(frozen=True, slots=True)
+class Part:
+    """A paragraph of words, or the place of a block."""
+
+    words: str = ""
+    block: str = ""
+
+
+class TextProblem(ValueError):
+    """Expected a text that can be filled in, but it cannot; `field` is where, the message says why."""
+
+    def __init__(self, field: str, message: LazyString) -> None:
+        self.field, self.message = field, message
+        super().__init__(str(message))
+
+
+def text_of(read: Reading, names: Sequence[str], language: str, definition: int | None = None) -> Text:
+    """Return the first of these texts that there is: that of a version of a process, that for all, the shipped one."""
+    for name in names:
+        own = None if definition is None else _text_in_version(read, definition, name, language)
+        if own is not None:
+            return own
+        saved = newest_wording(read.session, name, language)
+        if saved is not None and saved.body:
+            return Text(saved.subject, saved.body, f"{name}/{language}/{saved.version}")
+    return shipped_text(names[-1], language)
+
+
+def file_of(name: str, language: str) -> str:
+    """Return the name of the file in which a version of a process has a text of its own."""
+    return f"{name}.{language}.txt"
+
+
+def read_text(content: bytes, version: str = "") -> Text:
+    """Read a text from its file."""
+    subject, _blank, body = content.decode("utf-8", "replace").replace("\r\n", "\n").partition("\n\n")
+    return Text(subject.strip(), body.strip(), version)
+
+
+def write_text(subject: str, body: str) -> bytes:
+    """Return a text as its file has it."""
+    return f"{subject}\n\n{body}\n".encode()
+
+
+def _text_in_version(read: Reading, definition: int, name: str, language: str) -> Text | None:
+    """Return the text that a version brings; one that cannot be filled in counts as none: the message leaves."""
+    try:
+        content = read.deployments.resource(definition, file_of(name, language))
+        text = read_text(content, f"{name}/{language}/#{definition}")
+        check(text.subject, text.body)
+    except (NotFound, TextProblem):
+        return None
+    return text
+
+
+@cache
+def shipped_text(name: str, language: str) -> Text:
+    """Return a text as it comes with the product; a kind without a text of its own has the one that all share."""
+    content = (files("web.notifications") / "texts" / file_of(name, language)).read_bytes()
+    return read_text(content, f"{name}/{language}/0")
+
+
+def check(subject: str, body: str) -> None:
+    """Look whether a text can be filled in.
+
+    Raises:
+        TextProblem: A part is missing or too long, or a variable is not known or in the wrong place.
+    """
+    if not subject.strip() or "\n" in subject.strip() or len(subject) > LONGEST_SUBJECT:
+        raise TextProblem("subject", _l("Write a subject of one line, with at most 200 characters."))
+    if not body.strip() or len(body) > LONGEST_BODY:
+        raise TextProblem("body", _l("Write a text of at most 5,000 characters."))
+    for field, text, allowed in (("subject", subject, WORDS), ("body", body, {**WORDS, **BLOCKS})):
+        for name in _PLACE.findall(text):
+            if name not in allowed:
+                raise TextProblem(field, _l("“%(name)s” is none of the variables below.", name=name))
+        left = _PLACE.sub("", text)
+        if "{{" in left or "}}" in left:
+            raise TextProblem(field, _l("Two braces open a variable and two close it: {{task}}."))
+    for line in body.splitlines():
+        if not _BLOCK.fullmatch(line) and any(name in BLOCKS for name in _PLACE.findall(line)):
+            raise TextProblem("body", _l("Give {{facts}}, {{messages}} and {{link}} a line of their own."))
+
+
+def fill(text: str, values: Mapping[str, str]) -> str:
+    """Put the values in the place of their names; what a value holds is words, whatever it looks like."""
+    return _PLACE.sub(lambda found: values.get(found[1], ""), text)
+
+
+def parts_of(body: str, values: Mapping[str, str]) -> Iterator[Part]:
+    """Yield the paragraphs of a body, filled in, and its blocks, in their order."""
+    words: list[str] = []
+    for line in [*body.splitlines(), ""]:
+        block = _BLOCK.fullmatch(line)
+        is_block = block is not None and block[1] in BLOCKS
+        if line.strip() and not is_block:
+            words.append(fill(line, values))
+            continue
+        if filled := "\n".join(words).strip():
+            yield Part(words=filled)
+        words = []
+        if block is not None and is_block:
+            yield Part(block=block[1])

@@ -1,0 +1,217 @@
+"""What the room of plans shows beside a task: files with upload, remarks to answer, where the plan stands; names."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+
+from flask import g, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy.orm import Session
+
+from engine import Task
+from web.core.composition import Reading, composition
+from web.core.panels import Panel, Panels, Subject
+from web.core.preferences import here
+from web.core.visibility import sight
+from web.plans.asked_offices import asked_panel
+from web.plans.dossiers import deciding_body
+from web.plans.edition_panel import Decided, decided_in
+from web.plans.observations_panel import remarks_panel
+from web.plans.page import PlanView, build_view, visible_document
+from web.plans.uploads import Wanted
+from web.task_forms import Option
+from workflows.plans.answering import remarks_to_answer
+from workflows.plans.concerning import editions_before
+from workflows.plans.cycles import find_cycle
+from workflows.plans.documents import drafters_of, find_document, newest_draft
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.inputs import is_signed
+from workflows.plans.movers import REVIEW
+from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
+from workflows.plans.review import intake_now
+from workflows.plans.sendings import standing_return
+from workflows.plans.states import Outcome
+from workflows.plans.steps import ANSWERS_REJECTION
+from workflows.plans.values import mapping, text
+from workflows.plans.visibility import seen_plans
+
+
+def register(panels: Panels) -> None:
+    """Register all of it."""
+    panels.add_subjects(name_subjects)
+    panels.add_reference("edition", lambda read, task: _options(edition_choices, read, task))
+    panels.add_reference("file", lambda read, task: _options(file_choices, read, task))
+    panels.add_proposal("edition", propose_edition)
+    panels.add_news(REVIEW, "close_intake", _intake_now)
+    panels.add_news("cluster-plan", "settle_addendum", _signed_now)
+    for step in SENDING_STEPS:
+        panels.add_news(step.process_id, step.element_id, _remarks_now)
+    panels.add_panel(decided_panel, order=3)
+    panels.add_panel(returned_panel, order=5)
+    panels.add_panel(invitation_panel, order=6)
+    panels.add_panel(asked_panel, order=7)
+    panels.add_panel(inputs_panel, order=8)
+    panels.add_panel(standing_panel, order=10)
+    panels.add_panel(documents_panel, order=20)
+    panels.add_panel(remarks_panel, order=30)
+
+
+def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return who has sent a plan by now: much comes while the intake is open."""
+    cycle = find_cycle(read.session, task.business_key or "")
+    return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+
+
+def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the remarks that an edition still has to answer."""
+    return {"open_remarks": remarks_to_answer(read.session, task.business_key or "")}
+
+
+def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return whether the cluster has signed by now: a late input may wait for days."""
+    cluster = find_document(read.session, task.business_key or "")
+    if cluster is None:
+        return {}
+    return {"cluster_input": {**mapping(task.variables.get("cluster_input")), "signed": is_signed(cluster)}}
+
+
+def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
+    """Name plans and cycles; the link leads to the page of those that the person sees."""
+    found = subjects(read.session, keys)
+    if not linked:
+        return {key: Subject(name.title, name.unit) for key, name in found.items()}
+    seen = seen_plans(read.session, sight(), [key for key, name in found.items() if name.plan_key])
+    return {key: Subject(name.title, name.unit, _address(name, seen)) for key, name in found.items()}
+
+
+def propose_edition(read: Reading, task: Task) -> str | None:
+    """Propose the newest draft to whoever writes the plan; after a return, until there is one, nothing."""
+    document = find_document(read.session, task.business_key) if task.business_key else None
+    if document is None or drafters_of(document) not in task.candidate_groups:
+        return None
+    if SendingStep(task.process_id, task.element_id) == MEETING:
+        return None  # the edition that came to the consultation stays, until somebody chooses another
+    newest = newest_draft(read.session, document)
+    if newest is not None:
+        return str(newest)
+    return "" if standing_return(read.session, document) is not None else None
+
+
+def decided_panel(read: Reading, task: Task) -> Panel | None:
+    """The edition on which a task decides or has decided, above all else."""
+    view = _view(read, task)
+    decided = _decided(read, task, view) if view is not None else None
+    if decided is None:
+        return None
+    context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
+    title = _("The edition of this task: edition %(number)s", number=decided.number)
+    return Panel(
+        "decided", str(title), "plans/_panel_decided.html", context, first=True, warns="plans/_warns_decided.html"
+    )
+
+
+def returned_panel(read: Reading, task: Task) -> Panel | None:
+    """Why the plan is back, above the form of those who write it."""
+    view = _view(read, task)
+    if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
+        return None
+    return Panel("returned", str(_("Why the plan is back")), "plans/_panel_returned.html", {"view": view}, first=True)
+
+
+def invitation_panel(_read: Reading, task: Task) -> Panel | None:
+    """Why the invitation is back, above the form of the meeting."""
+    said = mapping(task.variables.get("invitation"))
+    if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
+        return None
+    title = str(_("Whoever signs the invitation has returned it"))
+    return Panel("invitation", title, "plans/_panel_invitation.html", {"reason": text(said, "comment")}, first=True)
+
+
+def standing_panel(read: Reading, task: Task) -> Panel | None:
+    """Where the plan stands."""
+    view = _view(read, task)
+    if view is None:
+        return None
+    return Panel("standing", str(_("Where the plan stands")), "plans/_panel_standing.html", {"view": view})
+
+
+def inputs_panel(read: Reading, task: Task) -> Panel | None:
+    """What the members have sent, beside every task of a cluster; above the form where it is decided on."""
+    view = _view(read, task)
+    if view is None or not (view.page.inputs or view.page.kept_inputs):
+        return None
+    inputs, kept = view.page.inputs, view.page.kept_inputs
+    if task.element_id == "settle_addendum":
+        sender = text(mapping(task.variables.get("cluster_input")), "unit")
+        inputs, kept = tuple(row for row in inputs if row.province == sender), ()
+    first = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
+    context = {"inputs": inputs, "kept": kept}
+    return Panel("inputs", str(_("Input of the provinces")), "plans/_panel_inputs.html", context, first=first)
+
+
+def documents_panel(read: Reading, task: Task) -> Panel | None:
+    """Editions with their files; whoever writes the plan uploads here. Who decides is only told of the others."""
+    view = _view(read, task)
+    if view is None:
+        return None
+    if (decided := _decided(read, task, view)) is not None:
+        others = Panel(
+            "others", str(_("Other editions")), "plans/_panel_others.html", {"view": view, "decided": decided}
+        )
+        return others if decided.others else None
+    context = {
+        "view": view,
+        "limit": composition().settings.upload_limit,
+        "wanted": Wanted(),
+        "back": here() if request.method == "GET" else url_for("tasks.show", task_id=task.id),  # a refused form
+    }
+    return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)
+
+
+def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
+    number = _editions(read, task).get(view.page.summary.plan_key)
+    return decided_in(view.page, task, number) if number is not None else None
+
+
+def _editions(read: Reading, task: Task) -> Mapping[str, int]:
+    known: dict[str, Mapping[str, int]] = g.setdefault("editions_before_task", {})
+    if task.id not in known:
+        known[task.id] = editions_before(read.session, task)
+    return known[task.id]
+
+
+def _view(read: Reading, task: Task) -> PlanView | None:
+    """Return the plan that a task is about, when the person sees it; assembled once for all panels of the page."""
+    known: dict[str, PlanView | None] = g.setdefault("plans_beside_task", {})
+    if task.id not in known:
+        key = _plan_of(read, task)
+        try:
+            document = visible_document(read, current_user, key) if key else None
+        except PlanNotFound:
+            document = None
+        known[task.id] = build_view(read, current_user, document) if document is not None else None
+    return known[task.id]
+
+
+def _plan_of(read: Reading, task: Task) -> str:
+    """Return the key of the plan: the task's own, or in the national review the only one that it is about."""
+    if task.business_key and find_document(read.session, task.business_key) is not None:
+        return task.business_key
+    before = _editions(read, task)
+    return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(before)) if len(before) == 1 else "")
+
+
+def _options(
+    choices: Callable[[Session, str], Sequence[tuple[int, str]]], read: Reading, task: Task
+) -> Sequence[Option]:
+    key = _plan_of(read, task)
+    return [Option(label, number) for number, label in choices(read.session, key)] if key else []
+
+
+def _address(name: SubjectName, seen: Collection[str]) -> str:
+    if not name.plan_key:
+        return url_for("cycles.cycle", code=name.cycle)
+    unit = name.plan_key.removeprefix(f"{name.cycle}/")
+    return url_for("plans.plan", cycle=name.cycle, unit=unit) if name.plan_key in seen else ""

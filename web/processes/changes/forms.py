@@ -1,0 +1,101 @@
+"""What a form asks otherwise than before, in sentences: its fields are known by the names of their answers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Sequence
+
+from flask_babel import gettext as _
+
+from web.task_forms import Field, FieldType, FormSchemaError, parse_form
+from web.task_forms.numbers import with_commas
+
+_OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
+_SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
+
+
+def form_title(form_id: str, steps: Iterable[str]) -> str:
+    """Return what people call a form: its name, but its steps where that is a program's, such as `plan-draft`."""
+    return (", ".join(steps) if _OF_PROGRAMS.fullmatch(form_id) else "") or form_id
+
+
+def labels_in(content: bytes) -> dict[str, str]:
+    """Return the labels of a form's fields by the names of their answers."""
+    return {field.key: field.label or field.key for field in _fields(content)}
+
+
+def form_fields(content: bytes) -> list[str]:
+    """Return what a form asks, in its own words; nothing where it cannot be read."""
+    return [field.label for field in _fields(content) if field.label]
+
+
+def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
+    """Return what changes in a form; where no field says it, that it words or checks its entries otherwise."""
+    old, new = ({field.key: field for field in _fields(content)} for content in (before, after))
+    more = ", ".join(field.label or key for key, field in new.items() if key not in old)
+    less = ", ".join(field.label or key for key, field in old.items() if key not in new)
+    found = []
+    if more and less:
+        found.append(
+            _("Form “%(name)s” asks for %(more)s, and no longer for %(less)s", name=name, more=more, less=less)
+        )
+    elif more:
+        found.append(_("Form “%(name)s” also asks for %(fields)s", name=name, fields=more))
+    elif less:
+        found.append(_("Form “%(name)s” no longer asks for %(fields)s", name=name, fields=less))
+    for key, field in new.items():
+        if key in old:
+            facts = {"name": name, "field": field.label or key}
+            found += [
+                _("Form “%(name)s”, “%(field)s”: %(what)s", what=what, **facts)
+                for what in _differences(old[key], field)
+            ]
+    return found or [_("Form “%(name)s” words or checks its entries otherwise", name=name)]
+
+
+def _fields(content: bytes) -> Sequence[Field]:
+    try:
+        schema = parse_form(content)
+    except FormSchemaError:
+        return []
+    return [field for field in schema.walk() if field.type not in _SILENT]
+
+
+def _differences(old: Field, new: Field) -> Iterator[str]:
+    if old.label != new.label:
+        yield _("was called “%(before)s”", before=old.label)
+    if old.required != new.required:
+        yield _("must be answered now") if new.required else _("may be left empty now")
+    if old.type != new.type or old.subtype != new.subtype:
+        yield _("is answered in another way")
+    options, offered = [option.label for option in old.options], [option.label for option in new.options]
+    if more := [label for label in offered if label not in options]:
+        yield _("can be answered with %(options)s, too", options=", ".join(more))
+    if less := [label for label in options if label not in offered]:
+        yield _("can no longer be answered with %(options)s", options=", ".join(less))
+    for what, before, after in (
+        (_("the smallest number"), old.minimum, new.minimum),
+        (_("the greatest number"), old.maximum, new.maximum),
+        (_("the greatest length"), old.max_length, new.max_length),
+    ):
+        if before != after:
+            limits = {"before": _limit(before), "after": _limit(after)}
+            yield _("%(what)s was %(before)s, is now %(after)s", what=what, **limits)
+    yield from _behaviour(old, new)
+    if [child.key for child in old.children] != [child.key for child in new.children]:
+        yield _("its rows ask for something else")
+
+
+def _limit(number: object) -> str:
+    return str(_("none")) if number is None else with_commas(str(number))
+
+
+def _behaviour(old: Field, new: Field) -> Iterator[str]:
+    if old.hide != new.hide:
+        yield _("is there under another condition")
+    if old.checks != new.checks:
+        yield _("its answer is asked about, or refused, under other conditions")
+    if (old.limits, old.tells_day_off) != (new.limits, new.tells_day_off):
+        yield _("other days are possible, or are asked about")
+    if old.source != new.source:
+        yield _("something else stands there at first")

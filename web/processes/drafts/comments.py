@@ -1,0 +1,166 @@
+"""Comments that are pinned to the steps of a draft; each is answered before the draft is approved."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy import select, update
+from werkzeug.wrappers import Response
+
+from engine import Draft, DraftState, UnitOfWork
+from web.core.composition import Reading, directory, reading, transact
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.drafts.parts import by_itself
+from web.processes.models import DraftComment
+from web.processes.text.diagrams import steps_by_file
+from web.task_forms.values import clean_text
+from workflows.notifications import MessageKind
+from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
+
+MOST_COMMENTS: Final = 200
+LONGEST: Final = 2000
+_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED)
+
+
+class CommentsOpen(Exception):
+    """Expected every comment on a draft to be answered, but some are not."""
+
+
+class _Refused(Exception):
+    """Expected something that can be kept, but it is not; the message says so to the person."""
+
+
+@dataclass(frozen=True, slots=True)
+class Comments:
+    """The comments of a draft, those without an answer first, and the steps to which one can be pinned."""
+
+    draft: Draft
+    rows: Sequence[DraftComment]
+    steps: Mapping[str, tuple[str, str]]  # by id: file and name
+    people: Mapping[str, str]
+
+    @property
+    def unanswered(self) -> int:
+        """How many wait for an answer."""
+        return sum(row.answered_at is None for row in self.rows)
+
+    @property
+    def is_open(self) -> bool:
+        """Tell whether something can still be written."""
+        return self.draft.state in _OPEN
+
+
+def comments_of(read: Reading, draft_id: int) -> Comments:
+    """Return the comments of a draft."""
+    rows = sorted(_rows(read, draft_id), key=lambda row: row.answered_at is not None)
+    people = directory().names_of(read.session, {one for row in rows for one in (row.asked_by, row.answered_by) if one})
+    return Comments(read.drafts.get(draft_id), rows, steps_by_file(read.drafts.files(draft_id)), people)
+
+
+def require_answers(uow: UnitOfWork, draft_id: int) -> None:
+    """Refuse a draft with a comment that has no answer; asked once it is locked, so that none slips in.
+
+    Raises:
+        CommentsOpen: There is one.
+    """
+    if any(row.answered_at is None for row in _rows(uow, draft_id)):
+        raise CommentsOpen
+
+
+def copy_comments(uow: UnitOfWork, draft_id: int, copy_id: int) -> None:
+    """Give the copy of a draft its comments."""
+    names = [column.name for column in DraftComment.__table__.c if column.name not in ("id", "draft_id")]
+    for row in _rows(uow, draft_id):
+        uow.session.add(DraftComment(draft_id=copy_id, **{name: getattr(row, name) for name in names}))
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/comments")
+@requires_role(ADMINISTRATOR)
+def draft_comments(draft_id: int) -> str:
+    """Show the comments of a draft."""
+    return _shown(draft_id, {"step": request.args.get("step", "")})
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/comments")
+@requires_role(ADMINISTRATOR)
+def comment_on_draft(draft_id: int) -> Response | str | tuple[str, int]:
+    """Pin a comment to a step, or answer one."""
+    text, step = clean_text(request.form.get("text", "")), request.form.get("step", "")
+
+    def write(uow: UnitOfWork) -> None:
+        uow.drafts.get(draft_id)
+        if not text or len(text) > LONGEST:
+            raise _Refused(_("Write something, in at most 2,000 characters."))
+        if "comment" in request.form:
+            _answer(uow, draft_id, request.form["comment"], text)
+        else:
+            _pin(uow, draft_id, step, text)
+        uow.session.flush()  # a new row waits for whoever is approving the draft
+        if uow.drafts.get(draft_id).state not in _OPEN:
+            raise _Refused(_("This draft is decided: it takes no more comments."))
+
+    try:
+        transact(write)
+    except _Refused as refused:
+        return _shown(draft_id, request.form, str(refused)), 422
+    if by_itself():
+        return _shown(draft_id, {"step": step})
+    flash(_("Kept."), "done")
+    return redirect(url_for("processes.draft", draft_id=draft_id, _anchor="comments"), code=303)
+
+
+def _pin(uow: UnitOfWork, draft_id: int, step: str, text: str) -> None:
+    rows, steps = _rows(uow, draft_id), steps_by_file(uow.drafts.files(draft_id))
+    if step not in steps:
+        raise _Refused(_("Choose the step that it is about."))
+    if any((row.element_id, row.text, row.asked_by, row.answer) == (step, text, uow.actor.id, "") for row in rows):
+        return  # the same form came twice
+    if len(rows) >= MOST_COMMENTS:
+        raise _Refused(_("This draft has %(number)s comments, and takes no more.", number=MOST_COMMENTS))
+    said = {"element_id": step, "step": steps[step][1], "text": text, "answer": ""}
+    comment = DraftComment(draft_id=draft_id, **said, asked_by=uow.actor.id, asked_at=uow.now)
+    uow.session.add(comment)
+    uow.session.flush()
+    _tell(uow, comment, {uow.drafts.get(draft_id).created_by, *uow.drafts.authors(draft_id)}, "asked", text)
+
+
+def _answer(uow: UnitOfWork, draft_id: int, comment: str, text: str) -> None:
+    row = next((row for row in _rows(uow, draft_id) if str(row.id) == comment), None)
+    if row is not None and (row.answer, row.answered_by) == (text, uow.actor.id):
+        return
+    waiting = update(DraftComment).filter_by(id=row.id if row else 0, answered_at=None).returning(DraftComment.id)
+    if not row or not uow.session.scalar(waiting.values(answer=text, answered_by=uow.actor.id, answered_at=uow.now)):
+        raise _Refused(_("Somebody has answered this comment meanwhile. Your words stand below as a new comment."))
+    about = _about(row)
+    settle_proposal(
+        uow.session, approvers(uow.session, uow.now), about=about, now=uow.now, kind=MessageKind.DRAFT_COMMENT
+    )
+    _tell(uow, row, {row.asked_by}, "answered", text)
+
+
+def _tell(uow: UnitOfWork, comment: DraftComment, people: set[str], what: str, text: str) -> None:
+    """Tell those of some people who can still open the draft, but not whoever has written."""
+    told = (people & approvers(uow.session, uow.now)) - {uow.actor.id}
+    draft = uow.drafts.get(comment.draft_id)
+    facts = {"draft": draft.id, "name": draft.title, "step": comment.step, "note": text, "result": what}
+    tell_of_proposal(uow.session, MessageKind.DRAFT_COMMENT, told, facts, about=_about(comment), what=what, now=uow.now)
+
+
+def _about(comment: DraftComment) -> str:
+    return f"comment:{comment.id}:"
+
+
+def _shown(draft_id: int, typed: Mapping[str, str], refused: str = "") -> str:
+    page = "processes/_comments.html" if by_itself() else "processes/comments.html"
+    with reading() as read:
+        return render_template(page, comments=comments_of(read, draft_id), typed=typed, comment_refused=refused)
+
+
+def _rows(read: Reading, draft_id: int) -> Sequence[DraftComment]:
+    own = select(DraftComment).filter_by(draft_id=draft_id).order_by(DraftComment.id)
+    return read.session.scalars(own.limit(2 * MOST_COMMENTS)).all()  # several may have come at the very limit

@@ -1,0 +1,91 @@
+"""What the pages about single files of a draft share: where somebody came from, and keeping."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from typing import Any, Final
+
+from flask import Response, make_response, request
+
+from engine import ChangeRefused, DeploymentRejected, DiagramSteps, Draft, DraftChanged, UnitOfWork
+from web.core.composition import transact
+from web.processes.text.diagrams import diagrams_in
+
+Files = Mapping[str, bytes]
+Changes = Mapping[str, bytes | None]
+_ATTEMPTS: Final = 3
+_ORIGIN: Final = ("step", "file", "editor")
+_LONGEST: Final = 300
+
+
+class ChangedMeanwhile(Exception):
+    """Expected what is edited to be as the page showed it, but it says something else by now."""
+
+
+def with_steps(files: Files, setting: str, value: str, change: Callable[[DiagramSteps, str], None]) -> dict[str, bytes]:
+    """Return the diagrams in which steps use a form or a decision, after a change of each of those steps."""
+    changed: dict[str, bytes] = {}
+    for name in diagrams_in(files):
+        with suppress(DeploymentRejected):
+            steps = DiagramSteps(files[name], name)
+            before = steps.written()
+            for step in steps.steps():
+                if step.settings.get(setting) == value:
+                    change(steps, step.id)
+            if steps.written() != before:
+                changed[name] = steps.written()
+    return changed
+
+
+def given_to(files: Files, came: Mapping[str, str], setting: str, value: str) -> dict[str, bytes]:
+    """Return the diagram with the step from which somebody came, which uses something new from now on."""
+    name, step = came.get("file") or next(iter(diagrams_in(files)), ""), came.get("step", "")
+    if not step or name not in diagrams_in(files):
+        return {}
+    try:
+        steps = DiagramSteps(files[name], name)
+        steps.assign(step, setting, value)
+    except (DeploymentRejected, ChangeRefused):
+        return {}
+    return {name: steps.written()}
+
+
+def origin() -> dict[str, Any]:
+    """Return from which step of which diagram somebody came, as the addresses of these pages carry it on."""
+    return {name: value[:_LONGEST] for name in _ORIGIN if (value := request.values.get(name, ""))}
+
+
+def by_itself() -> bool:
+    """Tell whether a page keeps what is typed by itself, while somebody types or leaves."""
+    return "HX-Request" in request.headers or "leaving" in request.args
+
+
+def beside(form: str, content: str = "", **told: object) -> Response:
+    """Answer what changes beside a form while somebody types, and tell its script which state is kept now."""
+    answer = make_response(content)
+    answer.headers["HX-Trigger"] = json.dumps({"draft-saved": {"form": form, "hidden": [], **told}})
+    return answer
+
+
+def keep(draft_id: int, change: Callable[[Files], Changes], *, goes_on: bool = False) -> Draft:
+    """Change files of a draft as they are now, so that it can be undone; who drew meanwhile loses nothing by it.
+
+    Args:
+        draft_id: Which.
+        change: Answers the files that change; it raises where they are not as somebody has seen them.
+        goes_on: It is undone together with the change before it.
+    """
+
+    def save(uow: UnitOfWork) -> Draft:
+        draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+        changes = change(files)
+        if not changes:
+            return draft
+        return uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True, goes_on=goes_on)
+
+    for _attempt in range(_ATTEMPTS - 1):
+        with suppress(DraftChanged):  # somebody was faster by an instant: their files are read again
+            return transact(save)
+    return transact(save)

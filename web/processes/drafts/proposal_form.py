@@ -1,0 +1,89 @@
+"""The form with which a version is proposed: what changes, from which day on, and by which name it may be called."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Mapping
+from functools import cache
+from typing import TypedDict
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, evaluate
+from web.core.page_forms import years_away
+from web.core.preferences import select_locale
+from web.task_forms import BoundForm, TaskForm, parse_form
+from web.task_forms.date_limits import TODAY
+from web.task_forms.schema import FormSchema
+from web.text.formatting import bangkok_date
+from workflows.calendar import BANGKOK
+
+
+class Said(TypedDict):
+    """What somebody says with a proposal, as the engine takes it."""
+
+    note: str
+    effective_at: dt.datetime | None
+    version_tag: str | None
+    grounds: str
+
+
+def proposal_form(read: Reading, typed: Mapping[str, list[str]] | None = None, *, grounds: bool = False) -> BoundForm:
+    """Return the form, empty or with what was typed and what is wrong with it; `grounds` asks for a change of law."""
+    form = TaskForm(_schema(select_locale(), grounds=grounds), evaluate=evaluate, today=bangkok_date(read.now))
+    return form.open({}) if typed is None else form.submit({}, typed)
+
+
+def said_in(form: BoundForm) -> Said:
+    """Return what a form without errors says."""
+    return {
+        "note": str(form.values["note"]),
+        "effective_at": _beginning_of(form.values.get("effective")),
+        "version_tag": str(form.values.get("version_tag") or "") or None,
+        "grounds": str(form.values.get("grounds") or ""),
+    }
+
+
+def _beginning_of(day: object) -> dt.datetime | None:
+    """Return the moment at which a day begins in Thailand, None where none was chosen."""
+    if not day:
+        return None
+    date = day if isinstance(day, dt.date) else dt.date.fromisoformat(str(day))
+    return dt.datetime.combine(date, dt.time.min, BANGKOK)
+
+
+@cache
+def _schema(_locale: str, *, grounds: bool) -> FormSchema:
+    law = {
+        "type": "textarea",
+        "key": "grounds",
+        "label": _("The change of the law that allows this"),
+        "description": _("Name the law or order, its section, and from when it holds. Whoever approves confirms it."),
+        "validate": {"required": True, "maxLength": 1000},
+    }
+    components = [
+        *([law] if grounds else []),
+        {
+            "type": "textarea",
+            "key": "note",
+            "label": _("What changes, and why"),
+            "description": _("Whoever approves reads it first, and it stays with the version for good."),
+            "validate": {"required": True, "maxLength": 1000},
+        },
+        {
+            "type": "datetime",
+            "subtype": "date",
+            "key": "effective",
+            "dateLabel": _("In force from this day on; left empty: as soon as it is approved"),
+            "saanphaen": {"earliest": TODAY, "latest": [years_away(10), years_away(1, ask=True)]},
+        },
+        {
+            "type": "textfield",
+            "key": "version_tag",
+            "label": _("Name of the version"),
+            "description": _("For example 2571-1; by this name another diagram can call just this version."),
+            "validate": {"maxLength": 60},
+        },
+    ]
+    return parse_form(json.dumps({"type": "default", "id": "proposal", "components": components}, ensure_ascii=False))

@@ -1,0 +1,62 @@
+"""Versions that are proposed whole, uploaded or put back: they wait for a second person, or hold at once."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Final
+
+from flask import flash
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
+from web.core.approvals import approve_draft
+from web.core.composition import composition, reading, transact
+from web.processes.drafts.approvers import approves_alone
+from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
+
+_FOR_ANOTHER: Final = _l("Proposed. A second person looks at it now; until then nobody can change it.")
+_FOR_ONESELF: Final = _l("Proposed. Look it over, and approve it yourself at the end of this page.")
+PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
+APPROVED: Final = _l("Approved. Running plans stay on their version; new ones use this one from its day on.")
+_ANSWERS: Final[dict[DraftState, LazyString]] = {
+    DraftState.PROPOSED: PROPOSED,
+    DraftState.APPROVED: APPROVED,
+    DraftState.DEPLOYED: APPROVED,
+}
+
+
+def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
+    """Propose a version and play its scenarios; where there is one administrator it holds at once if all pass."""
+
+    def act(uow: UnitOfWork) -> Draft:
+        draft = propose(uow)
+        return uow.drafts.get(draft.id) if uow.replayed else draft
+
+    draft = transact(act)
+    if draft.state is DraftState.PROPOSED:
+        try:
+            require_scenarios(draft.id)
+        except ScenariosChanged:
+            flash(_("It is proposed, but a scenario comes to something else than before: it stands below."), "due")
+            return draft
+        if composition().settings.single_administrator and not _has_grounds(draft):
+            draft = _approve_alone(draft)
+    if draft.state in _ANSWERS:
+        flash(str(_ANSWERS[draft.state]), "done")
+    return draft
+
+
+def _has_grounds(draft: Draft) -> bool:
+    """Tell whether it names a change of the law, which is confirmed on its page also by who approves alone."""
+    with reading() as read:
+        return bool(read.proposals.grounds(draft.id))
+
+
+def _approve_alone(draft: Draft) -> Draft:
+    try:
+        return transact(lambda uow: approve_draft(uow, draft.id, revision=draft.revision))
+    except (DraftChanged, DraftNotEditable):  # the same form was sent twice, and the other one was faster
+        with reading() as read:
+            return read.drafts.get(draft.id)

@@ -1,0 +1,109 @@
+"""A try of a decision's table: what has to be known, and what comes of the values that somebody enters."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
+from web.core.composition import Reading, evaluate
+from web.processes.editor.decisions.sent import Typed, column_for
+from web.processes.text.cells import unit_of, value_of, words_of
+from web.processes.text.known_values import Known, KnownValue
+from web.text.formatting import long_date
+
+_PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
+FAILURES: Final[dict[str, LazyString]] = {
+    "table_input": _l("What was entered does not fit a column: its type or its allowed values."),
+    "table_output": _l("A result does not fit its column: its type or its allowed values."),
+    "hit_policy": _l("More rules fit than the table allows, or they do not agree."),
+    "unreadable": _l("An expression cannot be read; the check says which."),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Question:
+    """What has to be known to try a table."""
+
+    name: str
+    column: GridColumn  # by whose type and choices it is answered
+    typed: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Tried:
+    """What a try came to: the rules that fit by their ids, the result in words, and why there is none."""
+
+    matched: frozenset[str]
+    result: str
+    failures: Sequence[str] = ()
+
+
+def questions_of(grid: Grid, known: Known, typed: Typed | None) -> list[Question]:
+    """Return what has to be known to try a table: the names that its inputs ask for, with what was entered."""
+    found: dict[str, GridColumn] = {}
+    for column in grid.inputs:
+        if _PATH.fullmatch(column.text):
+            found.setdefault(column.text, column)
+            continue
+        try:
+            names = compile_expression(column.text).names
+        except FeelError:
+            continue
+        for name in sorted(names):
+            found.setdefault(name, column_for(known.get(name) or KnownValue(name, name)))
+    return [Question(name, column, typed.get(f"try:{name}", "") if typed else "") for name, column in found.items()]
+
+
+def try_table(read: Reading, draft_id: int, grid: Grid, questions: Sequence[Question], known: Known) -> Tried:
+    """Let a table of a draft decide with what was entered, as it would in a process."""
+    values: dict[str, object] = {}
+    for question in questions:
+        column = question.column
+        value = value_of(
+            question.typed,
+            column.type,
+            lambda text: evaluate(text, {}),
+            words_of(column, known),
+            unit_of(column, known),
+        )
+        *around, name = question.name.split(".")
+        holder = values
+        for step in around:
+            inner = holder.setdefault(step, {})
+            holder = inner if isinstance(inner, dict) else {}
+        holder[name] = value
+    try:
+        outcome = read.drafts.decide(draft_id, grid.id, values)
+    except ExpressionError:
+        outcome = None
+    if outcome is None:
+        return Tried(frozenset(), "", [str(FAILURES["unreadable"])])
+    rules = [rule.id for table in outcome.tables for rule in table.matched if rule.id]
+    present = [rule.id for rule in grid.rules]
+    numbers = [rule.rule for table in outcome.tables if table.name == grid.name for rule in table.matched]
+    matched = frozenset(rules) | {present[number - 1] for number in numbers if number <= len(present)}
+    codes = dict.fromkeys(failure.code for failure in outcome.failures)
+    return Tried(
+        matched, told_value(outcome.value), [str(FAILURES.get(code, FAILURES["table_input"])) for code in codes]
+    )
+
+
+def told_value(value: object) -> str:
+    """Return a result in words."""
+    if value is None:
+        return str(_("nothing"))
+    if isinstance(value, bool):
+        return str(_("yes") if value else _("no"))
+    if isinstance(value, Mapping):
+        return ", ".join(f"{name}: {told_value(part)}" for name, part in value.items())
+    if isinstance(value, list):
+        return ", ".join(map(told_value, value)) or str(_("nothing"))
+    return long_date(value) if isinstance(value, dt.date) else str(value)

@@ -1,0 +1,323 @@
+"""What the button beside a finding does in the editor of diagrams: it opens the field, or mends what was found."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import asdict, dataclass
+from enum import StrEnum
+from typing import Final
+
+from web.processes.text.findings import ToldProblem
+
+
+class Act(StrEnum):
+    """The kinds of buttons; mending.js does each."""
+
+    FIELD = "field"  # opens the first of these fields that there is
+    MAPPING = "mapping"  # opens a field of the mapping, input or output, to this variable
+    CHANGE = "change"  # opens the menu of other kinds of shapes
+    REMOVE = "remove"  # takes the shape or line out
+    CONNECT = "connect"  # draws a line `to` or `from` a step that is chosen by its name
+    DRAW = "draw"  # draws what is named, and leaves no way open (redrawing.js)
+    CLEAN = "clean"  # takes out the part of a shape that has this name
+    MEND = "mend"  # does what is named
+    FILES = "files"  # leads to the files of the draft
+    LAW = "law"  # leads to the proposal, where a change of the law is named
+    NONE = "none"  # no button: it goes when the other findings go
+
+
+@dataclass(frozen=True, slots=True)
+class Remedy:
+    """An act; `at` and `part` name facts of the finding: the element that it is done to, and what is cleaned."""
+
+    act: Act
+    of: tuple[str, ...] = ()
+    at: str = ""
+    part: str = ""
+    then: tuple[str, ...] = ()  # the fields of which the first that there is opens afterwards
+    other: Remedy | None = None  # that is offered beside it
+
+
+def _field(*fields: str, at: str = "") -> Remedy:
+    return Remedy(Act.FIELD, fields, at)
+
+
+_CHANGE: Final = Remedy(Act.CHANGE)
+_REMOVE: Final = Remedy(Act.REMOVE)
+_FLOW: Final = Remedy(Act.REMOVE, at="flow")
+_GO_ON: Final = Remedy(Act.CONNECT, ("to",), other=Remedy(Act.DRAW, ("end",)))
+_LEAD_HERE: Final = Remedy(Act.CONNECT, ("from",), other=_REMOVE)
+_FILES: Final = Remedy(Act.FILES)
+_CLEAN: Final = Remedy(Act.CLEAN, part="name")
+_MESSAGE: Final = _field("message")
+_KEY: Final = _field("message-key", "message")
+_TIME: Final = _field("timerEventDefinitionValue", "wait-kind")
+_FORM: Final = _field("form")
+_CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef")
+_SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
+_BY_PLACE: Final = Remedy(Act.FIELD, part="place")
+_OWN_WAY: Final = Remedy(Act.DRAW, ("outcome",))
+_BY_ROW: Final = Remedy(Act.FIELD, part="row")
+
+
+def _draw(name: str, *then: str, at: str = "") -> Remedy:
+    return Remedy(Act.DRAW, (name,), at, then=then)
+
+
+def _clean(*parts: str) -> Remedy:
+    return Remedy(Act.CLEAN, parts)
+
+
+def _mend(name: str, *, at: str = "") -> Remedy:
+    return Remedy(Act.MEND, (name,), at)
+
+
+REMEDIES: Final[Mapping[str, Remedy]] = {
+    # what a file holds
+    **dict.fromkeys(
+        (
+            "file_too_large", "wrong_encoding", "doctype", "malformed_xml", "not_bpmn", "too_many_elements", "too_deep",
+            "too_many_attributes", "text_too_long", "no_process_file", "too_many_files", "no_process", "form_json",
+            "duplicate_form", "decision_twice", "form_shape", "form_field_type", "form_field_key", "form_field_twice",
+        ),
+        _FILES,
+    ),
+    "too_many_problems": Remedy(Act.NONE),
+    "too_many_warnings": Remedy(Act.NONE),
+    "name_too_long": _field("name"),
+    "duplicate_id": _FILES,  # the editor reads only one of the two
+    "duplicate_process": _mend("id"),
+    "missing_id": _FILES,  # what has no id is not drawn
+    "bad_attribute": Remedy(Act.CLEAN, part="attribute"),
+    "dangling_reference": Remedy(Act.CLEAN, part="attribute"),
+    "empty_reference": Remedy(Act.CLEAN, part="attribute"),
+    "lane_reference": _mend("again"),
+    "lane_twice": _mend("lane", at="reference"),
+    "flow_mismatch": _mend("ends"),
+    "doubled_setting": Remedy(Act.CLEAN, part="setting"),
+    "flow_between_pools": _REMOVE,
+    "message_flow_inside": _REMOVE,
+    "message_flow_end": _REMOVE,
+    "assumed_condition": _field("way", at="flow"),
+    "named_by_id": _field("work-type", "message"),
+    "setting_without_effect": _CLEAN,
+    "said_otherwise": _CLEAN,
+    "not_drawn": _FILES,
+    "assumed_executable": _mend("executable"),
+    "not_executable": _mend("executable"),
+    "pool_not_executed": _mend("executable"),
+    # what a shape is
+    "multiple_event": Remedy(Act.CLEAN, part="event"),
+    "event_position": _draw("ordinary"),
+    "sub_process_start": _draw("ordinary"),
+    "error_non_interrupting": _mend("interrupting"),
+    "not_executed": _CLEAN,
+    "data_association": _CLEAN,
+    "correlation": _CLEAN,
+    "resource_role": _CLEAN,
+    "listener": _clean("taskListeners", "executionListeners", "taskListener", "executionListener", "eventListener"),
+    "foreign_script": _SCRIPT,
+    "foreign_extension": _CLEAN,
+    "foreign_code": Remedy(Act.CLEAN, part="name", then=("work-type",)),
+    "unknown_extension": _CLEAN,
+    "misplaced_setting": _CLEAN,
+    "embedded_form": _clean("userTaskForm"),
+    # what begins, and what follows
+    "no_start": _draw("start"),
+    "no_end": _draw("ends"),
+    "sub_process_empty": _draw("start"),
+    "several_starts": _draw("twin"),
+    "several_plain_starts": _draw("twin"),
+    "instantiate": _draw("begun"),
+    "instantiate_event": _draw("begun"),
+    "parallel_event_gateway": _clean("eventGatewayType"),
+    "ad_hoc_content": _REMOVE,
+    "ad_hoc_empty": _draw("step"),
+    "gateway_idle": _draw("dissolve"),
+    "gateway_direction": _clean("gatewayDirection"),
+    "implicit_start": _LEAD_HERE,
+    "start_with_incoming": _draw("past", at="flow"),
+    "start_passed": _draw("past", at="flow"),
+    "end_with_outgoing": _draw("onward", at="flow"),
+    "boundary_with_incoming": _draw("past", at="flow"),
+    "event_without_outgoing": _GO_ON,
+    "boundary_host": _REMOVE,
+    "flow_crosses": _REMOVE,
+    "unreachable": _LEAD_HERE,
+    "cannot_end": _draw("way out"),
+    "join_never_fires": _draw("merge"),
+    "condition_missing": _field("way", at="flow"),
+    "condition_not_allowed": _mend("always"),
+    "condition_ignored": _mend("always"),
+    "activation_missing": _draw("merge"),
+    "case_missing": _mend("otherwise"),
+    "default_missing": _mend("otherwise"),
+    "default_with_condition": _mend("always", at="flow"),
+    "default_not_outgoing": _clean("default"),
+    "default_not_allowed": _clean("default"),
+    "event_gateway_successor": _draw("wait", "wait-kind", at="target"),
+    "event_gateway_shared": _mend("own way", at="target"),
+    "event_gateway_few": _draw("dissolve"),
+    "event_gateway_one": _draw("dissolve"),
+    "event_gateway_mixed": _draw("events"),
+    "event_gateway_plain": _draw("events"),
+    "event_sub_process_start": _draw("start"),
+    "event_sub_process_plain": _mend("plain"),
+    "link_name_missing": _field("linkName"),
+    "link_dangling": _field("linkName"),
+    "link_doubled": _draw("twin"),
+    "link_flow": _FLOW,
+    "event_condition_missing": _field("more-0"),
+    "compensation_handler": _draw("undoing"),
+    "compensation_flow": _FLOW,
+    "compensation_unused": _REMOVE,
+    "compensation_target": _clean("activityRef"),
+    "compensation_scope": _draw("handler"),
+    "compensation_doubled": _draw("less undoing"),
+    "compensation_of_undoing": _draw("less undoing"),
+    "cancel_outside": _draw("ordinary"),
+    "cancel_uncaught": _draw("cancelled"),
+    # what a step is told
+    "message_missing": _MESSAGE,
+    "message_name_missing": _field("message-name", "message"),
+    "message_unsent": _MESSAGE,
+    "correlation_key_missing": _KEY,
+    "found_by_name": _KEY,
+    "start_key_unused": _KEY,
+    "start_name_not_literal": _draw("literal", "message-name", "signalName"),
+    "start_event_value": _FILES,  # found when a version is put in force, where no editor is open
+    "starts_of_one_run": _draw("twin"),
+    "duplicate_start": _draw("twin"),
+    "duplicate_handler": _draw("twin"),
+    "signal_ends_both": _draw("twin"),
+    "signal_missing": _field("signalName", "signalRef"),
+    "code_missing": _CODE,
+    "code_not_literal": _CODE,
+    "error_uncaught": _draw("caught"),
+    "timer_missing": _TIME,
+    "timer_syntax": _TIME,
+    "timer_without_zone": _TIME,
+    "timer_cron": _TIME,
+    **dict.fromkeys(
+        (
+            "feel_syntax", "feel_function", "expression_expected", "expression_empty", "vendor_expression",
+            "expression_translated", "foreign_language", "mapping_target",
+        ),
+        _BY_PLACE,
+    ),
+    "mapping_not_applied": _clean("ioMapping"),
+    "work_missing": _field("work-type"),
+    "message_and_work": _clean("taskDefinition"),
+    "decision_and_work": _clean("taskDefinition"),
+    "retries": _field("taskDefinitionRetries"),
+    "priority": _field("priority"),
+    "script_missing": _SCRIPT,
+    "result_variable_missing": _field("result", "resultVariable"),
+    "decision_missing": _field("decision"),
+    "unknown_decision": _draw("unbound", "decision"),
+    "call_missing": _field("called-process"),
+    "unknown_process": _draw("unbound", "called-process"),
+    "call_without_start": _field("called-process"),
+    "call_recursion": _mend("calls"),
+    "unknown_binding": _clean("bindingType"),
+    "version_tag_missing": _clean("bindingType"),
+    "version_missing": _clean("bindingType"),
+    "multi_instance_source": _field("multiInstance-inputCollection"),
+    "multi_instance_pair": Remedy(Act.CLEAN, part="one"),
+    "multi_instance_both": _clean("loopCardinality"),
+    "cardinality": Remedy(Act.CLEAN, ("loopCardinality",), then=("multiInstance-inputCollection",)),
+    "loop_endless": _field("more-0"),
+    "behavior_event_missing": _clean("behavior"),
+    "behavior_event": _clean("behavior"),
+    "unknown_form": _FORM,
+    "form_id_expression": _FORM,
+    "form_key": _FORM,
+    "task_without_form": _FORM,
+    "step_of_nobody": _CHANGE,
+    "unknown_role": _field("role"),
+    "unknown_office": _field("unit", "role"),
+    "role_not_there": _field("unit", "role"),
+    "outcomes_alike": _FORM,
+    "outcome_without_way": _OWN_WAY,
+    "roles_alike": _field("role-1", "role"),
+    "required_step_gone": Remedy(Act.LAW),
+    "required_step_avoided": Remedy(Act.LAW),
+    "result_shared": _FORM,
+    "answers_not_collected": _field("multiInstance-outputCollection"),
+    "result_gone": _BY_PLACE,
+    "answer_gone": _FORM,
+    "way_stops": _GO_ON,
+    "nobody_may_take_it": _field("role"),
+    "answer_without_role": _BY_ROW,
+    "other_answer_without_role": _field("role-else", "role"),
+    "unknown_handler": _field("work-type"),
+    "unknown_due_step": _field("due-step", "due-kind"),
+    "buddhist_year": _field("timerEventDefinitionValue", "wait-kind", "due-expression", "due-kind"),
+}  # fmt: skip
+"""The remedy of every rule that a draft can break, by its code."""
+_PLACES: Final[Mapping[str, tuple[str, ...]]] = {
+    "condition": ("condition",),
+    "completion condition": ("condition",),
+    "loop condition": ("condition",),
+    "candidate groups": ("role",),
+    "assignee": ("assignmentDefinitionAssignee",),
+    "candidate users": ("assignmentDefinitionCandidateUsers",),
+    "due date": ("due-expression", "due-kind"),
+    "follow-up date": ("taskScheduleFollowUpDate",),
+    "priority": ("priority",),
+    "work type": ("work-type",),
+    "retries": ("taskDefinitionRetries",),
+    "script": ("scriptExpression",),
+    "called decision": ("decision",),
+    "called process": ("called-process",),
+    "input collection": ("multiInstance-inputCollection",),
+    "output element": ("multiInstance-outputElement",),
+    "timer": ("timerEventDefinitionValue", "wait-kind"),
+    "signal name": ("signalName",),
+    "code": ("errorCode", "escalationCode"),
+    "message name": ("message-name", "message"),
+    "correlation key": ("message-key",),
+}
+"""The fields of expressions by the place that a finding names; mappings have lists of their own."""
+_SETTINGS: Final = {
+    "The input element": "inputElement",
+    "The output element": "outputElement",
+    "The output collection": "outputCollection",
+}
+"""What files call the settings that findings say in words."""
+_MAPPING: Final = re.compile(r"(input|output) mapping(?: to (.*))?", re.DOTALL)
+
+
+def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:
+    """Return findings as the editor takes them, each with what its button does."""
+    return [
+        {
+            **asdict(problem),
+            "mark": problem.mark,
+            "button": _button(problem, found),
+            "other": found.other and _button(problem, found.other),
+        }
+        for problem in problems
+        for found in [REMEDIES.get(problem.rule, _FILES)]
+    ]
+
+
+def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
+    act, of, facts = found.act, found.of, problem.facts
+    if found is _BY_PLACE:
+        place = facts.get("place", "")
+        of = _PLACES.get(place, ("name",))
+        if mapping := _MAPPING.fullmatch(place):
+            kind, target = mapping.groups()
+            act, of = Act.MAPPING, (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
+    elif found is _BY_ROW:
+        of = (f"role-{facts.get('row')}", "role")
+    elif found.part:
+        of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
+    elif found is _OWN_WAY:
+        way = (*of, facts["stance"], facts["condition"], facts["name"])
+        act, of = (act, way) if facts["condition"] else (_FORM.act, _FORM.of)
+    if problem.file.endswith((".dmn", ".form")):
+        act = Act.FILES
+    return {"act": act, "of": of, "then": found.then, "at": facts.get(found.at) or problem.element_id}

@@ -1,0 +1,137 @@
+"""The fields of a due date in the list editor: days from the task's opening, or from a date of the cycle's calendar."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.core.page_forms import choice_field, text_field
+from web.processes.text.choices import Choice, Choices
+from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, write_due
+from workflows.organization.roles import UnitKind
+
+MOST_DAYS: Final = 3650
+_CALENDARS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)
+_BEFORE: Final = "before"
+
+
+def due_known(text: str) -> dict[str, object]:
+    """Return the values of the fields for a due date as a diagram has it."""
+    due = read_due(text)
+    part = {CYCLE: "due_step", OTHER: "due_text"}.get(due.kind, "due_days")
+    known: dict[str, object] = {"due_kind": due.kind, "due_whose": due.whose, part: due.value}
+    if due.distance:
+        unit, _colon, days = due.distance.partition(":")
+        known |= {
+            "due_days": days.removeprefix("-"),
+            "due_side": f"{_BEFORE if days.startswith('-') else 'after'}:{unit}",
+        }
+    return known
+
+
+def due_part(values: Mapping[str, object]) -> str:
+    """Return the field that must be filled with the kind of due date that was chosen; empty where none must."""
+    kind = str(values.get("due_kind") or "")
+    if kind == CYCLE and values.get("due_step") is not None and values.get("due_side"):
+        return "due_days"
+    return {"": "", CYCLE: "due_step", OTHER: "due_text"}.get(kind, "due_days")
+
+
+def due_from(values: Mapping[str, object]) -> str:
+    """Return the due date that a filled form says, as diagrams have it."""
+    kind = str(values.get("due_kind") or "")
+    days, side = str(values.get("due_days") or "0"), str(values.get("due_side") or "")
+    if kind == CYCLE:
+        way, _colon, unit = side.partition(":")
+        distance = f"{unit}:{'-' if way == _BEFORE else ''}{days}" if side else ""
+        return write_due(Due(kind, str(values.get("due_step") or ""), distance=distance))
+    if kind == OTHER:
+        return write_due(Due(kind, str(values.get("due_text") or "")))
+    return write_due(Due(kind, days, whose=str(values.get("due_whose") or "")))
+
+
+def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]:
+    """Return the fields as a group, and put the options of their pickers beside what is `known`."""
+    areas = [choice for kind in _CALENDARS for choice in choices[f"unit-{kind}"]]
+    known["due_step_choices"] = with_present(choices["steps"], str(known.get("due_step") or ""))
+    known["due_whose_choices"] = with_present(areas, str(known.get("due_whose") or ""))
+    kinds = {
+        "working-days": _("Working days after the task opens"),
+        "calendar-days": _("Calendar days after the task opens"),
+        CYCLE: _("A step of the cycle's calendar"),
+        OTHER: _("By an expression"),
+    }
+    sides = {
+        "before:working-days": _("working days before it"),
+        "after:working-days": _("working days after it"),
+        "before:calendar-days": _("calendar days before it"),
+        "after:calendar-days": _("calendar days after it"),
+    }
+    of_cycle, by_side = f'due_kind = "{CYCLE}"', 'due_side != null and due_side != ""'
+    by_days = 'due_kind in ("working-days", "calendar-days")'
+    fields = [
+        choice_field("due_kind", _("Due"), required=False, values=_options(kinds)),
+        choice_field(
+            "due_step",
+            _("Step of the calendar"),
+            required=False,
+            valuesKey="due_step_choices",
+            conditional=only_if(of_cycle),
+        ),
+        choice_field(
+            "due_side",
+            _("Before or after that step"),
+            hint=_("Leave it empty for the day itself."),
+            required=False,
+            values=_options(sides),
+            conditional=only_if(of_cycle),
+        ),
+        {
+            **days_field("due_days", _("How many days")),
+            "conditional": only_if(f"{by_days} or ({of_cycle} and {by_side})"),
+        },
+        choice_field(
+            "due_whose",
+            _("Whose days off count"),
+            hint=_("Leave it empty for those of the unit whose plan it is."),
+            required=False,
+            valuesKey="due_whose_choices",
+            conditional=only_if(by_days),
+        ),
+        {
+            **text_field("due_text", _("Expression"), required=False, longest=1000),
+            "conditional": only_if(f'due_kind = "{OTHER}"'),
+        },
+    ]
+    return {"type": "group", "label": _("Until when"), "components": fields}
+
+
+def only_if(condition: str) -> Mapping[str, str]:
+    """Return what shows a field only while a condition holds."""
+    return {"hide": f"=not({condition})"}
+
+
+def days_field(key: str, label: str, *, required: bool = False) -> Mapping[str, object]:
+    """Return a whole number of days."""
+    validate = {"required": required, "min": 0, "max": MOST_DAYS}
+    return {
+        "type": "number",
+        "key": key,
+        "label": label,
+        "decimalDigits": 0,
+        "appearance": {"suffixAdorner": _("days")},
+        "validate": validate,
+    }
+
+
+def with_present(choices: Sequence[Choice], present: str) -> list[Choice]:
+    """Return the options of a picker; what a diagram says beside them stays, as it is written."""
+    if not present or any(choice["value"] == present for choice in choices):
+        return list(choices)
+    return [*choices, {"value": present, "label": present}]
+
+
+def _options(words: Mapping[str, str]) -> list[Choice]:
+    return [{"value": value, "label": label} for value, label in words.items()]

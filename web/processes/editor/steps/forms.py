@@ -1,0 +1,203 @@
+"""The form of one step: what it is called, who does it, until when, or what the system does there."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import ElementKind, EventKind, Step
+from web.core.composition import Reading
+from web.core.page_forms import add_error, choice_field, page_form, schema, text_field
+from web.processes.editor.steps.due_fields import (
+    days_field,
+    due_from,
+    due_known,
+    due_part,
+    only_if,
+    with_due,
+    with_present,
+)
+from web.processes.editor.steps.result_fields import by_result_from, result_choices, result_fields
+from web.processes.text.choices import Choice, Choices, level_of
+from web.processes.text.diagram_values import read_wait, read_who, usual_unit, write_wait, write_who
+from web.processes.text.known_values import KnownValue
+from web.processes.text.result_roles import RESULT
+from web.processes.text.step_lines import TAKES_TIME
+from web.task_forms import BoundForm
+from workflows.organization.doers import OFFICE
+from workflows.organization.roles import UnitKind
+
+_PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
+    ElementKind.USER_TASK: ("role", "form"),
+    ElementKind.SERVICE_TASK: ("work",),
+    ElementKind.SEND_TASK: ("work",),
+    ElementKind.CALL_ACTIVITY: ("process",),
+    ElementKind.BUSINESS_RULE_TASK: ("decision",),
+}
+_LISTS: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
+_NEEDED: Final = frozenset({"role", *_LISTS, "result", "message", "key", "due_days", "due_step", "due_text"})
+_AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
+AT_DUE: Final = "due"
+"""What a timer at the edge of a task says where it stands for the task's due date."""
+NO_LAW: Final = ":none"
+OTHER_LAW: Final = ":other"
+"""What the choice of a legal basis says beside those that there are."""
+LONGEST_NAME: Final = 255
+LONGEST_TEXT: Final = 5000
+
+
+def open_form(read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue]) -> BoundForm:
+    """Return the form with what the diagram says."""
+    known, fields = _asked(step, choices, results)
+    return _with_needed(page_form(read, schema("step", *fields)).open(known))
+
+
+def submit_form(
+    read: Reading, step: Step, choices: Choices, results: Sequence[KnownValue], typed: Mapping[str, Sequence[str]]
+) -> BoundForm:
+    """Return the form with what was typed, and what is wrong with it."""
+    known, fields = _asked(step, choices, results)
+    bound = _with_needed(page_form(read, schema("step", *fields)).submit(known, typed))
+    if step.kind is not ElementKind.USER_TASK:
+        return bound
+    needed = due_part(bound.values)
+    if needed and bound.values.get(needed) is None:
+        add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
+    role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
+    units = choices.get(f"unit-{level_of(role)}", ())
+    if unit and not (level_of(role) and usual_unit(role)) and all(choice["value"] != unit for choice in units):
+        add_error(bound, "unit", _("There is no such role in this unit. Choose another unit, or leave it to the plan."))
+    return bound
+
+
+def settings_from(step: Step, values: Mapping[str, object], results: Sequence[KnownValue]) -> dict[str, str]:
+    """Return the settings that a filled form gives a step, by name."""
+    found = {name: str(values.get(name) or "") for name in _PICKED.get(step.kind, ())}
+    if step.kind is ElementKind.BUSINESS_RULE_TASK:
+        found["result"] = str(values.get("result") or "")
+    if step.kind is ElementKind.USER_TASK:
+        role, unit = found["role"], str(values.get("unit") or "")
+        if level_of(role):
+            found["role"] = write_who(role, usual_unit(role) or unit)
+        found["role"] = by_result_from(values, step.settings.get("role", ""), results) or found["role"]
+        found["due"] = due_from(values)
+        found["ladder"] = str(values.get("ladder") or "")
+    if step.event is EventKind.MESSAGE:
+        found |= {name: str(values.get(name) or "") for name in ("message", "key")}
+    if values.get("time") is not None:
+        found["time"] = write_wait(int(str(values["time"])), whole=values.get("whole") is True)
+    if step.event is EventKind.TIMER and step.attached_to:
+        found["at"] = AT_DUE if values.get("at_due") is True else ""
+    if step.kind in TAKES_TIME:
+        found["documentation"] = str(values.get("documentation") or "")
+        law = str(values.get("law") or NO_LAW)
+        found["law"] = {NO_LAW: "", OTHER_LAW: str(values.get("other_law") or "")}.get(law, law)
+    return found
+
+
+def _with_needed(form: BoundForm) -> BoundForm:
+    """Do not call optional what the check asks for, although a step can be saved without it."""
+    for control in form.walk():
+        control.needed = control.field.key in _NEEDED
+    return form
+
+
+def _asked(
+    step: Step, choices: Choices, results: Sequence[KnownValue]
+) -> tuple[dict[str, object], list[Mapping[str, object]]]:
+    """Return what is known of a step, with the options of its pickers, and the fields."""
+    known: dict[str, object] = {"name": step.name, **step.settings}
+    fields: list[Mapping[str, object]] = [
+        text_field("name", _("Name"), longest=LONGEST_NAME, required=False),
+    ]
+    labels = {
+        "role": _("Who does it"),
+        "form": _("Form"),
+        "work": _("What the system does"),
+        "process": _("Which process runs here"),
+        "decision": _("Which decision is made"),
+    }
+    if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
+        known |= {"role": who[0], "unit": "" if who[1] == OFFICE else who[1]}
+    for name in _PICKED.get(step.kind, ()):
+        if name != "role":
+            fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
+        else:
+            by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], known)
+            fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
+            areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
+            hint = " ".join(
+                [
+                    _("Leave it empty for the unit whose plan it is."),
+                    _("An office in a province is the one for which the matter is started."),
+                ]
+            )
+            plain = {"hide": f'=role != null and starts with(role, "{RESULT}")'}
+            unit = _picker("unit", _("Of which unit"), areas, known, hint=hint)
+            fields.append({**unit, "conditional": plain} if results else unit)
+    if step.kind is ElementKind.BUSINESS_RULE_TASK:
+        fields.append(text_field("result", _("The result is called"), required=False, longest=100))
+    if step.kind is ElementKind.USER_TASK:
+        known |= due_known(step.settings.get("due", ""))
+        fields.append(with_due(known, choices))
+        hint = _("When who is reminded. Leave it empty for the usual one of the role or process.")
+        fields.append(_picker("ladder", _("Reminders"), choices["ladders"], known, hint=hint))
+    if step.event is EventKind.MESSAGE:
+        fields.append(_picker("message", _("Message"), choices["messages"], known))
+        hint = _("So that a message finds the run that waits for it.")
+        fields.append(_picker("key", _("It is about"), choices["keys"], known, hint=hint))
+    if step.event is EventKind.TIMER:
+        fields += _wait_fields(step, known)
+    if step.kind in TAKES_TIME:
+        words = text_field("documentation", _("What is done here, and why"), longest=LONGEST_TEXT, required=False)
+        fields += [{**words, "type": "textarea"}, *_law_fields(choices, known)]
+    return known, fields
+
+
+def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
+    """Return the choice of a legal basis, where each is read in full, and the text for another one."""
+    present = str(known.get("law") or "")
+    laws = with_present(choices["laws"], present)
+    ends: list[Choice] = [
+        {"value": NO_LAW, "label": _("Not given")},
+        {"value": OTHER_LAW, "label": _("Another one (write it yourself)")},
+    ]
+    known |= {"law": present or NO_LAW, "law_choices": [ends[0], *laws, ends[1]]}
+    picked = choice_field("law", _("Legal basis"), required=False, valuesKey="law_choices")
+    other = text_field("other_law", _("Another legal basis"), longest=1000)
+    shown = only_if(f'law = "{OTHER_LAW}"')
+    return [{**picked, "type": "radio"}, {**other, "type": "textarea", "conditional": shown}]
+
+
+def _wait_fields(step: Step, known: dict[str, object]) -> list[Mapping[str, object]]:
+    """Return how long a timer waits; nothing where it says something that only an expression can."""
+    wait = read_wait(step.settings.get("time", "P0D"))
+    if wait is None:
+        return []
+    known |= {"time": wait[0], "whole": wait[1]}
+    whole = _("A statutory period: where its last day is a day off, it ends on the next working day")
+    fields = [
+        days_field("time", _("How many days it waits"), required=True),
+        {"type": "checkbox", "key": "whole", "label": whole},
+    ]
+    if step.attached_to:
+        known["at_due"] = step.settings.get("at") == AT_DUE
+        at_due = _("When the step is due, whatever that day is; the days count where it has no due date")
+        fields.append({"type": "checkbox", "key": "at_due", "label": at_due})
+    return fields
+
+
+def _known_who(step: Step) -> tuple[str, str] | None:
+    """Return role and unit of a step, None where its diagram says something that cannot be chosen."""
+    who = read_who(step.settings.get("role", ""))
+    return who if who is not None and level_of(who[0]) else None
+
+
+def _picker(
+    name: str, label: str, choices: Sequence[Choice], known: dict[str, object], *, hint: str = ""
+) -> Mapping[str, object]:
+    """Return a choice of one; what a diagram says beside the options stays, as it is written."""
+    known[f"{name}_choices"] = with_present(choices, str(known.get(name) or ""))
+    return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")

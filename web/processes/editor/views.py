@@ -1,0 +1,217 @@
+"""The editor of a draft: its page, and what the page asks while somebody draws."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from contextlib import suppress
+from pathlib import PureWindowsPath
+from typing import Final
+
+from flask import abort, jsonify, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.exceptions import BadRequest
+from werkzeug.wrappers import Response
+
+from engine import (
+    DeploymentRejected,
+    Draft,
+    DraftChanged,
+    DraftNotEditable,
+    DraftState,
+    InvalidArgument,
+    LimitExceeded,
+    Problem,
+    UnitOfWork,
+    in_utf_8,
+    with_layout,
+)
+from web.core.composition import Reading, directory, reading, transact
+from web.core.request_limits import takes_files
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.drafts.archives import packed
+from web.processes.drafts.comments import comments_of, copy_comments
+from web.processes.drafts.merging import SameSteps, save_merged
+from web.processes.editor.function_words import told_functions
+from web.processes.editor.pieces import READY, drawn_pieces
+from web.processes.editor.remedies import with_remedies
+from web.processes.text.choices import choices_of
+from web.processes.text.diagrams import diagrams_in, lane_names
+from web.processes.text.editor import editor_words
+from web.processes.text.findings import told_all
+from web.processes.text.known_values import ToldValues, known_in
+from web.processes.text.lanes import Lanes, lanes_of
+from web.processes.versions.views import answer_file
+from web.text.formatting import date_time
+from web.text.ladders import present_names
+from workflows.organization.lanes import with_present_names
+from workflows.organization.roles import ROLES
+from workflows.trials.scenarios import copy_scenarios
+
+_BESIDE: Final = ("form", "forms", "decision", "decisions")
+"""The pages about what steps use, to which the editor leads."""
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/edit")
+@requires_role(ADMINISTRATOR)
+def edit_draft(draft_id: int) -> str:
+    """Open a draft in the editor of diagrams."""
+    with reading() as read:
+        draft = read.drafts.get(draft_id)
+        files = read.drafts.files(draft_id)
+        diagrams = diagrams_in(files)
+        file = chosen_diagram(files, request.args.get("file", ""))
+        settings = {
+            "file": file,
+            "revision": draft.revision,
+            "editable": draft.state is DraftState.EDITING,
+            "words": editor_words(),
+            "functions": told_functions(),
+            "choices": choices_of(read, files),
+            "levels": {code: str(role.level) for code, role in ROLES.items()},
+            "known": known_in(read, draft_id).told(),
+            "pieces": drawn_pieces(),
+            "step": request.args.get("step", ""),  # from whose form or table somebody comes back
+            "finding": request.args.get("finding", ""),  # which somebody wants to mend
+            "pages": {name: url_for(f"processes.draft_{name}", draft_id=draft_id) for name in _BESIDE},
+            "problems": with_remedies(told_all(read.deployments.check_proposed(files), files)),
+            "lanes": _lanes(read, draft_id, files),
+            "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
+        }
+        return render_template(
+            "processes/edit.html",
+            draft=draft,
+            diagrams=diagrams,
+            file=file,
+            settings=settings,
+            pieces=READY,
+            comments=comments_of(read, draft_id),
+            base=read.deployments.get(draft.base_id) if draft.base_id else None,
+        )
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/save")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def save_draft(draft_id: int) -> tuple[Response, int]:
+    """Keep what was drawn, together with what others drew meanwhile; where that was the same step, ask first."""
+    revision, files = sent_files()
+    file, sent = request.form.get("file", ""), request.files.get("before")
+    before = sent.stream.read() if sent is not None else None
+
+    def save(uow: UnitOfWork) -> tuple[Draft, list[Problem], Mapping[str, bytes], ToldValues, Lanes]:
+        if before is None or uow.drafts.get(draft_id).revision == revision:
+            draft = uow.drafts.save(draft_id, files, revision=revision)
+        else:  # an answer counts for what was seen when it was asked for
+            seen = uow.drafts.get(draft_id).revision == request.form.get("seen", type=int)
+            winner = request.form.get("winner", "") if seen else ""
+            draft = save_merged(uow, draft_id, files, file=file, before=before, winner=winner)
+        kept = uow.drafts.files(draft_id)
+        return draft, uow.drafts.problems(draft_id), kept, known_in(uow, draft_id).told(), _lanes(uow, draft_id, kept)
+
+    try:
+        draft, problems, present, known, lanes = transact(save)
+    except (DraftChanged, DraftNotEditable, SameSteps) as refused:
+        with reading() as read:
+            standing = _standing(read, read.drafts.get(draft_id))
+        if isinstance(refused, SameSteps):
+            steps = ", ".join(f"“{name}”" for name in refused.names) or _("the same part of the diagram")
+            standing["same"] = _("Both of you have changed %(steps)s. All else is put together.", steps=steps)
+        return jsonify(standing), 409
+    except (InvalidArgument, LimitExceeded):
+        return jsonify(message=_("This cannot be kept: the file is too large or holds no diagram.")), 422
+    merged = present[file].decode() if file in files and present[file] != files[file] else None
+    told = with_remedies(told_all(problems, present))
+    return jsonify(revision=draft.revision, problems=told, known=known, lanes=lanes, merged=merged), 200
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/copy")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def copy_draft(draft_id: int) -> tuple[Response, int]:
+    """Keep what was drawn as a draft of its own, beside that of whoever was faster."""
+    _revision, changed = sent_files()
+
+    def copy(uow: UnitOfWork) -> Draft:
+        draft = uow.drafts.get(draft_id)
+        files = {**uow.drafts.files(draft_id), **changed}
+        title = _("%(title)s (copy)", title=draft.title)[:200]
+        kept = uow.drafts.create(
+            files, title=title, base_id=draft.base_id, authors={*uow.drafts.authors(draft_id), uow.actor.id}
+        )
+        copy_scenarios(uow.session, draft_id, kept.id)
+        copy_comments(uow, draft_id, kept.id)
+        return kept
+
+    return jsonify(id=transact(copy).id), 200
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/diagram.bpmn")
+@requires_role(ADMINISTRATOR)
+def draft_diagram(draft_id: int) -> Response:
+    """Answer the diagram of a draft to be looked at."""
+    with reading() as read:
+        files = read.drafts.files(draft_id)
+        name = chosen_diagram(files, request.args.get("file", ""))
+        drawn = files[name]
+        with suppress(DeploymentRejected):  # the check says so
+            drawn = in_utf_8(with_layout(drawn, name), name)
+        return answer_file(with_present_names(drawn, present_names()), name)
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/draft.zip")
+@requires_role(ADMINISTRATOR)
+def draft_archive(draft_id: int) -> Response:
+    """Answer all files of a draft, which can be brought in again as a new version."""
+    with reading() as read:
+        return answer_file(packed(read.drafts.files(draft_id)), f"draft-{draft_id}.zip")
+
+
+def chosen_diagram(files: Iterable[str], wanted: str = "") -> str:
+    """Return the diagram that a page asks for, else the first; 404 where there is none."""
+    diagrams = diagrams_in(files)
+    if not diagrams or (wanted and wanted not in diagrams):
+        abort(404)
+    return wanted or diagrams[0]
+
+
+def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:
+    shown = {name: with_present_names(files[name], present_names()) for name in diagrams_in(files)}
+    return lanes_of((bundle.process for bundle in read.drafts.bundles(draft_id, instead=shown)), lane_names(shown))
+
+
+def _standing(read: Reading, draft: Draft) -> dict[str, object]:
+    return {
+        "revision": draft.revision,
+        "state": str(draft.state),
+        "title": _("You have changed this draft in another window")
+        if _is_own(draft)
+        else _("Somebody else has changed this draft"),
+        "by": changed_by(read, draft),
+        "at": date_time(draft.changed_at),
+    }
+
+
+def changed_by(read: Reading, draft: Draft) -> str:
+    """Return who has changed a draft last: a name, or that whoever asks did so themselves in another window."""
+    if _is_own(draft):
+        return str(_("You yourself, in another window,"))
+    return directory().names_of(read.session, {draft.changed_by}).get(draft.changed_by, draft.changed_by)
+
+
+def _is_own(draft: Draft) -> bool:
+    return draft.changed_by == str(current_user.actor.id)
+
+
+def sent_files() -> tuple[int, dict[str, bytes]]:
+    """Return what an editor sends: the revision on which it was drawn, and files by name.
+
+    Raises:
+        BadRequest: It is something else.
+    """
+    revision = request.form.get("revision", type=int)
+    files = {file.filename or "": file.stream.read() for file in request.files.getlist("files")}
+    if revision is None or not all(name and name == PureWindowsPath(name).name for name in files) or not files:
+        raise BadRequest
+    return revision, files

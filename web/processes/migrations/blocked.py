@@ -1,0 +1,88 @@
+"""Which running plans could not go over to a draft, and why: each is tried out, a stretch at a time."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import render_template, request, url_for
+
+from engine import Draft, Instance, InstanceState, MigrationVerdict
+from web.core.composition import Reading, reading
+from web.core.route_guards import requires_role
+from web.core.run_words import element_names
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.drafts.impact import under_way
+from web.processes.migrations.words import reason
+from web.processes.text.run_lines import RunLine, run_lines
+
+AT_ONCE: Final = 25
+"""Plans that one request tries out; the page asks on by itself until all are."""
+_GOING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
+
+
+@dataclass(frozen=True, slots=True)
+class HeldBack:
+    """A plan that could not go over, and what is in its way."""
+
+    run: RunLine
+    reasons: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
+class Stretch:
+    """What has been found so far, and the plans that the last stretch has found."""
+
+    total: int
+    tried: int
+    count: int  # of those that could not go over, from the first stretch on
+    plans: Sequence[HeldBack]
+    next: str  # the address of the next stretch; empty when all are tried out
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/held-back")
+@requires_role(ADMINISTRATOR)
+def held_back(draft_id: int) -> str:
+    """Tell which running plans could not go over to a draft; nothing of them is changed."""
+    with reading() as read:
+        draft = read.drafts.get(draft_id)
+        return render_template("processes/held_back.html", draft=draft, stretch=_stretch(read, draft))
+
+
+def _stretch(read: Reading, draft: Draft) -> Stretch:
+    """Try out the next plans; the address says where the one before has ended, and what was found until then."""
+    migrations = read.drafts.migrations(draft.id)
+    lists = [(migration, state) for migration in migrations for state in _GOING]
+    place, last = max(0, request.args.get("list", 0, type=int)), request.args.get("after")
+    tried, count = (max(0, request.args.get(name, 0, type=int)) for name in ("tried", "found"))
+    found: list[HeldBack] = []
+    room = AT_ONCE
+    while place < len(lists) and room:
+        migration, state = lists[place]
+        runs = read.instances.find(process_id=migration.process.id, state=state, limit=room, after=last)
+        verdicts = [(run, migration.try_out(run)) for run in runs]
+        names = element_names(migration.process)
+        found += _told(read, [(run, verdict) for run, verdict in verdicts if not verdict.moves], names)
+        tried += len(runs)
+        is_full = len(runs) == room
+        place, last = (place, runs[-1].id) if is_full else (place + 1, None)
+        room -= len(runs)
+    count += len(found)
+    goes_on: dict[str, Any] = {"list": place, "after": last, "tried": tried, "found": count}
+    return Stretch(
+        total=max(tried, sum(sum(under_way(read, one.process.id).values()) for one in migrations)),
+        tried=tried,
+        count=count,
+        plans=found,
+        next=url_for("processes.held_back", draft_id=draft.id, **goes_on) if place < len(lists) else "",
+    )
+
+
+def _told(read: Reading, stuck: Sequence[tuple[Instance, MigrationVerdict]], new: dict[str, str]) -> list[HeldBack]:
+    lines = run_lines(read, [run for run, _verdict in stuck])
+    found = []
+    for line, (run, verdict) in zip(lines, stuck, strict=True):
+        old = element_names(read.deployments.process(run.definition_id))
+        found.append(HeldBack(line, list(dict.fromkeys(reason(each, old, new) for each in verdict.obstacles))))
+    return found

@@ -1,0 +1,152 @@
+"""Plans on their way to another version: how far an act has come, what became of each plan, and taking all back."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from engine import (
+    MigrationBatch,
+    MigrationItem,
+    MigrationState,
+    NotAuthorized,
+    NotFound,
+    ProcessDefinition,
+    StateConflict,
+)
+from web.core.composition import Reading, directory, reading, transact
+from web.core.route_guards import requires_role
+from web.core.run_words import element_names
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.migrations.words import reason
+from web.processes.text.run_lines import RunLine, run_lines
+
+ITEMS_OF_PAGE: Final = 50
+STATES: Final[dict[MigrationState, LazyString]] = {
+    MigrationState.WAITING: _l("waits for its turn"),
+    MigrationState.MOVED: _l("goes on by the new version"),
+    MigrationState.BACK: _l("is back in the version before"),
+    MigrationState.STAYS: _l("stays as it was"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class MovedPlan:
+    """What became of one plan; `reasons` say why it stays."""
+
+    run: RunLine
+    state: MigrationState
+    reasons: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
+class MovedPage:
+    """Everything that the page shows."""
+
+    batch: MigrationBatch
+    source: ProcessDefinition
+    target: ProcessDefinition
+    asked_by: str
+    counts: Mapping[MigrationState, int]
+    plans: Sequence[MovedPlan]
+    state: str  # of the plans that are listed; empty for all
+    next: str
+    others: Sequence[MigrationBatch]
+
+    @property
+    def total(self) -> int:
+        """How many plans it is about."""
+        return sum(self.counts.values())
+
+    @property
+    def done(self) -> int:
+        """How many have had their turn."""
+        return self.total - self.counts.get(MigrationState.WAITING, 0)
+
+    @property
+    def can_go_back(self) -> bool:
+        """Tell whether there is something that can be taken back in one act."""
+        return self.batch.undoes is None and bool(self.counts.get(MigrationState.MOVED))
+
+
+@blueprint.get("/processes/<int:definition_id>/moved")
+@requires_role(ADMINISTRATOR)
+def moved(definition_id: int) -> str:
+    """Show what has become of the plans that were moved away from a version: by the latest act, or a chosen one."""
+    state = request.args.get("state", "")
+    if state and state not in set(MigrationState):
+        abort(404)
+    with reading() as read:
+        source = read.deployments.get(definition_id)
+        batches = read.migration_batches.find(definition_id)
+        chosen = request.args.get("batch", type=int)
+        batch = next((one for one in batches if chosen in (None, one.id)), None)
+        page = _page(read, source, batch, batches, state) if batch is not None else None
+        return render_template("processes/moved.html", page=page, source=source, states=STATES)
+
+
+@blueprint.post("/processes/<int:definition_id>/moved/back")
+@requires_role(ADMINISTRATOR)
+def move_back(definition_id: int) -> Response:
+    """Take back all moves of an act, except of plans that have moved on since."""
+    batch = request.form.get("batch", 0, type=int)
+    with reading() as read:
+        read.deployments.get(definition_id)  # told alike wherever there is none
+    try:
+        transact(lambda uow: uow.migration_batches.undo(batch))
+        flash(_("All plans that have not moved on since go back to the version before."), "done")
+    except (NotFound, StateConflict):
+        flash(_("There is nothing to take back: nothing was changed."), "due")
+    return redirect(url_for("processes.moved", definition_id=definition_id), code=303)
+
+
+def _page(
+    read: Reading, source: ProcessDefinition, batch: MigrationBatch, batches: Sequence[MigrationBatch], state: str
+) -> MovedPage:
+    found = read.migration_batches.items(
+        batch.id,
+        state=MigrationState(state) if state else None,
+        limit=ITEMS_OF_PAGE + 1,
+        after=request.args.get("after"),
+    )
+    target = read.deployments.get(batch.target)
+    names = directory().names_of(read.session, [batch.asked_by])
+    return MovedPage(
+        batch=batch,
+        source=source,
+        target=target,
+        asked_by=names.get(batch.asked_by, batch.asked_by),
+        counts=read.migration_batches.count(batch.id),
+        plans=_plans(read, found[:ITEMS_OF_PAGE], source, target),
+        state=state,
+        next=found[ITEMS_OF_PAGE - 1].instance_id if len(found) > ITEMS_OF_PAGE else "",
+        others=[one for one in batches if one.id != batch.id],
+    )
+
+
+def _plans(
+    read: Reading, items: Sequence[MigrationItem], source: ProcessDefinition, target: ProcessDefinition
+) -> list[MovedPlan]:
+    old, new = (element_names(read.deployments.process(version.id)) for version in (source, target))
+    runs = run_lines(read, [read.instances.get(item.instance_id) for item in items])
+    return [
+        MovedPlan(run, item.state, list(dict.fromkeys(_reasons(item, old, new))))
+        for run, item in zip(runs, items, strict=True)
+    ]
+
+
+def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]) -> Iterator[str]:
+    if item.state is MigrationState.STAYS and not item.obstacles:
+        yield str(_("It has moved on since."))
+    for obstacle in item.obstacles:
+        if obstacle.message == NotAuthorized.code:
+            yield str(_("Whoever asked for it may not move plans any more."))
+        else:
+            yield reason(obstacle, old, new)

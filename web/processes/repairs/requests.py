@@ -1,0 +1,198 @@
+"""Repairs that wait for a second person: the list, one with what would happen now, the answer, and the rule."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import ObstacleCode, RepairRefused, UnitOfWork
+from web.core.approvals import may_approve_repair
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.repair_fields import reason_problem
+from web.core.route_guards import opens, oversees, requires_role
+from web.core.run_words import element_names
+from web.core.second_person import ACTS, acts_alone, author, transact_for_two
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.repairs.values import RunValues
+from web.processes.repairs.views import Told, preview, title_of, told
+from web.processes.text.repairs import obstacle_words, plan_words
+from workflows.organization.last_administrator import stands_alone
+from workflows.organization.second_person import FOR_TWO, acts_for_two, lowered, not_agreed, rules, save_rule
+from workflows.repairs import (
+    RepairRequested,
+    RequestAnswered,
+    RequestState,
+    approve_request,
+    as_it_stands,
+    close_request,
+    request_of,
+    requests,
+)
+
+REQUESTS_OF_PAGE: Final = 25
+RULES_SHOWN: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class RequestLine:
+    """A request with its plan, in words."""
+
+    request: RepairRequested
+    title: str
+    does: Sequence[str]
+
+
+@blueprint.get("/processes/repairs")
+@oversees
+def repair_requests() -> str:
+    """List what somebody has asked for, the newest first, with the rule for what a second person is asked."""
+    with reading() as read:
+        return _list(read)
+
+
+@blueprint.post("/processes/repairs/rule")
+@requires_role(ADMINISTRATOR)
+def save_repair_rule() -> Response | tuple[str, int]:
+    """Say for which acts a second person is asked from now on; asking for less is itself for two."""
+    acts, reason = request.form.getlist("act"), request.form.get("reason", "").strip()
+    if problem := reason_problem(reason):
+        with reading() as read:
+            return _list(read, acts=acts, reason=reason, problem=problem), 422
+    with reading() as read:
+        out, is_alone = acts_for_two(read.session).difference(acts), acts_alone(read)
+
+    def save(uow: UnitOfWork) -> frozenset[str]:
+        for one in {actor.id: actor for actor in (author(), uow.actor)}.values():  # who asked, and who agrees
+            save_rule(uow.session, acts, reason=reason, actor=one, now=uow.now)
+        return not_agreed(uow.session)
+
+    said = [
+        str(ACTS["lower_rule"]),
+        *(_("One alone may: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in out),
+        *(_("For two: %(act)s", act=ACTS[act]) for act in FOR_TWO if act in acts),
+        f"{_('Reason')}: {reason}",
+    ]
+    if transact_for_two("lower_rule", said, save, when=bool(out) and not is_alone):
+        flash(_("What is taken out holds for nobody until a second administrator has agreed."), "due")
+    else:
+        flash(_("Saved. It holds for everything that is put right from now on."), "done")
+    return redirect(url_for("processes.repair_requests"), code=303)
+
+
+@blueprint.get("/processes/repairs/<int:request_id>")
+@oversees
+def repair_request(request_id: int) -> str:
+    """Show a request: who asks for what and why, and what would happen now."""
+    return _show(request_id)
+
+
+@blueprint.post("/processes/repairs/<int:request_id>/<any(approved, refused, withdrawn):answer>")
+@requires_role(ADMINISTRATOR)
+def answer_repair_request(request_id: int, answer: str) -> Response | tuple[str, int]:
+    """Carry out what was asked for, refuse it with a reason, or take it back."""
+    state, note = RequestState(answer), request.form.get("note", "").strip()
+    with reading() as read:
+        asked = request_of(read.session, request_id)
+        may = may_approve_repair(read, asked.asked_by)
+    if state is RequestState.REFUSED and (problem := reason_problem(note)):
+        return _show(request_id, note=note, problem=problem), 422
+    if state is RequestState.APPROVED and not may:
+        return _show(request_id, problem=_("Another administrator has to approve it: nobody approves their own.")), 403
+    try:
+        if state is RequestState.APPROVED:
+            return _approve(asked)
+        transact(lambda uow: close_request(uow, request_id, state, note=note))
+    except RequestAnswered as answered:
+        if (answered.facts["state"], answered.facts["by"]) != (state, current_user.person_id):
+            flash(_("Somebody was faster: look at how it stands now."), "due")
+            return redirect(url_for("processes.repair_request", request_id=request_id), code=303)
+    flash(_("Refused. Whoever asked has been told.") if state is RequestState.REFUSED else _("Taken back."), "done")
+    return redirect(url_for("processes.repair_requests"), code=303)
+
+
+def _approve(asked: RepairRequested) -> Response | tuple[str, int]:
+    """Do what was asked for as it was seen; what fits no longer is kept as that, and can be asked for anew."""
+    revision, single = request.form.get("revision", 0, type=int), composition().settings.single_administrator
+    try:
+        transact(lambda uow: approve_request(uow, asked.id, revision=revision, single=single))
+    except RepairRefused:
+        verdict = preview(asked.plan)
+        if verdict.possible or ObstacleCode.SUSPENDED in {one.code for one in verdict.obstacles}:
+            problem = _("The plan has moved on since you looked. This is what would happen now.")
+            return _show(asked.id, problem=problem if verdict.possible else ""), 409
+        with reading() as read:
+            names = _names(read, asked)
+        words = " ".join(dict.fromkeys(obstacle_words(one, names) for one in verdict.obstacles))
+        transact(lambda uow: close_request(uow, asked.id, RequestState.OUTDATED, note=words))
+        flash(_("It fits no longer, and nothing was changed: %(why)s", why=words), "late")
+    else:
+        flash(_("Approved and done. What happened is told in the history."), "done")
+    return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
+
+
+def _list(read: Reading, *, acts: Sequence[str] | None = None, reason: str = "", problem: str = "") -> str:
+    before, every = request.args.get("before", type=int), request.args.get("all") == "1"
+    found = requests(read.session, waiting=not every, limit=REQUESTS_OF_PAGE + 1, before=before)
+    saved = rules(read.session, limit=RULES_SHOWN)
+    alone = stands_alone(read.session, current_user.person_id, read.now)
+    single = composition().settings.single_administrator and not alone
+    people = {who or "" for one in found for who in (one.asked_by, one.answered_by)} | {one.saved_by for one in saved}
+    lines = [_line(read, one) for one in found[:REQUESTS_OF_PAGE]]
+    return render_template(
+        "processes/repairs.html",
+        lines=[line for line in lines if every or line.request.is_waiting],
+        next=found[REQUESTS_OF_PAGE - 1].id if len(found) > REQUESTS_OF_PAGE else None,
+        every=every,
+        names=directory().names_of(read.session, people),
+        for_two={act: ACTS[act] for act in FOR_TWO},
+        not_agreed=not_agreed(read.session),
+        lowered=lowered(read.session),
+        single=single,
+        chosen=acts_for_two(read.session) if acts is None else acts,
+        rules=saved,
+        reason=reason,
+        problem=problem,
+    )
+
+
+def _show(request_id: int, *, note: str = "", problem: str = "") -> str:
+    with reading() as read:
+        asked = request_of(read.session, request_id)
+    verdict = preview(asked.plan) if asked.is_waiting and opens("processes.answer_repair_request") else None
+    with reading() as read:
+        outcome: Told | None = None
+        if verdict is not None:
+            outcome = told(read, asked.plan, verdict)
+        people = {asked.asked_by, asked.answered_by or ""}
+        return render_template(
+            "processes/repair_request.html",
+            line=_line(read, asked),
+            asked=asked,
+            told=outcome,
+            revision=verdict.revision if verdict is not None else 0,
+            names=directory().names_of(read.session, people),
+            capacity=directory().capacity_title(read.session, asked.capacity),
+            may_approve=may_approve_repair(read, asked.asked_by),
+            is_own=asked.asked_by == current_user.person_id,
+            note=note,
+            problem=problem,
+        )
+
+
+def _names(read: Reading, asked: RepairRequested) -> Mapping[str, str]:
+    return element_names(read.deployments.process(read.instances.get(asked.instance_id).definition_id))
+
+
+def _line(read: Reading, asked: RepairRequested) -> RequestLine:
+    title = title_of(read, read.instances.get(asked.instance_id))
+
+    def say(values: Mapping[str, object]) -> str:
+        return RunValues.of(read, read.instances.get(asked.instance_id)).said(values)
+
+    return RequestLine(as_it_stands(read, asked), title, plan_words(asked.plan, asked.places, _names(read, asked), say))

@@ -1,0 +1,70 @@
+"""What a run has already taken from a value, and keeps when the value is corrected: who, until when, which way."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from flask_babel import gettext as _
+
+from engine import Expression, Instance, Task, TaskFilter
+from web.core.composition import Reading, directory, evaluate
+from web.core.run_words import element_names
+from web.processes.text.step_order import steps_before
+
+MOST_TASKS = 200
+Values = Mapping[str, object]
+
+
+def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
+    """Return in words what would have come otherwise with these values, and how that is put right."""
+    process = read.deployments.process(run.definition_id)
+    said, passed = list[str](), dict[str, None]()
+    for listed in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
+        settings = process.elements[listed.element_id].user_task
+        if settings is None:
+            continue
+        texts = (settings.candidate_groups, settings.candidate_users, settings.assignee, settings.due_date)
+        if any(_reads(text, corrected) for text in texts):
+            task = read.tasks.get(listed.id)
+            changed = [_changes(text, task.variables, corrected) for text in texts]
+            if any(changed[:-1]):
+                said += _of_doers(read, task, settings.candidate_groups, corrected)
+            if changed[-1]:
+                said.append(_("The due date of “%(step)s” was taken from this value, and stays.", step=task.name))
+        passed |= dict.fromkeys(steps_before(process, listed.element_id)[1:])
+    names = element_names(process)
+    for step in passed:
+        conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
+        if any(_changes(text, run.variables, corrected) for text in conditions):
+            words = _(
+                "The way at “%(step)s” depends on this value. A way that was taken there stays; to change it, move "
+                "the plan to another step afterwards.",
+                step=names.get(step, step),
+            )
+            said.append(words)
+    return list(dict.fromkeys(said))
+
+
+def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:
+    found = evaluate(groups.text, {**task.variables, **corrected}) if groups is not None and groups.is_feel else None
+    new = [one for one in (found if isinstance(found, list) else [found]) if isinstance(one, str)]
+    if set(new) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
+        new = []
+    titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
+    yield _(
+        "Who does “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, choose "
+        "“Do a step again” for this step afterwards.",
+        step=task.name,
+        old=", ".join(titles[one] for one in task.candidate_groups) or _("whoever has it"),
+        new=", ".join(titles[one] for one in new) or _("whom the new value names"),
+    )
+
+
+def _reads(text: Expression | None, values: Values) -> bool:
+    return text is not None and text.is_feel and any(name in text.text for name in values)
+
+
+def _changes(text: Expression | None, known: Values, corrected: Values) -> bool:
+    if text is None or not _reads(text, corrected):
+        return False
+    return evaluate(text.text, known) != evaluate(text.text, {**known, **corrected})

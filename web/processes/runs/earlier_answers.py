@@ -1,0 +1,77 @@
+"""Above a task of the installation's own processes: what earlier steps of its run answered, and what was corrected."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import HistoryEntry, Task, TaskState
+from web.core.composition import Reading, directory
+from web.core.panels import Panel
+from web.core.run_words import element_names
+from web.processes.repairs.values import RunValues
+from web.processes.text.repairs import done_words
+from web.processes.text.run_data import ToldData, ToldLine, told_data, words_in
+from web.text.labels import history_words
+from workflows.definitions import ORDER
+
+MOST_SHOWN: Final = 50
+_DONE, _REPAIRED = "task_completed", "instance_repaired"
+
+
+@dataclass(frozen=True, slots=True)
+class Earlier:
+    """One step with its answers, or one repair with what it did."""
+
+    title: str
+    who: str
+    at: dt.datetime
+    data: ToldData
+
+
+def earlier_panel(read: Reading, task: Task) -> Panel | None:
+    """Tell whoever does a task what came before it; plans have panels of their own."""
+    person = current_user.person_id
+    does_it = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
+    if task.process_id in ORDER or not does_it:
+        return None
+    entries = read.history.latest(task.instance_id, limit=MOST_SHOWN + 1, kinds=(_DONE, _REPAIRED))
+    shown = list(_before(read, task, entries[:MOST_SHOWN]))[::-1]
+    if not shown:
+        return None
+    words = words_in(read.deployments.bundle(task.definition_id))
+    names = element_names(read.deployments.process(task.definition_id))
+    people = directory().names_then(read.session, sorted({one.actor for one in shown}))
+    steps = []
+    for entry in shown:
+        given = entry.details.get("variables")
+        if entry.kind == _REPAIRED:
+            title = history_words(entry.kind, entry.actor)
+            done = ToldLine(_("What was put right"), [done_words(entry.details, names, RunValues(words, {}).said)])
+            lines = [done, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
+        else:
+            title = names.get(entry.element_id or "", "")
+            lines = list(told_data(given if isinstance(given, Mapping) else {}, words.asked_at(entry.element_id)).lines)
+        if lines:
+            steps.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ())))
+    context = {"steps": steps, "is_cut": len(entries) > MOST_SHOWN}
+    title = _("What earlier steps have answered")
+    return Panel("earlier", title, "processes/_panel_earlier.html", context, first=True) if steps else None
+
+
+def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
+    """Yield repairs, and of each task that was done when this one came its last answer; the latest first."""
+    tasks = read.tasks.named({str(one.details["task"]) for one in entries if one.kind == _DONE})
+    for entry in entries:
+        if entry.kind == _REPAIRED:
+            if task.ended_at is None or entry.at <= task.ended_at:
+                yield entry
+            continue
+        done = tasks.pop(str(entry.details["task"]), None)
+        if done and done.state is TaskState.COMPLETED and int(done.id) < int(task.id) and entry.at <= task.created_at:
+            yield entry

@@ -1,0 +1,140 @@
+"""What the pickers of the editor offer: roles and their units, forms, work, dates, ladders, laws, messages and more."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final, TypedDict
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Limits, ProcessDefinition, form_ids, read_decisions
+from web.core.composition import Reading
+from web.processes.text.diagrams import used_at
+from web.text.areas import area_choices
+from web.text.labels import PROCESS_MESSAGES, label
+from web.text.ladders import role_words
+from workflows.clocks.ladders import read_ladders
+from workflows.clocks.listener import BASIS
+from workflows.definitions import legal_bases, messages
+from workflows.install import known_work
+from workflows.organization.doers import OFFICE
+from workflows.organization.geography import clusters, provinces, regions
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from workflows.plans.steps import CALENDAR
+
+MOST_CHOICES: Final = 500
+WORK: Final[dict[str, LazyString]] = {
+    "cycle.set_calendar": _l("Set the calendar of the cycle"),
+    "cycle.record_decision": _l("Record the criteria that were decided"),
+    "cycle.issue": _l("Issue the circular and open the plans"),
+    "cycle.apply_reissue": _l("Apply dates that were issued anew"),
+    "cycle.close": _l("Close the cycle"),
+    "plan.open": _l("Open the file of the plan"),
+    "plan.ask_agencies": _l("Ask the offices of the province for data"),
+    "plan.keep_return": _l("Keep the data that an agency sent"),
+    "plan.record_decision": _l("Record a resolution on the plan"),
+    "plan.submit": _l("Hand the plan in"),
+    "plan.keep_unchanged": _l("Keep the plan unchanged"),
+    "plan.note_outcome": _l("Note the outcome of the review"),
+    "plan.end": _l("Let a plan end that was not approved"),
+    "plan.announce": _l("Announce and publish the plan"),
+    "cluster.submit_input": _l("Send the province's input to the cluster"),
+    "cluster.read_cut_off": _l("Read the cut-off date of the cluster"),
+    "cluster.close_inputs": _l("Close the inputs to the cluster"),
+    "cluster.settle_addendum": _l("Settle an input that came late"),
+    "consultation.open": _l("Open a consultation"),
+    "consultation.invite": _l("Invite the participants"),
+    "consultation.keep_opinions": _l("Keep the opinions"),
+    "consultation.keep_minutes": _l("Keep the minutes"),
+    "consultation.keep_answers": _l("Keep the answers to opinions"),
+    "consultation.close": _l("Close a consultation"),
+    "review.open_bundle": _l("Open the bundle for the review"),
+    "review.log_arrival": _l("Log a plan that arrived"),
+    "review.record_screening": _l("Record the screening"),
+    "review.place": _l("Put a screened plan into a bundle"),
+    "review.form_bundle": _l("Close the intake and form the bundle"),
+    "review.agenda": _l("Put the plans of a bundle on the agenda"),
+    "review.make_bundle": _l("Bundle the plans of a region"),
+    "review.national_item": _l("Prepare the item of the national committee"),
+    "review.record": _l("Record the outcome for each plan"),
+    "review.count_rest": _l("Count the plans that are still out"),
+}
+"""What the product does by itself, in words, by the type that diagrams use."""
+
+
+KEYS: Final[dict[str, LazyString]] = {
+    "=plan_key": _l("the same plan"),
+    "=cluster_key": _l("the plan of the same cluster"),
+    "=cycle": _l("the same cycle"),
+}
+"""By what a message finds the run that waits for it."""
+
+
+class Choice(TypedDict):
+    """One entry of a picker."""
+
+    value: str
+    label: str
+
+
+Choices = dict[str, list[Choice]]
+"""The entries of all pickers by name; units stand under the kind of unit, `unit-province`."""
+
+
+def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
+    """Return what every picker offers for a draft with these files."""
+    deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+    return {
+        "roles": [_choice(code, role_words(code)) for code in ROLES],
+        **_units(),
+        "forms": _forms(files),
+        "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
+        "steps": [_choice(step.code, step.name) for step in CALENDAR],
+        "processes": [_choice(found.key, found.name or found.key) for found in deployed],
+        "decisions": _decisions(files),
+        "ladders": [_choice(ladder.name, ladder.title) for ladder in read_ladders(read.session).ladders.values()],
+        "laws": _laws(read, deployed, files),
+        "messages": [_choice(name, label(PROCESS_MESSAGES, name)) for name in sorted(messages())],
+        "keys": [_choice(key, str(words)) for key, words in KEYS.items()],
+    }
+
+
+def level_of(role: str) -> str:
+    """Return the kind of units that have a role; empty where there is no such role."""
+    return str(ROLES[role].level) if role in ROLES else ""
+
+
+def _units() -> Choices:
+    """Return the units of which a role can be, by their kind; below a province, the office of the matter."""
+    kinds = {UnitKind.REGION: set(regions()), UnitKind.CLUSTER: set(clusters()), UnitKind.PROVINCE: set(provinces())}
+    areas = area_choices(clusters_too=True)
+    found = {
+        f"unit-{kind}": [_choice(code, name) for code, name in areas if code in codes] for kind, codes in kinds.items()
+    }
+    found |= {f"unit-{kind}": [_choice(OFFICE, _("The office whose matter it is"))] for kind in IN_PROVINCES}
+    return {f"unit-{UnitKind.NATION}": [_choice(*areas[0])], **found}
+
+
+def _forms(files: Mapping[str, bytes]) -> list[Choice]:
+    """Return the forms, each with the steps for which it is used already: people know those, and not its id."""
+    used = used_at(files, "form")
+    return [_choice(form, " · ".join([*used.get(form, ()), form])) for form in sorted(form_ids(files))]
+
+
+def _laws(read: Reading, deployed: Sequence[ProcessDefinition], files: Mapping[str, bytes]) -> list[Choice]:
+    """Return the laws on which steps rest: of the shipped processes, of the newest versions, and of this draft."""
+    elements = (element for one in deployed for element in read.deployments.process(one.id).elements.values())
+    found = {element.properties.get(BASIS, "") for element in elements}.union(legal_bases(), used_at(files, "law"))
+    return [_choice(law, law) for law in sorted(found - {""})]
+
+
+def _decisions(files: Mapping[str, bytes]) -> list[Choice]:
+    tables = {name: content for name, content in files.items() if name.endswith(".dmn")}
+    found = (element for file in read_decisions(tables, Limits()).files.values() for element in file.own())
+    return [_choice(element.id, element.name or element.id) for element in found]
+
+
+def _choice(value: str, label: str) -> Choice:
+    return {"value": value, "label": label}

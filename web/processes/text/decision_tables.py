@@ -1,0 +1,60 @@
+"""The decisions of a process for reading: the cells of tables in words, columns by what their values are called."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, replace
+
+from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
+from web.processes.text.cells import told_cells
+from web.processes.text.decisions import decisions_in
+from web.processes.text.known_values import Known, KnownValues
+from web.processes.text.table_story import Remark, otherwise_of, remarks_on
+
+
+@dataclass(frozen=True, slots=True)
+class ToldDecision(WrittenDecision):
+    """A decision with what the rules of its table do not show."""
+
+    otherwise: str = ""
+    remarks: Sequence[Remark] = ()
+
+
+def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
+    """Return the decisions among the files; what is no table stays as it is written."""
+    grids = {grid.id: grid for grid in _grids(files)}
+    values = KnownValues(processes, files)
+    return [
+        _told(decision, grids[decision.id], {value.name: value for value in values.before_decision(decision.id)})
+        if decision.id in grids
+        else decision
+        for decision in decisions_in(files)
+    ]
+
+
+def _grids(files: Mapping[str, bytes]) -> Iterator[Grid]:
+    for name, content in files.items():
+        if name.lower().endswith(".dmn"):
+            with suppress(DeploymentRejected):
+                yield from DecisionGrids(content, name).grids()
+
+
+def _told(decision: WrittenDecision, grid: Grid, known: Known) -> WrittenDecision:
+    if decision.table is None:
+        return decision
+    looked_at = [known[column.text].label if column.text in known else column.text for column in grid.inputs]
+    inputs = tuple(
+        (column.label or value, value if column.label and column.label != value else "")
+        for column, value in zip(grid.inputs, looked_at, strict=True)
+    )
+    rules = tuple(
+        replace(
+            written,
+            inputs=tuple(told_cells(grid.inputs, rule.inputs, known)),
+            outputs=tuple(told_cells(grid.outputs, rule.outputs)),
+        )
+        for written, rule in zip(decision.table.rules, grid.rules, strict=True)
+    )
+    table = replace(decision.table, inputs=inputs, rules=rules)
+    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks_on(grid, known))

@@ -1,0 +1,59 @@
+"""The diagrams among the files of a draft, and what their steps say."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
+from typing import Final
+
+from engine import DeploymentRejected, DiagramSteps
+from web.processes.text.step_names import names_of
+
+DIAGRAMS: Final = (".bpmn", ".xml")
+
+
+def diagrams_in(files: Iterable[str]) -> list[str]:
+    """Return the names of the files that are diagrams."""
+    return [name for name in files if name.lower().endswith(DIAGRAMS)]
+
+
+def names_in(files: Mapping[str, bytes]) -> dict[str, str]:
+    """Return what people call the processes, steps and ways of all diagrams that can be read, by their ids."""
+    found: dict[str, str] = {}
+    for diagram in _readable(files):
+        found |= diagram.processes() | names_of(diagram.steps())
+    return found
+
+
+def steps_by_file(files: Mapping[str, bytes]) -> dict[str, tuple[str, str]]:
+    """Return the steps of all diagrams that can be read by their ids, each with its file and what people call it."""
+    found: dict[str, tuple[str, str]] = {}
+    for file in diagrams_in(files):
+        for diagram in _readable({file: files[file]}):
+            steps = diagram.steps()
+            names = names_of(steps)
+            found |= {step.id: (file, names[step.id]) for step in steps}
+    return found
+
+
+def lane_names(files: Mapping[str, bytes]) -> list[str]:
+    """Return what the lanes of all diagrams that can be read are called."""
+    return [name for diagram in _readable(files) for name in diagram.lanes().values()]
+
+
+def used_at(files: Mapping[str, bytes], setting: str) -> dict[str, list[str]]:
+    """Return the names of the steps that use each form (`form`) or decision (`decision`) of a draft."""
+    found: dict[str, list[str]] = {}
+    for diagram in _readable(files):
+        steps = diagram.steps()
+        names = names_of(steps)
+        for step in steps:
+            if used := step.settings.get(setting):
+                found.setdefault(used, []).append(names[step.id])
+    return found
+
+
+def _readable(files: Mapping[str, bytes]) -> Iterator[DiagramSteps]:
+    for name in diagrams_in(files):
+        with suppress(DeploymentRejected):
+            yield DiagramSteps(files[name], name)

@@ -1,0 +1,202 @@
+"""What the deploy gate found, in the language of the page: the engine's and the domain's rules, filled with facts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Final
+
+import structlog
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import GATE_RULES, Problem, Rule, Severity
+from web.core.double_submit import key_of
+from web.processes.text.diagrams import names_in
+from web.text.ladders import role_words
+from workflows.deploy_rules.gate import DOMAIN_RULES
+from workflows.deploy_rules.required_steps import NEED_GROUNDS
+
+log = structlog.get_logger("web.processes")
+
+# Words that the gate itself puts between the facts of a file; what a file says is never translated.
+_WORDS: Final[dict[str, LazyString]] = {
+    "a date or a cycle": _l("a date or a cycle"),
+    "a date or a duration": _l("a date or a duration"),
+    "an ISO 8601 duration": _l("an ISO 8601 duration"),
+    "an ISO 8601 date and time with its zone": _l("an ISO 8601 date and time with its zone"),
+    "an ISO 8601 repeating interval": _l("an ISO 8601 repeating interval"),
+    "P5D or PT12H": _l("P5D or PT12H"),
+    "R/P1D or R3/PT10H": _l("R/P1D or R3/PT10H"),
+    "true or false": _l("true or false"),
+    "incoming": _l("incoming"),
+    "outgoing": _l("outgoing"),
+    "input": _l("input"),
+    "output": _l("output"),
+    "boundary events": _l("boundary events"),
+    "multi-instance": _l("multi-instance"),
+    "input mappings": _l("input mappings"),
+    "The input element": _l("The input element"),
+    "The output element": _l("The output element"),
+    "The output collection": _l("The output collection"),
+    "an input collection": _l("an input collection"),
+    "an output element": _l("an output element"),
+    "an output collection": _l("an output collection"),
+    "it holds something else": _l("it holds something else"),
+    "it is nested too deeply": _l("it is nested too deeply"),
+    "it is not a simple value or condition": _l("it is not a simple value or condition"),
+    "it calls a method or function": _l("it calls a method or function"),
+    "it uses an object of the other engine": _l("it uses an object of the other engine"),
+    "it uses a name that no variable can have": _l("it uses a name that no variable can have"),
+    "condition": _l("condition"),
+    "assignee": _l("assignee"),
+    "candidate groups": _l("candidate groups"),
+    "candidate users": _l("candidate users"),
+    "due date": _l("due date"),
+    "follow-up date": _l("follow-up date"),
+    "priority": _l("priority"),
+    "work type": _l("work type"),
+    "retries": _l("retries"),
+    "script": _l("script"),
+    "called decision": _l("called decision"),
+    "called process": _l("called process"),
+    "input collection": _l("input collection"),
+    "output element": _l("output element"),
+    "completion condition": _l("completion condition"),
+    "cardinality": _l("cardinality"),
+    "timer": _l("timer"),
+    "signal name": _l("signal name"),
+    "code": _l("code"),
+    "message name": _l("message name"),
+    "correlation key": _l("correlation key"),
+    "input mapping": _l("input mapping"),
+    "output mapping": _l("output mapping"),
+    "a literal expression": _l("a literal expression"),
+    "an input of the table": _l("an input of the table"),
+    "the outputs of the table": _l("the outputs of the table"),
+    "the allowed values": _l("the allowed values"),
+    "the allowed values of a column": _l("the allowed values of a column"),
+    "a default output": _l("a default output"),
+    "the function": _l("the function"),
+    "a context entry": _l("a context entry"),
+    "an invocation": _l("an invocation"),
+    "a binding": _l("a binding"),
+    "the boxed expression": _l("the boxed expression"),
+    "column": _l("column"),
+    "number": _l("a number"),
+    "boolean": _l("yes or no"),
+    "date": _l("a date"),
+    "an input": _l("an input"),
+    "a decision": _l("a decision"),
+    "a whole number from 1 on": _l("a whole number from 1 on"),
+    "an error": _l("an error"),
+    "an escalation": _l("an escalation"),
+    "messages and signals": _l("messages and signals"),
+    "a repetition": _l("a repetition"),
+    "a flow into it": _l("a flow into it"),
+    "a sub-process around it": _l("a sub-process around it"),
+    "an incoming or outgoing flow": _l("an incoming or outgoing flow"),
+    "nothing": _l("nothing"),
+    "has no compensation boundary event": _l("has no compensation boundary event"),
+    "is none": _l("is none"),
+    "stands in another scope": _l("stands in another scope"),
+    "a business knowledge model or a decision service": _l("a business knowledge model or a decision service"),
+}
+_FREE_FACTS: Final = frozenset(
+    {"value", "text", "name", "id", "reference", "role", "form", "key", "handler", "process", "law", "unit", "outcomes"}
+)
+
+
+_NAMED: Final = frozenset(
+    {
+        *("activity", "element", "elements", "flow", "flows", "host", "other", "reference", "source", "starts"),
+        *("process", "processes", "scope", "target"),
+    }
+)
+_SHAPES: Final = frozenset({"kind", "event"})
+_QUOTED: Final = re.compile(r"`([^`]*)`")  # as the gate marks what a file says, for terminals and logs
+_CAPITAL: Final = re.compile(r"(?<=[a-z])[A-Z]")
+
+
+@dataclass(frozen=True, slots=True)
+class ToldProblem:
+    """A problem as the page shows it."""
+
+    rule: str
+    refuses: bool
+    file: str
+    element_id: str
+    place: str  # what people call the element; empty where it has nothing but an id
+    line: int | None
+    message: str
+    remedy: str
+    facts: Mapping[str, str] = field(default_factory=dict)
+
+    @property
+    def needs_grounds(self) -> bool:
+        """Tell whether a change of the law lets it pass."""
+        return self.rule in NEED_GROUNDS
+
+    @property
+    def mark(self) -> str:
+        """What tells this finding from the others of the same diagram, from one page to the next."""
+        return key_of(self.rule, self.element_id, sorted(self.facts.items()))[:16]
+
+
+def told_all(problems: Iterable[Problem], files: Mapping[str, bytes] | None = None) -> list[ToldProblem]:
+    """Return problems in words: those that refuse first, then by file and place.
+
+    With the files that were checked, processes and steps are called by their names, not by ids that nobody gave them.
+    """
+    names = names_in(files or {})
+    told = [_told(problem, names) for problem in problems]
+    return sorted(told, key=lambda problem: (not problem.refuses, problem.file, problem.line or 0))
+
+
+@cache
+def rules() -> dict[str, Rule]:
+    """Return every rule that the gate knows, by code."""
+    return {**GATE_RULES, **DOMAIN_RULES}
+
+
+def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
+    """Return a fact as the page says it: kinds of shapes as the menus of the editor call them."""
+    if not value.strip():
+        return str(_WORDS["nothing"])
+    known = value.split(", ") if name in _NAMED else []
+    if not names.keys().isdisjoint(known):
+        return ", ".join(f"“{names[each]}”" if each in names else each for each in known)
+    if name in {"role_name", *_FREE_FACTS}:
+        return role_words(value) if name == "role_name" else value
+    if value in _WORDS:
+        return str(_WORDS[value])
+    if name in _SHAPES:
+        words = _CAPITAL.sub(lambda capital: f" {capital[0].lower()}", value)
+        return str(_(words[:1].upper() + words[1:]))
+    mapping, _to, variable = value.partition(" to ")
+    return f"{_WORDS[mapping]} “{variable}”" if variable and mapping in _WORDS else value
+
+
+def _told(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
+    message, remedy = problem.message, problem.remedy
+    rule = rules().get(problem.rule)
+    if rule is not None:
+        facts = {name: _fact(name, value, names) for name, value in problem.facts.items()}
+        try:
+            message, remedy = _(rule.message).format(**facts), _(rule.remedy).format(**facts)
+        except (KeyError, IndexError, ValueError):  # the catalogue names a fact that there is not
+            log.exception("gate_text_unusable", rule=problem.rule)
+    return ToldProblem(
+        rule=problem.rule,
+        refuses=problem.severity is Severity.ERROR,
+        file=problem.file,
+        element_id=problem.element_id or "",
+        place=names.get(problem.element_id or "", ""),
+        line=problem.line,
+        message=_QUOTED.sub(r"“\1”", message),
+        remedy=_QUOTED.sub(r"“\1”", remedy),
+        facts=problem.facts,
+    )

@@ -1,0 +1,188 @@
+"""Repairs in words: what is done, why it cannot be, what ends and begins by it, and what becomes of times."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
+from web.text.areas import area_name
+from web.text.formatting import short_date
+from web.text.labels import label
+from workflows.organization.geography import clusters, provinces, regions
+
+ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
+    RepairAct.REPEAT: (_l("Do a step again"), _l("The plan goes back to a step where it has been before.")),
+    RepairAct.SKIP: (_l("Skip a step"), _l("The plan goes on behind it, and shows who has skipped the step.")),
+    RepairAct.MOVE: (_l("Move it to another step"), _l("The plan goes on at a step that you choose.")),
+    RepairAct.DROP: (_l("Stop one way"), _l("The step ends and nothing follows it; what goes on beside it stays.")),
+    RepairAct.SET: (_l("Correct data"), _l("One entry gets another value; whatever is stuck tries again.")),
+    RepairAct.RETRY: (_l("Try failed work again"), _l("What has failed is done once more.")),
+    RepairAct.END: (_l("End the whole plan"), _l("All open tasks disappear. It cannot be begun again.")),
+}
+"""What can be done, each with what comes of it, as people choose among them."""
+
+OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
+    ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it goes on."),
+    ObstacleCode.NOT_RUNNING: _l("The plan has ended."),
+    ObstacleCode.SUSPENDED: _l("The plan is paused: let it go on first."),
+    ObstacleCode.MOVED_ON: _l("The plan has moved on since: it no longer stands where you saw it."),
+    ObstacleCode.NO_SUCH_STATE: _l(
+        "No plan could stand like that: at “%(step)s” a way would wait for ever, or a step would be done twice. Take "
+        "all steps along that are open side by side, or choose another one."
+    ),
+    ObstacleCode.CANNOT_TELL: _l("It could not be found out whether a plan can stand at “%(step)s”."),
+    ObstacleCode.DEAD_JOIN: _l("At “%(step)s” the plan would wait for ever for ways that no longer come."),
+    ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several ways, and cannot be moved from there."),
+    ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone. Wait until that is over."),
+    ObstacleCode.EXPRESSION_FAILED: _l("“%(step)s” needs data that this plan does not have. Correct the data first."),
+    ObstacleCode.TIME_UNDECIDED: _l("Choose what becomes of the time of “%(step)s”."),
+    ObstacleCode.HAS_FIRED: _l("The time of “%(step)s” was over before: it can only be counted from today."),
+    ObstacleCode.NOT_A_PLACE: _l("“%(step)s” cannot be begun by itself: choose the step to which it belongs."),
+    ObstacleCode.NEVER_THERE: _l("The plan has never been at “%(step)s”. To go there, choose to move it."),
+    ObstacleCode.OTHER_SCOPE: _l("“%(step)s” belongs to a part of the process: choose the part as a whole."),
+    ObstacleCode.IN_A_BODY: _l("“%(step)s” is done for several at once: choose the step as a whole."),
+    ObstacleCode.IN_A_RACE: _l("At “%(step)s” the plan waits for the first of several: choose the waiting as a whole."),
+    ObstacleCode.TRANSACTION: _l("What was done in “%(step)s” would not be undone: finish or cancel that part first."),
+    ObstacleCode.EVENT_HANDLER: _l("“%(step)s” begins only by what it waits for."),
+    ObstacleCode.LAST_ONE: _l("Nothing would be left of the plan: skip “%(step)s”, or end the whole plan."),
+    ObstacleCode.CANNOT_SKIP: _l("At “%(step)s” there is nothing that could count as done."),
+    ObstacleCode.NO_SCOPE: _l("This part of the plan has no data of its own."),
+    ObstacleCode.NOTHING_TO_RETRY: _l("There is nothing left to try again."),
+    ObstacleCode.IS_CALLED: _l("To end it, end the run that it is part of."),
+    ObstacleCode.DECIDED_THERE: _l(
+        "A body decides at “%(step)s”, or the law asks for it. If the plan has to go on without it, skip that step "
+        "itself."
+    ),
+    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
+    ObstacleCode.NOT_ALONE: _l("Ending the plan goes with nothing else."),
+}
+_KINDS: Final[dict[str, LazyString]] = {
+    "user_task": _l("task"),
+    "job": _l("work of the system"),
+    "timer": _l("waiting for a time"),
+    "message": _l("waiting for a message"),
+    "signal": _l("waiting for an announcement"),
+    "condition": _l("waiting for data"),
+    "child": _l("part of the plan"),
+}
+
+Names = Mapping[str, str]
+"""What each element is called."""
+Say = Callable[[Mapping[str, object]], str]
+"""Answers values in words."""
+
+
+def obstacle_words(obstacle: Obstacle, names: Names) -> str:
+    """Return why a repair cannot be done, and what can be done instead."""
+    element = obstacle.element_id or obstacle.to
+    return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
+
+
+def place_words(element_id: str, items: Iterable[str], names: Names) -> str:
+    """Return a step where something stands, and for which of several where it is done for each."""
+    step = names.get(element_id, element_id)
+    whom = " › ".join(_item(item) for item in items)
+    return f"{step}: {whom}" if whom else step
+
+
+def waiting_words(kind: str, place: str, due: dt.datetime | None) -> str:
+    """Return something for which a run waits at a place: what it is, and until when."""
+    words = f"{place} ({label(_KINDS, kind)})"
+    return str(_("%(what)s, due on %(date)s", what=words, date=short_date(due))) if due else words
+
+
+def time_words(step: str, before: dt.datetime | None, after: dt.datetime | None) -> str:
+    """Return what becomes of a time that ran."""
+    old, new = (short_date(moment) if moment is not None else "" for moment in (before, after))
+    if not new:
+        return str(_("%(step)s: no date any more, it was %(before)s", step=step, before=old))
+    if not old:
+        return str(_("%(step)s: newly on %(after)s", step=step, after=new))
+    if old == new:
+        return str(_("%(step)s: %(after)s as before", step=step, after=new))
+    return str(_("%(step)s: %(after)s instead of %(before)s", step=step, after=new, before=old))
+
+
+def plan_words(plan: RepairPlan, places: Mapping[str, Sequence[str]], names: Names, say: Say) -> list[str]:
+    """Return what a repair does, a sentence a step; `places` says where its tokens stood, each a step and items."""
+    return [
+        _step(
+            str(step.act),
+            [places[token] for token in step.tokens if token in places],
+            step.to,
+            say(step.variables) if step.variables else "",
+            names,
+            basis=step.basis,
+        )
+        for step in plan.steps
+    ]
+
+
+def done_words(details: Mapping[str, Any], names: Names, say: Say) -> str:
+    """Return what was done by a repair, as its line of history tells it."""
+    steps = details.get("steps", ())
+    return "; ".join(
+        _step(
+            step["act"],
+            _places(step),
+            step.get("to", ""),
+            say(step.get("variables", {})),
+            names,
+            basis=step.get("basis", ""),
+        )
+        for step in steps
+    )
+
+
+def history_details(
+    details: Mapping[str, Any], names: Names, people: Names, *, by: str
+) -> Iterator[tuple[str, list[str]]]:
+    """Yield what a line of history tells of a repair: who asked and approved, what ended and began."""
+    if asked_by := details.get("asked_by"):
+        yield str(_("Asked for by")), [people.get(asked_by, asked_by)]
+        approval = _("Done alone, without a second person") if details.get("alone") else people.get(by, by)
+        yield str(_("Approved by")), [str(approval)]
+    for title, waits in ((_("Ended"), details.get("before", ())), (_("Begun"), details.get("after", ()))):
+        if waits:
+            yield (
+                str(title),
+                [waiting_words(kind, place_words(at, items, names), due) for kind, at, due, *items in waits],
+            )
+    if times := details.get("times"):
+        told = [time_words(names.get(element_id, element_id), old, new) for element_id, _choice, old, new in times]
+        yield str(_("Due date")), told
+
+
+def _item(item: str) -> str:
+    """Return what an item is called: a unit that is told by its code by its name, one without a name by its number."""
+    if item.isdigit():
+        return str(_("no. %(number)s", number=item))
+    unit = item.rpartition("@")[2]
+    return area_name(unit) if unit in {**regions(), **clusters(), **provinces()} else item
+
+
+def _places(step: Mapping[str, Any]) -> list[Sequence[str]]:
+    at = step.get("at", ())
+    return [(one, *items) for one, items in zip(at, step.get("items") or [()] * len(at), strict=True)]
+
+
+def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Names, *, basis: str) -> str:
+    here = ", ".join(dict.fromkeys(f"“{place_words(one, items, names)}”" for one, *items in at))
+    there = f"“{names.get(to, to)}”"
+    said = {
+        RepairAct.MOVE: _("Moved from %(here)s to %(there)s", here=here, there=there),
+        RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),
+        RepairAct.SKIP: _("%(here)s is skipped", here=here),
+        RepairAct.LEAVE_OUT: _("The plan goes on without the decision at %(here)s: %(basis)s", here=here, basis=basis),
+        RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=here),
+        RepairAct.SET: _("Data corrected: %(data)s", data=data),
+        RepairAct.RETRY: _("Failed work is tried again"),
+        RepairAct.END: _("The whole plan ends"),
+    }[RepairAct(act)]
+    return f"{said}; {data}" if data and act == RepairAct.SKIP else str(said)

@@ -1,0 +1,46 @@
+"""Any two versions of a process side by side."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import abort, render_template, request
+
+from engine import ProcessDefinition
+from web.core.composition import Reading, reading
+from web.core.route_guards import oversees
+from web.processes.blueprint import blueprint
+from web.processes.changes.versions import changes_between, marks_of
+
+VERSIONS_TO_CHOOSE: Final = 100
+
+
+@blueprint.get("/processes/<int:definition_id>/compare")
+@oversees
+def compare(definition_id: int) -> str:
+    """Show what a version does otherwise than another; unless one is chosen, than the version before it."""
+    with reading() as read:
+        definition = read.deployments.get(definition_id)
+        after = _chosen(read, "after", definition) or definition
+        earlier = read.deployments.find(process_id=definition.key, after=after.id, limit=1)
+        before = _chosen(read, "before", definition) or (earlier[0] if earlier else after)
+        changes = changes_between(read, read.deployments.bundle(before.id), read.deployments.bundle(after.id))
+        return render_template(
+            "processes/compare.html",
+            before=before,
+            after=after,
+            changes=changes,
+            marks=marks_of(changes),
+            versions=read.deployments.find(process_id=definition.key, limit=VERSIONS_TO_CHOOSE),
+        )
+
+
+def _chosen(read: Reading, side: str, definition: ProcessDefinition) -> ProcessDefinition | None:
+    """Return the version of this process that somebody chose for a side, None where nobody did."""
+    chosen = request.args.get(side, type=int)
+    if chosen is None:
+        return None
+    found = read.deployments.get(chosen)
+    if found.key != definition.key:
+        abort(404)
+    return found

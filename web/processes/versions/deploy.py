@@ -1,0 +1,105 @@
+"""A new version by upload: every problem at once in words; what passes waits for a second administrator."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import DeploymentRejected, Draft, ProcessDefinition, UnitOfWork
+from web.core.composition import Reading, composition, directory, reading
+from web.core.double_submit import key_of
+from web.core.request_limits import takes_files
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.drafts.approvers import second_people
+from web.processes.drafts.proposal_form import proposal_form, said_in
+from web.processes.drafts.uploads import Upload, read_upload
+from web.processes.drafts.whole_versions import hand_in
+from web.processes.text.findings import ToldProblem, told_all
+from web.processes.versions.views import author_of
+from web.task_forms import BoundForm
+from workflows.trials.scenarios import take_over_scenarios
+
+_OTHERS_TOLD = 20
+
+
+@blueprint.get("/processes/deploy")
+@requires_role(ADMINISTRATOR)
+def deploy() -> str:
+    """Ask for the files of a new version."""
+    with reading() as read:
+        return _page(read, Upload(seen=_newest(read)), proposal_form(read))
+
+
+@blueprint.post("/processes/deploy")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def deploy_submit() -> tuple[str, int] | Response:
+    """Propose the files once, however often they are sent, or tell everything that keeps them from being deployed."""
+    seen = request.form.get("seen", type=int)
+    upload = read_upload(request.files.getlist("files"), seen=seen or 0, config=composition().engine.config)
+    with reading() as read:
+        found = told_all(read.deployments.check_proposed(upload.files), upload.files) if not upload.errors else []
+        grounds = any(problem.needs_grounds for problem in found) or bool(upload.errors and request.form.get("grounds"))
+        form = proposal_form(read, request.form.to_dict(flat=False), grounds=grounds)
+        if upload.errors or form.errors:
+            return _page(read, upload, form, found if any(problem.refuses for problem in found) else ()), 422
+    said = said_in(form)
+    key = key_of("upload", current_user.person_id, seen, said, upload.hashes) if seen is not None else None
+
+    def submit(uow: UnitOfWork) -> Draft:
+        made = uow.proposals.submit(upload.files, **said, idempotency_key=key)
+        if not uow.replayed:
+            take_over_scenarios(uow, made)  # the second person sees whether it still comes through them
+        return made
+
+    try:
+        draft = hand_in(submit)
+    except DeploymentRejected as rejected:
+        with reading() as read:
+            return _page(read, upload, form, told_all(rejected.problems, upload.files)), 422
+    with reading() as read:
+        for other, by in _meanwhile(read, draft, upload):
+            facts = {"name": other.name or other.key, "version": other.version, "by": by}
+            flash(
+                _("While you were at it, %(by)s deployed “%(name)s” version %(version)s. Compare the two.", **facts),
+                "due",
+            )
+    return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
+
+
+def _page(read: Reading, upload: Upload, form: BoundForm, problems: Sequence[ToldProblem] = ()) -> str:
+    parts = composition()
+    return render_template(
+        "processes/deploy.html",
+        upload=upload,
+        form=form,
+        problems=problems,
+        config=parts.engine.config,
+        limit=parts.settings.upload_limit,
+        second=second_people(read),
+        alone=parts.settings.single_administrator,
+    )
+
+
+def _meanwhile(read: Reading, draft: Draft, upload: Upload) -> list[tuple[ProcessDefinition, str]]:
+    """Return the versions of the same processes that others deployed since the page was opened."""
+    others = [
+        found
+        for bundle in read.drafts.bundles(draft.id)
+        for found in read.deployments.find(process_id=bundle.process.id, limit=_OTHERS_TOLD)
+        if found.id > upload.seen
+        and found.deployment_id != draft.deployment_id
+        and found.author != current_user.person_id
+    ]
+    names = directory().names_of(read.session, {other.author for other in others})
+    return [(other, author_of(other, names)) for other in others]
+
+
+def _newest(read: Reading) -> int:
+    found = read.deployments.find(limit=1)
+    return found[0].id if found else 0

@@ -1,0 +1,81 @@
+"""The way back: an earlier version is proposed to be in force again, as it was."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
+from web.core.composition import reading
+from web.core.double_submit import key_of
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.changes.versions import changes_between
+from web.processes.drafts.approvers import second_people
+from web.processes.drafts.whole_versions import hand_in
+from web.processes.trials.scenario_words import undone_lines
+from web.processes.versions.views import show_version
+from workflows.trials.scenarios import take_over_scenarios
+
+LONGEST_REASON = 1_000
+
+
+@blueprint.get("/processes/<int:definition_id>/put-back")
+@requires_role(ADMINISTRATOR)
+def undone(definition_id: int) -> str:
+    """Tell what going back to a version undoes, down to the scenarios that it sets aside; nothing is changed."""
+    with reading() as read:
+        definition = read.deployments.get(definition_id)
+        newest = read.deployments.latest(definition.key)
+        changes = changes_between(read, read.deployments.bundle(newest.id), read.deployments.bundle(definition_id))
+        try:
+            scenarios = undone_lines(read, definition_id)
+        except DeploymentRejected:  # which the button says, too
+            scenarios = []
+        return render_template(
+            "processes/put_back.html",
+            definition=definition,
+            newest=newest,
+            changes=changes,
+            scenarios=scenarios,
+            second=second_people(read),
+        )
+
+
+@blueprint.post("/processes/<int:definition_id>/put-back")
+@requires_role(ADMINISTRATOR)
+def put_back(definition_id: int) -> Response | tuple[str, int]:
+    """Propose to put a version in force again; the same form sent twice counts once."""
+    reason, seen = request.form.get("reason", "").strip(), request.form.get("seen", "")
+    key = key_of("put back", current_user.person_id, definition_id, seen, reason)
+
+    def propose(uow: UnitOfWork) -> Draft:
+        version = uow.deployments.get(definition_id)
+        title = _("%(name)s: back to version %(number)s", name=version.name or version.key, number=version.version)
+        made = uow.proposals.roll_back(definition_id, title=title, note=reason, idempotency_key=key)
+        if not uow.replayed:
+            take_over_scenarios(uow, made, back_to=version.deployment_id)
+        return made
+
+    if not reason:
+        return _refused(definition_id, _("Write in one sentence what changes and why."))
+    if len(reason) > LONGEST_REASON:
+        return _refused(definition_id, _("The reason is longer than 1,000 characters: shorten it."), reason)
+    try:
+        draft = hand_in(propose)
+    except StateConflict:
+        flash(_("New plans use just this already; nothing was proposed."), "due")
+        return redirect(url_for("processes.version", definition_id=definition_id), code=303)
+    except DeploymentRejected:
+        problem = _(
+            "The check has become stricter since and refuses this version. Begin a draft of it and mend it there."
+        )
+        return _refused(definition_id, problem, reason)
+    return redirect(url_for("processes.draft", draft_id=draft.id), code=303)
+
+
+def _refused(definition_id: int, problem: str, reason: str = "") -> tuple[str, int]:
+    with reading() as read:
+        return show_version(read, definition_id, problem=problem, reason=reason), 422

@@ -1,0 +1,251 @@
+"""A list of staff as its page shows it: questions first, then who is gone, then the lines, a page at a time."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from werkzeug.datastructures import MultiDict
+
+from web.staffing.import_words import CHANGES, option_words, position_words, question_words, reason_words, why_words
+from web.text.formatting import period, short_date
+from workflows.lists.staff import StaffLine
+from workflows.organization.staff_lists.people import differs, written_name
+from workflows.organization.staff_lists.proposal import Choice, Proposal, State
+from workflows.organization.staff_lists.questions import Asked, Question
+from workflows.organization.staff_lists.register import KnownTerm
+from workflows.organization.staff_lists.remarks import remark_of
+from workflows.organization.staff_lists.term import Change, Term
+
+PAGE: Final = 100
+_MOST_ASKED: Final = 100
+_MOST_ROWS_NAMED: Final = 6
+
+
+@dataclass(frozen=True, slots=True)
+class Asking:
+    """A question with its answers in words."""
+
+    key: str
+    words: str
+    where: str
+    held_by: str
+    options: Sequence[tuple[str, str]]
+    answer: str
+    answer_words: str
+    is_office: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """A line of the list: what it says, and what becomes of it."""
+
+    number: int
+    where: int  # the row in the file
+    name: str
+    said: str
+    becomes: str
+    notes: Sequence[str]
+    state: State
+    may_choose: bool
+    chosen: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Leaving:
+    """Somebody who holds a position of the list and is not in it."""
+
+    id: int
+    name: str
+    position: str
+    moved_to: str
+    """Where the list has them now."""
+    follows: str
+    """What ends when somebody ticks it, and when."""
+    chosen: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Review:
+    """What a page shows of a list."""
+
+    proposal: Proposal
+    asked: Sequence[Asking]
+    """What waits for an answer."""
+    spelt: Sequence[Asking]
+    """What the register and the list write otherwise, with the one that counts."""
+    answered: Sequence[Asking]
+    """What was answered, or is taken unless somebody says otherwise: offices that are made."""
+    gone: Sequence[Leaving]
+    followed: Sequence[str]
+    """Who ends because somebody else follows, in words."""
+    rows: Sequence[Row]
+    show: State | None
+    page: int
+    pages: int
+
+
+def review(proposal: Proposal, choice: Choice, *, show: str, page: int) -> Review:
+    """Return what the page shows.
+
+    Args:
+        proposal: What taking the list would do.
+        choice: What was answered and left out.
+        show: The state of the lines that are shown; all of them where it is none.
+        page: Which of their pages, from 1.
+    """
+    state = State(show) if show in [*State] else None
+    numbers = [number for number, one in proposal.states.items() if state in {None, one}]
+    pages = max(1, -(-len(numbers) // PAGE))
+    page = min(max(page, 1), pages)
+    terms = {number: term for term in proposal.terms for number in term.lines}
+    places = {term.who.person.id: term.position for term in proposal.terms if term.who.person}
+    return Review(
+        proposal=proposal,
+        asked=[_asking(one, proposal) for one in proposal.questions if not one.answer][:_MOST_ASKED],
+        spelt=[_asking(one, proposal) for one in proposal.questions if one.asked is Asked.SPELLING],
+        answered=[
+            _asking(one, proposal) for one in proposal.questions if one.answer and one.asked is not Asked.SPELLING
+        ],
+        gone=[
+            Leaving(
+                id=one.id,
+                name=proposal.known[one.person],
+                position=position_words(one.position, proposal),
+                moved_to=position_words(places[one.person], proposal) if one.person in places else "",
+                follows=_follows(one, proposal),
+                chosen=one.id in proposal.ending,
+            )
+            for one in proposal.gone
+        ],
+        followed=[_followed(one, proposal) for one in proposal.followed],
+        rows=[_row(number, proposal, terms.get(number), choice) for number in numbers[(page - 1) * PAGE : page * PAGE]],
+        show=state,
+        page=page,
+        pages=pages,
+    )
+
+
+def remark_words(line: StaffLine) -> str:
+    """Return what a remark says of somebody who goes or is away, as something to look at."""
+    remark = remark_of(line)
+    return str(_("Please look at the remark: “%(text)s”. Nothing ends by it alone.", text=remark)) if remark else ""
+
+
+def choice_in_form(form: MultiDict[str, str], before: Choice) -> Choice:
+    """Return what was answered and left out before, with what the form says of the lines that it showed."""
+    answers = dict(before.answers)
+    for name in form:
+        way, _colon, key = name.partition(":")
+        other = form.get(f"same:{key}", "").strip()
+        if way == "answer" and (other or form[name] != form.get(f"was:{key}")):
+            answers[key] = f"same:{other}" if other else form[name]
+    left_out = set(before.left_out) - set(_numbers(form, "shown")) | (
+        set(_numbers(form, "shown")) - set(_numbers(form, "take"))
+    )
+    ending = set(before.ending) - set(_numbers(form, "there")) | set(_numbers(form, "end"))
+    return Choice({key: answer for key, answer in answers.items() if answer}, left_out, ending)
+
+
+def _numbers(form: MultiDict[str, str], name: str) -> Iterator[int]:
+    return (int(said) for said in form.getlist(name) if said.isascii() and said.isdecimal() and len(said) < 19)  # noqa: PLR2004
+
+
+def _asking(asked: Question, proposal: Proposal) -> Asking:
+    return Asking(
+        key=asked.key,
+        words=question_words(asked, proposal),
+        where=_where(asked, proposal),
+        held_by=", ".join(proposal.known[person] for person in asked.held_by if asked.asked is Asked.HOLDER),
+        options=[(option, option_words(option, proposal, asked.asked)) for option in asked.options],
+        answer=asked.answer,
+        answer_words=option_words(asked.answer, proposal, asked.asked) if asked.answer else "",
+        is_office=asked.asked is Asked.OFFICE,
+    )
+
+
+def _where(asked: Question, proposal: Proposal) -> str:
+    if asked.asked is Asked.WHOLE:
+        missing = [proposal.known[person] for person in asked.held_by]
+        named = ", ".join(missing[:_MOST_ROWS_NAMED]) + (" …" if len(missing) > _MOST_ROWS_NAMED else "")
+        return str(
+            ngettext(
+                "%(num)d person is not in it: %(names)s", "%(num)d people are not in it: %(names)s", len(missing),
+                names=named,
+            )
+        )  # fmt: skip
+    rows = [str(proposal.lines[number].at.row) for number in asked.lines]
+    more = len(rows) - _MOST_ROWS_NAMED
+    named = ", ".join(rows[:_MOST_ROWS_NAMED])
+    if more > 0:
+        return str(ngettext("rows %(rows)s and %(num)d more", "rows %(rows)s and %(num)d more", more, rows=named))
+    return str(ngettext("row %(rows)s", "rows %(rows)s", len(rows), rows=named))
+
+
+def _follows(one: KnownTerm, proposal: Proposal) -> str:
+    """Say what ends when somebody who is gone is ticked; where the register knows the last day, that needs no tick."""
+    if one.end is None:
+        return _ends_by_tick(one, proposal)
+    last = short_date(one.end - dt.timedelta(seconds=1))
+    stays = _("Without a tick the last day stays %(date)s.", date=last)
+    return f"{stays} · {_ends_by_tick(one, proposal)}"
+
+
+def _ends_by_tick(one: KnownTerm, proposal: Proposal) -> str:
+    if one.person not in proposal.may_leave:
+        if one.person in proposal.arrivals:
+            last = short_date(max(proposal.arrivals[one.person], one.start) - dt.timedelta(days=1))
+            return str(_("Only this position ends, last day: %(date)s. The account stays.", date=last))
+        return str(_("Only this position ends, at once. The account stays."))
+    if sum(other.person == one.person for other in proposal.gone) > 1:
+        return str(_("When all positions of this person are ticked: leaves the service at once, the account is shut."))
+    return str(_("Leaves the service at once: the account is shut."))
+
+
+def _followed(one: KnownTerm, proposal: Proposal) -> str:
+    """Say until when somebody holds a position whom another one follows."""
+    end = proposal.ended[one.id]
+    facts = {"name": proposal.known.get(one.person, "–"), "position": position_words(one.position, proposal)}
+    if end <= one.start:
+        return str(
+            _("%(name)s · %(position)s: was to begin on %(date)s, is called off", date=short_date(one.start), **facts)
+        )
+    last = short_date(end - dt.timedelta(microseconds=1))
+    return str(_("%(name)s · %(position)s: last day %(date)s", date=last, **facts))
+
+
+def _row(number: int, proposal: Proposal, term: Term | None, choice: Choice) -> Row:
+    line = proposal.lines[number]
+    note = proposal.notes.get(number)
+    told = [reason_words(note, proposal) if note else "", remark_words(line)]
+    return Row(
+        number=number,
+        where=line.at.row,
+        name=written_name(line),
+        said=" · ".join(filter(None, (line.position, line.unit, line.email))),
+        becomes=position_words(term.position, proposal) if term else why_words(number, proposal),
+        notes=[*(_changes(term) if term else ()), *filter(None, told)],
+        state=proposal.states[number],
+        may_choose=term is not None or number in choice.left_out,
+        chosen=term is not None,
+    )
+
+
+def _changes(term: Term) -> Iterator[str]:
+    """Yield what the list says otherwise about somebody who is known."""
+    who = term.who
+    for what in differs(who):
+        assert who.person is not None
+        if what == "name":
+            yield _("Name: %(new)s, so far %(old)s", new=who.name, old=who.person.name)
+        else:
+            yield _("E-mail: %(new)s, so far %(old)s", new=who.email, old=who.person.email or "–")
+    if term.start and Change.NEW in term.changes:
+        yield period(term.start, term.end)
+    for change in set(term.changes) - {Change.NEW}:
+        until = short_date(term.end - dt.timedelta(days=1)) if term.end else ""
+        yield str(CHANGES[change]) % {"until": until, "title": term.title}

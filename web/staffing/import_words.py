@@ -1,0 +1,156 @@
+"""What becomes of a list of staff in words: why a line is not taken, what is asked, what the list says otherwise."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.formatting import long_date
+from web.text.ladders import present_names
+from web.text.lists import FIELDS
+from workflows.organization.roles import UnitKind, split_group
+from workflows.organization.staff_lists.missing import PART, WHOLE
+from workflows.organization.staff_lists.people import OTHER, written_name
+from workflows.organization.staff_lists.places import OWN
+from workflows.organization.staff_lists.proposal import Proposal, State
+from workflows.organization.staff_lists.questions import LEAVE, Asked, Question
+from workflows.organization.staff_lists.reasons import Reason, Why
+from workflows.organization.staff_lists.returns import AGAIN
+from workflows.organization.staff_lists.spellings import KEEP, PLACE, TAKE
+from workflows.organization.staff_lists.term import Change
+from workflows.organization.staff_lists.terms import IN_TURN, NO_END, UNTIL
+
+REASONS: Final[Mapping[Reason, LazyString]] = {
+    Reason.ACTING: _l("Somebody acts in this position. Enter the order with its number and date at the position."),
+    Reason.ALONE: _l("One person at a time holds this position, and line %(line)s was chosen."),
+    Reason.CLOSED: _l("This office is closed."),
+    Reason.ELSEWHERE: _l("This office lies in another province. Import it there."),
+    Reason.HELD: _l("Somebody else held this position at that time."),
+    Reason.LEFT_OUT: _l("It was left out."),
+    Reason.NO_NAME: _l("The line names nobody."),
+    Reason.NO_OFFICE: _l("The line names no office."),
+    Reason.NOT_YOURS: _l("You may not say who holds this position. An administrator may."),
+    Reason.OPEN: _l("A question about it was not answered."),
+    Reason.OVER: _l("This time is over. Write the first day too if it is to be kept."),
+    Reason.PERIOD: _l("The last day is before the first."),
+    Reason.KNOWN_EMAIL: _l(
+        "%(text)s has the same address: what is sent there reaches both, and only one of them signs in with it."
+    ),
+    Reason.SHARED_EMAIL: _l("Line %(line)s has the same address: what is sent there reaches both."),
+    Reason.UNREADABLE: _l("“%(text)s” cannot be read."),
+}
+STATES: Final[Mapping[State, LazyString]] = {
+    State.NEW: _l("new"),
+    State.CHANGED: _l("known, with changes"),
+    State.KNOWN: _l("known already"),
+    State.BACK: _l("not taken"),
+}
+KINDS: Final[Mapping[UnitKind, LazyString]] = {
+    UnitKind.AGENCY: _l("an office of the state"),
+    UnitKind.DISTRICT: _l("a district"),
+    UnitKind.LOCAL: _l("a local government"),
+    UnitKind.CIVIL: _l("an organisation of civil society"),
+    UnitKind.BUSINESS: _l("an organisation of private business"),
+}
+"""The kinds of offices that an import may make."""
+CHANGES: Final[Mapping[Change, LazyString]] = {
+    Change.ENDS: _l("Up to and with %(until)s"),
+    Change.GOES_ON: _l("Goes on"),
+    Change.TITLE: _l("Position in the list: %(title)s"),
+}
+QUESTIONS: Final[Mapping[Asked, LazyString]] = {
+    Asked.OFFICE: _l("Which office is “%(words)s”?"),
+    Asked.ROLE: _l("What part does “%(words)s” have in planning?"),
+    Asked.PERSON: _l("Is %(words)s somebody who is known already?"),
+    Asked.HOLDER: _l("Who is %(words)s? One person at a time holds this position."),
+    Asked.RETURN: _l(
+        "The time of %(words)s in this position was ended, but the list names them. Are they there again?"
+    ),
+    Asked.WHOLE: _l("Does the list name everybody in these positions?"),
+    Asked.REMARK: _l("The list remarks on %(words)s. Is that the last day?"),
+    Asked.SPELLING: _l("%(field)s of %(words)s: which is right?"),
+}
+_ANSWERS: Final[Mapping[str, LazyString]] = {
+    LEAVE: _l("Leave it out for now"),
+    OWN: _l("None: works in the provincial office"),
+    OTHER: _l("No, somebody else"),
+    WHOLE: _l("Yes, everybody: show who is not in it"),
+    PART: _l("No, only some of them"),
+    IN_TURN: _l("Each up to the day on which the next one comes"),
+    AGAIN: _l("Yes, from today"),
+    NO_END: _l("No: leave the end open"),
+}
+
+_NO: Final = _l("No: leave the line out")
+_QUOTING: Final[Mapping[str, LazyString]] = {
+    "same": _l("The same as %(text)s"),
+    UNTIL: _l("Yes, the last day is %(text)s"),
+    KEEP: _l("%(text)s: as in the register"),
+    TAKE: _l("%(text)s: as in the list"),
+}
+
+
+def reason_words(why: Why, proposal: Proposal) -> str:
+    """Return a reason with the cell that it is about: “Office: this office lies in another province.”."""
+    line = proposal.lines[why.line].at.row if why.line is not None else ""
+    said = str(REASONS[why.reason]) % {"line": line, "text": why.text}
+    if why.reason is Reason.UNREADABLE and why.field in {"from", "to"}:
+        said = " ".join((said, _("Write a day as 1/10/2570.")))
+    is_about_cell = why.field in FIELDS and why.reason is not Reason.LEFT_OUT
+    return _("%(field)s: %(reason)s", field=FIELDS[why.field], reason=said) if is_about_cell else said
+
+
+def why_words(number: int, proposal: Proposal) -> str:
+    """Return why a line is not taken; where a question waits, that question."""
+    why = proposal.whys[number]
+    open_ = (one for one in proposal.questions if not one.answer and number in one.lines)
+    asked = next(open_, None) if why.reason is Reason.OPEN else None
+    return question_words(asked, proposal) if asked is not None else reason_words(why, proposal)
+
+
+def question_words(asked: Question, proposal: Proposal) -> str:
+    """Return a question in words."""
+    about = position_words(asked.words, proposal) if asked.asked is Asked.HOLDER else asked.words
+    if asked.last_day is not None:
+        words = _("The last day of %(words)s was %(date)s, but the list still names them. Are they there again?")
+        return str(words) % {"words": about, "date": long_date(asked.last_day)}
+    what = asked.key.partition(":")[2].partition(":")[0]
+    return str(QUESTIONS[asked.asked]) % {"words": about, "field": FIELDS.get(what, FIELDS["position"])}
+
+
+def position_words(position: str, proposal: Proposal) -> str:
+    """Return a position in words, also at an office that is still to be made."""
+    role, office = split_group(position)
+    called = present_names().roles[role]
+    return (called.title_th or called.name_th).replace("{unit}", proposal.names.get(office, office))
+
+
+def _as_day(text: str) -> str:
+    """Return a day as people write it; nothing where the text is none."""
+    try:
+        return long_date(dt.date.fromisoformat(text))
+    except ValueError:
+        return ""
+
+
+def option_words(option: str, proposal: Proposal, asked: Asked) -> str:
+    """Return an answer to a question in words."""
+    way, _colon, what = option.partition(":")
+    if option in _ANSWERS:
+        return str(_NO if (asked, option) == (Asked.RETURN, LEAVE) else _ANSWERS[option])
+    if way == "new":
+        return str(_("A new office: %(kind)s", kind=KINDS[UnitKind(what)]))
+    if way in _QUOTING:
+        place = position_words(what.removeprefix(PLACE), proposal) if what.startswith(PLACE) else ""
+        return str(_QUOTING[way]) % {"text": place or _as_day(what) or what or "–"}
+    if way == "role":
+        return present_names().roles[what].name_th
+    if way == "person":
+        post = position_words(proposal.posts[what], proposal) if what in proposal.posts else ""
+        return " · ".join(filter(None, (_("Yes, it is %(name)s", name=proposal.known[what]), post)))
+    return written_name(proposal.lines[int(what)])

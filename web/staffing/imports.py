@@ -1,0 +1,268 @@
+"""People and offices from a list of staff: everything is shown before it is taken, and what is not taken comes back."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Callable, Sequence
+from dataclasses import asdict
+from typing import Final
+
+from flask import abort, current_app, flash, redirect, render_template, request, send_file, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, directory, follow_addresses, follow_names, reading, transact
+from web.core.people_picker import heads_country
+from web.core.request_limits import takes_files
+from web.core.route_guards import may_open, signed_in
+from web.core.second_person import transact_for_two
+from web.staffing.for_others import said_of_list
+from web.staffing.import_page import choice_in_form, remark_words, review
+from web.staffing.import_store import (
+    KEPT_FOR,
+    choice_of,
+    choose,
+    close,
+    content_of,
+    earlier_choice,
+    keep,
+    latest_of,
+    outcome_of,
+)
+from web.staffing.import_words import STATES, why_words
+from web.staffing.models import KeptList
+from web.staffing.views import POLICY, blueprint, staffs_province
+from web.text.areas import area_choices, area_name
+from web.text.lists import finding_words, place_words, refusal_words
+from web.text.template_texts import language
+from web.text.typed_text import whole
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.findings import Code
+from workflows.lists.staff import StaffList, read_staff
+from workflows.organization.geography import provinces
+from workflows.organization.staff_lists.people import written_name
+from workflows.organization.staff_lists.proposal import Choice, Proposal
+from workflows.organization.staff_lists.returned import as_workbook
+from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
+
+MOST_LINES: Final = 5_000
+"""Lines of one list: more are no province's."""
+_NO_FILE: Final = _l("Choose a file first.")
+_NOTICED: Final = frozenset({Code.HIDDEN, Code.PERSONAL_DATA, Code.VACANT})
+"""What is told of the file as a whole; the rest is told at its line."""
+LONGEST_REASON: Final = 1_000
+MOST_NAMED: Final = 100
+"""People who are named below the sum of a list."""
+WORKBOOK: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+
+
+@blueprint.get("/people/import/<province>")
+@signed_in
+def list_form(province: str) -> str:
+    """Ask for a list of staff."""
+    _check(province)
+    with reading() as read:
+        return _form(read, province)
+
+
+@blueprint.post("/people/import/<province>")
+@signed_in
+@takes_files
+def list_submit(province: str) -> str | tuple[str, int] | Response:
+    """Read a list of staff, and keep it until it is taken."""
+    _check(province)
+    province = request.form.get("province", province)
+    _check(province)
+    file = request.files.get("file")
+    name = (file.filename or "") if file is not None else ""
+    read, wrong = _read(file.stream.read(), province, name) if file is not None and name else (None, [_NO_FILE])
+    if read is None or wrong:
+        with reading() as shown:
+            return _form(shown, province, [str(sentence) for sentence in wrong]), 422
+
+    def act(uow: UnitOfWork) -> tuple[int, Choice]:
+        person, earlier = current_user.person_id, earlier_choice(uow.session, province, read.lines)
+        kept = keep(uow.session, read, person=person, province=province, name=name, now=uow.now)
+        choose(kept, earlier, now=uow.now)
+        return kept.id, earlier
+
+    list_id, earlier = transact(act)
+    if earlier.answers or earlier.left_out:
+        flash(
+            _("What was answered to an earlier list holds for this one too. Look at it before you take the list."),
+            "due",
+        )
+    return redirect(url_for("staffing.list_show", province=province, list_id=list_id), code=303)
+
+
+@blueprint.get("/people/import/<province>/<int:list_id>")
+@signed_in
+def list_show(province: str, list_id: int) -> str:
+    """Show what a list would do, or what it has done."""
+    _check(province)
+    with reading() as read:
+        return _page(read, _kept(read, province, list_id))
+
+
+@blueprint.post("/people/import/<province>/<int:list_id>")
+@signed_in
+def list_change(province: str, list_id: int) -> Response:
+    """Keep what was answered and left out; take the list into the register when it was looked at so."""
+    _check(province)
+    takes = request.form.get("act") == "take"
+    before, choice = transact(lambda uow: _choose(uow, _kept(uow, province, list_id)))
+    show, page = (request.form.getlist(name)[-1:] for name in ("show", "page"))  # a button comes after what was shown
+    here = redirect(url_for("staffing.list_show", province=province, list_id=list_id, show=show, page=page), code=303)
+    if not takes:
+        return here
+    if choice.answers != before.answers:
+        flash(_("Your answers are kept. Look at what they change, then take the list."), "due")
+        return here
+    seen = Seen(before, request.form.get("seen", ""))
+    try:
+        with reading() as read:
+            kept = _kept(read, province, list_id)
+            act, said = said_of_list(read, province, _compare(read, kept))
+            is_for_two = bool(said) and kept.taken_at is None
+
+        def taken(uow: UnitOfWork) -> Sequence[str]:
+            return _take(uow, _kept(uow, province, list_id), choice, seen)
+
+        for sentence in transact_for_two(act, said, taken, when=is_for_two):
+            flash(sentence, "due")
+    except ListChanged:
+        flash(_("The register has changed meanwhile. Look at the list again, then take it."), "due")
+    return here
+
+
+@blueprint.get("/people/import/<province>/<int:list_id>/returned")
+@signed_in
+def list_returned(province: str, list_id: int) -> Response:
+    """Give back the lines that are not taken, with the reasons, as a workbook."""
+    _check(province)
+    with reading() as read:
+        kept = _kept(read, province, list_id)
+        if kept.taken_at is None:
+            found = _compare(read, kept)
+            lines, reasons = found.lines, {number: why_words(number, found) for number in found.whys}
+        else:
+            lines, reasons = content_of(kept).lines, dict(enumerate(outcome_of(kept)["reasons"]))
+    name = _("not taken %(province)s", province=area_name(province))
+    content = io.BytesIO(as_workbook(lines, reasons, language=language()))
+    return send_file(content, mimetype=WORKBOOK, as_attachment=True, download_name=f"{name}.xlsx")
+
+
+def _choose(uow: UnitOfWork, kept: KeptList) -> tuple[Choice, Choice]:
+    """Keep what a form says; return the choice before and after it."""
+    before = choice_of(kept)
+    choice = choice_in_form(request.form, before)
+    if kept.taken_at is None:
+        choose(kept, choice, now=uow.now)
+    return before, choice
+
+
+def _take(uow: UnitOfWork, kept: KeptList, choice: Choice, seen: Seen) -> Sequence[str]:
+    """Take a list, once: a second click finds it taken; returns what else follows from it."""
+    if kept.taken_at is not None:
+        return ()
+    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON) or kept.name
+    taken = take(
+        uow.session, content_of(kept), kept.province, choice, may=_staffing(uow), reason=reason,
+        actor=current_user.actor, now=uow.now, seen=seen,
+    )  # fmt: skip
+    found = taken.proposal
+    left = sorted(found.whys)
+    outcome = {
+        "new": taken.new,
+        "changed": taken.changed,
+        "ended": taken.ended,
+        "offices": [office.name for office in found.offices],
+        "reasons": [why_words(number, found) for number in left],
+        "sum": asdict(taken.sum) | {"again": [(found.lines[line].at.row, who) for line, who in taken.sum.again]},
+    }
+    close(kept, StaffList([found.lines[number] for number in left], []), outcome, now=uow.now)
+    follow_names(uow, taken.renamed)
+    return follow_addresses(uow, taken.readdressed)
+
+
+def _check(province: str) -> None:
+    """Let only those in who may say who holds positions in the province."""
+    with reading(hand_on=True) as read:
+        if not staffs_province(read, province):
+            abort(403)
+    if province not in provinces():
+        abort(404)
+
+
+def _staffing(read: Reading) -> Callable[[str], bool]:
+    return POLICY.staffing(read.session, current_user.actor, read.now)
+
+
+def _kept(read: Reading, province: str, list_id: int) -> KeptList:
+    """Return a list of the province, locked where it is going to be changed."""
+    kept = read.session.get(KeptList, list_id, with_for_update=request.method == "POST")
+    if kept is None or kept.province != province:
+        abort(404)
+    return kept
+
+
+def _compare(read: Reading, kept: KeptList) -> Proposal:
+    return compare(read.session, content_of(kept), kept.province, choice_of(kept), may=_staffing(read), now=read.now)
+
+
+def _read(content: bytes, province: str, name: str) -> tuple[StaffList | None, Sequence[str]]:
+    """Read a file; else say what is wrong with it."""
+    try:
+        read = read_staff(content, province=province, name=name)
+    except FileUnreadable as error:
+        return None, refusal_words(error, name)
+    count = len(read.lines)
+    if count <= MOST_LINES:
+        return read, ()
+    most = {"count": f"{count:,}", "most": f"{MOST_LINES:,}"}
+    return None, [_("The list has %(count)s lines; %(most)s are taken at a time. Send it in several files.", **most)]
+
+
+def _form(read: Reading, province: str, wrong: Sequence[str] = ()) -> str:
+    return render_template(
+        "staffing/list_form.html",
+        province=province,
+        province_name=area_name(province),
+        provinces=[one for one in area_choices() if one[0] in provinces()] if heads_country(read) else (),
+        wrong=wrong,
+        lists=latest_of(read.session, province),
+        most=MOST_LINES,
+        days=KEPT_FOR.days,
+    )
+
+
+def _page(read: Reading, kept: KeptList) -> str:
+    name = area_name(kept.province)
+    if kept.taken_at is not None:
+        left, outcome = content_of(kept).lines, outcome_of(kept)
+        total = outcome.get("sum")  # lists that were taken before it was counted have none
+        told = {*total["over"][:MOST_NAMED], *(who for _row, who in total["again"][:MOST_NAMED])} if total else set()
+        return render_template(
+            "staffing/list_taken.html", kept=kept, province_name=name, outcome=outcome, left=left, total=total,
+            names=directory().names_of(read.session, told), most=MOST_NAMED,
+            may_invite=may_open(current_app, "inviting.show", current_user),
+        )  # fmt: skip
+    choice, found = choice_of(kept), _compare(read, kept)
+    noticed = [one for one in content_of(kept).findings if one.code in _NOTICED]
+    return render_template(
+        "staffing/list_review.html",
+        kept=kept,
+        province_name=name,
+        elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
+        shown=review(found, choice, show=request.args.get("show", ""), page=request.args.get("page", 1, type=int)),
+        states=STATES,
+        notices=[f"{place_words(one.at)}: {finding_words(one)}" if one.at else finding_words(one) for one in noticed],
+        remarks=[
+            f"{place_words(line.at)}, {written_name(line)}: {words}"
+            for line in found.lines
+            if (words := remark_words(line))
+        ],
+    )

@@ -1,0 +1,274 @@
+"""An office: who works there, the offices in it, and what is corrected, closed or opened again."""
+
+from __future__ import annotations
+
+from functools import cache, partial
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, directory, reading, transact
+from web.core.confirm_effects import Question, transact_shown
+from web.core.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
+from web.core.people_picker import heads_country
+from web.core.preferences import select_locale
+from web.core.route_guards import signed_in
+from web.core.second_person import Way, kept_as_alone, transact_for_two, way_of
+from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
+from web.staffing.for_others import said_of_closing
+from web.staffing.offices_page import view_of
+from web.staffing.views import POLICY, blueprint
+from web.task_forms import BoundForm, TaskForm
+from web.task_forms.schema import FormSchema, set_apart
+from web.text import labels
+from web.text.areas import area_choices
+from web.text.template_texts import language
+from workflows.effects import of_closed_office
+from workflows.errors import DomainError
+from workflows.organization.corrections import last_corrected_by
+from workflows.organization.errors import OfficeExists
+from workflows.organization.models import Unit
+from workflows.organization.offices import add_districts, add_office, close_office, correct_office, reopen_office
+from workflows.organization.roles import IN_PROVINCES, UnitKind
+from workflows.organization.titles import unit_name
+
+NOT_INVITED = "none"
+
+
+@blueprint.get("/offices")
+@signed_in
+def offices() -> Response:
+    """Lead heads to their office, or to one that they have chosen, and everybody else to who is in which position."""
+    unit = request.args.get("unit") or (current_user.capacity.unit if current_user.capacity else "")
+    with reading() as read:
+        is_head = POLICY.heads(read.session, unit, current_user.actor, read.now)
+    if "vacant" in request.args:
+        return redirect(url_for("staffing.vacant", unit=unit, on=request.args.get("on")), code=303)
+    return redirect(url_for("staffing.office", unit=unit) if is_head else url_for("staffing.index"), code=303)
+
+
+@blueprint.get("/offices/<unit>")
+@signed_in
+def office(unit: str) -> str:
+    """Show an office with its people and the offices in it."""
+    with reading() as read:
+        return _page(read, headed(read, unit))
+
+
+@blueprint.post("/offices/<unit>")
+@signed_in
+def change_office(unit: str) -> str | tuple[str, int] | Response:
+    """Correct an office, close it or open it again, or add the districts of a province."""
+    act = request.form.get("act", "")
+    with reading() as read:
+        found = headed(read, unit)
+        form = {"correct": _correcting, "districts": _nothing}.get(act, _closing)(read)
+        bound = form.submit({}, request.form.to_dict(flat=False))
+        if bound.errors:
+            return _page(read, found, {act: bound}), 422
+    try:
+        said = _transact(unit, act, bound)
+    except DomainError as refused:
+        if act == "districts":
+            raise
+        with reading() as read:
+            found = headed(read, unit)
+            if isinstance(refused, ChangedMeanwhile):
+                _tell_changes(read, bound, found, act, refused)
+            else:
+                add_error(bound, "name_th" if act == "correct" else "reason", refusal(refused))
+            return _page(read, found, {act: bound}), 422
+    flash(said, "done")
+    return redirect(url_for("staffing.office", unit=unit), code=303)
+
+
+@blueprint.get("/offices/<unit>/new")
+@signed_in
+def new_office(unit: str) -> str:
+    """Ask for a new office of a province."""
+    with reading() as read:
+        return _new_page(headed(read, unit), _adding(read).open({}))
+
+
+@blueprint.post("/offices/<unit>/new")
+@signed_in
+def create_office(unit: str) -> str | tuple[str, int] | Response:
+    """Add an office to a province; its code is the product's matter."""
+    with reading() as read:
+        home = headed(read, unit)
+        bound = _adding(read).submit({}, request.form.to_dict(flat=False))
+        if bound.errors:
+            return _new_page(home, bound), 422
+
+    def act(uow: UnitOfWork) -> str:
+        if not POLICY.heads(uow.session, unit, current_user.actor, uow.now):
+            abort(403)
+        kind, names = UnitKind(str(bound.values["kind"])), (str(bound.values["name_th"]), bound.values.get("name_en"))
+        return add_office(uow.session, unit, kind=kind, name_th=names[0], name_en=str(names[1] or "")).code
+
+    try:
+        code = transact(act)
+    except DomainError as refused:
+        add_error(bound, "name_th", refusal(refused))
+        with reading() as read:
+            return _new_page(headed(read, unit), bound), 422
+    flash(_("The office is in the register. Now add who works there."), "done")
+    return redirect(url_for("staffing.office", unit=code), code=303)
+
+
+def _transact(unit: str, act: str, bound: BoundForm) -> str:
+    """Do it; before an office is closed, show whose positions end and which tasks nobody there will do."""
+
+    def do(uow: UnitOfWork) -> str:
+        return _carry_out(uow, unit, act, bound)
+
+    if act != "close":
+        return transact(do)
+    back = url_for("staffing.office", unit=unit)
+    question = Question(str(_("Close this office?")), str(_("Close the office now")), back)
+    with reading() as read:
+        said = said_of_closing(read, headed(read, unit), bound)
+        waits = bool(said) and way_of(read, "dismiss") is Way.TWO
+    if waits:  # the page of the request names who is there
+        return transact_for_two("dismiss", said, do)
+    closes = kept_as_alone("dismiss", said, do) if said else do
+    return transact_shown(closes, further=partial(of_closed_office, unit), question=question)
+
+
+def headed(read: Reading, unit: str) -> Unit:
+    """Return a unit that the signed-in person heads; others are refused, and learn of none."""
+    if not POLICY.heads(read.session, unit, current_user.actor, read.now):
+        abort(403)
+    return get_or_unknown(read, unit)
+
+
+def get_or_unknown(read: Reading, unit: str) -> Unit:
+    """Return a unit; where there is none the page is unknown."""
+    return read.session.get(Unit, unit) or abort(404)
+
+
+def refusal(refused: DomainError) -> str:
+    """Return in which words a refusal about an office is told."""
+    if isinstance(refused, OfficeExists):
+        return str(_("The province has an office of this name already."))
+    return str(_("This cannot be done: the office was changed meanwhile. Open its page again."))
+
+
+def _carry_out(uow: UnitOfWork, unit: str, act: str, bound: BoundForm) -> str:
+    if not POLICY.heads(uow.session, unit, current_user.actor, uow.now):
+        abort(403)
+    if act == "districts":
+        added = len(add_districts(uow.session, unit))
+        return str(ngettext("%(num)d district office was added.", "%(num)d district offices were added.", added))
+    who, reason = current_user.actor, str(bound.values.get("reason") or "")
+    found = uow.session.get_one(Unit, unit, with_for_update=True, populate_existing=True)
+    if act == "correct":
+        values = settled(bound.values, _present(found))
+        sector = str(values["sector"])
+        correct_office(
+            uow.session, unit, name_th=str(values["name_th"]), name_en=str(values.get("name_en") or ""),
+            sector="" if sector == NOT_INVITED else sector, owes_data=bool(values.get("owes_data")), reason=reason,
+            actor=who, now=uow.now,
+        )  # fmt: skip
+        return str(_("Corrected. Every page shows it from now on."))
+    ensure_as_shown(_present_state(found))  # else who wants to close an office that is closed would open it
+    if found.closed_at is None:
+        close_office(uow.session, unit, reason=reason, actor=who, now=uow.now)
+        return str(_("The office is closed. Its tasks go back; nobody is asked or invited there any more."))
+    reopen_office(uow.session, unit, reason=reason, actor=who, now=uow.now)
+    return str(_("The office is open again. Appoint who works there."))
+
+
+def _page(read: Reading, unit: Unit, bound: dict[str, BoundForm] | None = None) -> str:
+    bound, view = bound or {}, view_of(read, unit)
+    return render_template(
+        "staffing/office.html",
+        view=view,
+        now=read.now,
+        named=lambda one: unit_name(one, language=language()),
+        kinds=[(kind, labels.label(labels.UNIT_KINDS, kind)) for kind in IN_PROVINCES],
+        correcting=bound.get("correct") or _correcting(read).open(_present(unit)),
+        closing=bound.get("close") or _closing(read).open({}),
+        failed=next(iter(bound), ""),
+        shown={"correct": carried("correct", _present(unit)), "close": carried("close", _present_state(unit))},
+        choosing=area_choices(clusters_too=True) if heads_country(read) else (),
+    )
+
+
+def _new_page(home: Unit, bound: BoundForm) -> str:
+    return render_template("staffing/new_office.html", home=home, name=unit_name(home, language=language()), form=bound)
+
+
+def _tell_changes(read: Reading, bound: BoundForm, found: Unit, act: str, refused: ChangedMeanwhile) -> None:
+    if act == "correct":
+        tell_changes(read, bound, refused, partial(last_corrected_by, read.session, found))
+        return
+    person = last_corrected_by(read.session, found, "closed_at") or ""
+    who = directory().names_of(read.session, [person]).get(person, _("Somebody else"))
+    closed = _("%(who)s has closed the office meanwhile.", who=who)
+    add_error(bound, "reason", str(closed if found.closed_at else _("%(who)s has opened the office again.", who=who)))
+
+
+def _present_state(unit: Unit) -> dict[str, object]:
+    return {"closed_at": unit.closed_at}
+
+
+def _present(unit: Unit) -> dict[str, object]:
+    english = unit.name_en if unit.name_en != unit.name_th else ""
+    return {
+        "name_th": unit.name_th, "name_en": english, "owes_data": unit.owes_data, "sector": unit.sector or NOT_INVITED,
+    }  # fmt: skip
+
+
+def _nothing(read: Reading) -> TaskForm:
+    return page_form(read, schema("nothing"))
+
+
+def _adding(read: Reading) -> TaskForm:
+    return page_form(read, _new(select_locale()))
+
+
+def _correcting(read: Reading) -> TaskForm:
+    return page_form(read, _correction(select_locale()))
+
+
+def _closing(read: Reading) -> TaskForm:
+    return page_form(read, _close(select_locale()))
+
+
+@cache
+def _new(_locale: str) -> FormSchema:
+    kinds = [(kind.value, str(labels.label(labels.UNIT_KINDS, kind))) for kind in IN_PROVINCES]
+    return schema(
+        "new-office",
+        {**choice_field("kind", _("What kind of office it is"), values=choices(kinds)), "type": "radio"},
+        *_names(),
+    )
+
+
+@cache
+def _correction(_locale: str) -> FormSchema:
+    sectors = [(NOT_INVITED, str(_("not invited"))), *((code, str(words)) for code, words in labels.SECTORS.items())]
+    return schema(
+        "office",
+        *_names(),
+        {"type": "checkbox", "key": "owes_data", "label": _("The plan of the province asks it for data")},
+        choice_field("sector", _("As what it is invited to consultations"), values=choices(sectors)),
+        {**reason_field(_("Reason")), "validate": {"required": False, "maxLength": 2000}},
+    )
+
+
+@cache
+def _close(_locale: str) -> FormSchema:
+    return set_apart(schema("close-office", reason_field(_("Reason"))))
+
+
+def _names() -> list[dict[str, object]]:
+    return [
+        text_field("name_th", _("Name"), hint=_("In full, for example: สำนักงานสาธารณสุขจังหวัดลำปาง"), longest=200),
+        text_field("name_en", _("Name in English"), required=False, longest=200),
+    ]

@@ -1,0 +1,154 @@
+"""Who comes to a position: somebody of the register, or a new person, asked for in one form."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import flash, request
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import select
+
+from engine import UnitOfWork
+from web.core.composition import Reading, directory
+from web.core.page_forms import add_error, choice_field, choices, person_field, text_field, with_own
+from web.core.people_picker import People, anybody
+from web.staffing.periods import known_days
+from web.staffing.shared_addresses import asks_sharing, check_address, sharing_field
+from web.staffing.views import POLICY, title_field
+from web.task_forms import BoundForm, TaskForm
+from workflows.organization.appointments import end_holding, register_person
+from workflows.organization.models import Holding, covers
+from workflows.organization.people_search import Among, Others
+from workflows.organization.roles import split_group
+from workflows.organization.staff import people_named, terms_of
+
+LEAVES, KEEPS = "leaves", "keeps"
+OTHER = "other"
+
+
+@dataclass(frozen=True, slots=True)
+class Arrival:
+    """Who comes, which positions they give up for it, and which go on."""
+
+    person: str
+    given_up: Sequence[str] = ()
+    stays: Sequence[str] = ()
+
+
+def who_fields(read: Reading) -> list[Mapping[str, object]]:
+    """Return the fields that ask who comes: somebody of the register or a new person, and the title of the job."""
+    present = [(LEAVES, str(_("end the day before"))), (KEEPS, str(_("are held besides")))]
+    held = choice_field("present", _("What this person does now"), required=False, values=choices(present))
+    known = [_one_of(person_field("person", _("Person"))), with_own(_one_of({**held, "type": "radio"}), onceFound=True)]
+    new: list[Mapping[str, object]] = [_one_of(text_field("name", _("Title, name and surname"), longest=200))]
+    if same := people_named(read.session, request.form.get("v:name", ""), read.now):
+        options = [*((one.person, _told(read, one.person)) for one in same), (OTHER, str(_("somebody else")))]
+        asked = choice_field("same", _("Who of this name it is"), values=choices(options))
+        new.append({**asked, "type": "radio"})
+    new.append(email_field(_("E-mail address")))
+    if asks_sharing(read):
+        new.append(sharing_field())
+    return [
+        {"type": "group", "label": _("Somebody who is in the register"), "components": known},
+        {"type": "group", "label": _("Or a new person"), "components": new},
+        title_field(),
+    ]
+
+
+def whoever(read: Reading, position: str) -> People:
+    """Return who can come to a position: everybody, also who has left."""
+    return anybody(read, near=[split_group(position)[1]], left=True)
+
+
+def _one_of(field: Mapping[str, object]) -> dict[str, object]:
+    """Return a field of some of which one is needed."""
+    return with_own({**field, "validate": {"required": False, "maxLength": 200}}, oneOf=True)
+
+
+def _told(read: Reading, person: str) -> str:
+    """Return who somebody is, in words: name, position or when they left, and what they were last."""
+    found = directory().find_choosable(read.session, person, Among(others=Others.EVERYBODY, left=True), read.now)
+    if found is None:
+        return person
+    last = "" if _held_words(read, person) else _last_held(read, person)
+    return " · ".join(filter(None, (found.name, found.title, last)))
+
+
+def _last_held(read: Reading, person: str) -> str:
+    holdings, _orders = terms_of(read.session, person, limit=1)
+    return directory().group_title(read.session, holdings[0].position) if holdings else ""
+
+
+def email_field(label: str) -> dict[str, object]:
+    """Return the field `email`, which may stay empty."""
+    return {**text_field("email", label), "validate": {"maxLength": 200, "validationType": "email"}}
+
+
+def submit_who(read: Reading, form: TaskForm) -> BoundForm:
+    """Check what was typed, and say beside the fields what is wrong with who comes.
+
+    A new person counts where something stands in the search as well, by which nobody was chosen.
+    """
+    typed = request.form.to_dict(flat=False)
+    bound = form.submit(known_days(read), typed)
+    search = next(control for control in bound.walk() if control.field.key == "person")
+    is_open = search.lookup is not None and search.lookup.wrong and not search.lookup.searched
+    if is_open and request.form.get("v:name", "").strip() and not any(typed.get(search.field.name, ())):
+        del typed[f"{search.field.name}:text"]
+        bound = form.submit(known_days(read), typed)
+    _check_who(read, bound)
+    return bound
+
+
+def _check_who(read: Reading, bound: BoundForm) -> None:
+    if bound.errors:
+        return
+    name, person = str(bound.values.get("name") or "").strip(), _known(bound.values)
+    if bound.values.get("person") and name:
+        add_error(bound, "name", _("Choose somebody or enter a new name, not both."))
+    elif not person and not name:
+        add_error(bound, "person", _("Choose who comes, or enter the name of a new person."))
+    elif person and not bound.values.get("present") and (held := _held_words(read, person)):
+        add_error(bound, "present", _("Say whether this ends: %(positions)s.", positions=held))
+    if name and not person:
+        check_address(read, bound)
+
+
+def _known(values: Mapping[str, object]) -> str:
+    """Return who of the register comes: chosen, or recognised by the name; empty for a new person."""
+    same = str(values.get("same") or OTHER)
+    return str(values.get("person") or "") or ("" if same == OTHER else same)
+
+
+def _held_words(read: Reading, person: str) -> str:
+    """Return what somebody is today, in words; empty for one without a position."""
+    held = [one for one in directory().capacities_of(read.session, person, read.now) if not one.acting]
+    return ", ".join(one.title for one in held)
+
+
+def arrive(uow: UnitOfWork, values: Mapping[str, object], start: dt.datetime, reason: str) -> Arrival:
+    """Return who comes, after writing a new person; who moves gives up the present positions from then on."""
+    person = _known(values)
+    if not person:
+        return Arrival(
+            register_person(uow.session, str(values["name"]), email=str(values.get("email") or "") or None).id
+        )
+    if values.get("present") != LEAVES:
+        return Arrival(person)
+    may = POLICY.staffing(uow.session, current_user.actor, uow.now)
+    held = select(Holding).where(Holding.person_id == person, covers(Holding, max(start, uow.now))).order_by(Holding.id)
+    found = uow.session.scalars(held).all()
+    for holding in filter(lambda one: may(one.position), found):
+        end_holding(uow.session, holding.id, end=start, reason=reason, actor=uow.actor, now=uow.now)
+    positions = [holding.position for holding in found]
+    return Arrival(person, tuple(filter(may, positions)), tuple(one for one in positions if not may(one)))
+
+
+def tell_what_stays(read: Reading, arrival: Arrival) -> None:
+    """Say which positions elsewhere go on: they are not the signed-in person's to end."""
+    if arrival.stays:
+        titles = ", ".join(directory().group_titles(read.session, arrival.stays).values())
+        flash(_("%(positions)s goes on: whoever heads that office ends it.", positions=titles), "due")

@@ -1,0 +1,59 @@
+"""Finding a person among any number of them, by parts of name, position, office or address."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import render_template, request
+
+from web.core.composition import directory, reading
+from web.core.route_guards import signed_in
+from web.staffing.offices import headed
+from web.staffing.periods import last_day
+from web.staffing.views import blueprint
+from web.text.template_texts import language
+from workflows.organization.geography import NATION
+from workflows.organization.people_search import Among, Others, find_people
+from workflows.organization.staff import next_holdings
+from workflows.organization.titles import unit_name
+from workflows.organization.vacancies import places_of
+from workflows.organization.words import LONGEST
+
+AT_ONCE: Final = 50
+
+
+@blueprint.get("/offices/<unit>/people")
+@signed_in
+def people(unit: str) -> str:
+    """Ask whom to find; who is near stands there already."""
+    return _page(unit, "")
+
+
+@blueprint.post("/offices/<unit>/people")
+@signed_in
+def found_people(unit: str) -> str:
+    """Show who was found; sent as a form, because a name does not belong into an address."""
+    return _page(unit, request.form.get("text", "")[:LONGEST])
+
+
+def _page(unit: str, text: str) -> str:
+    with reading() as read:
+        home = headed(read, unit)
+        everybody = Others.EVERYBODY if unit == NATION else Others.NOBODY
+        among = Among(areas=places_of(read.session, unit, read.now) or (), others=everybody, left=True)
+        found = find_people(read.session, text, among, read.now, limit=AT_ONCE)
+        coming = next_holdings(read.session, [one.person for one in found.people if not one.posts], read.now)
+        held = {post.position for one in found.people for post in one.posts}
+        titles = directory().group_titles(read.session, held | {holding.position for holding in coming.values()})
+        return render_template(
+            "staffing/people.html",
+            home=home,
+            name=unit_name(home, language=language()),
+            text=text,
+            found=found,
+            coming=coming,
+            now=read.now,
+            titles=titles,
+            last_day=last_day,
+            longest=LONGEST,
+        )

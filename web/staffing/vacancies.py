@@ -1,0 +1,72 @@
+"""Positions that nobody holds or acts in, today or from a coming day on, with the way to fill them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import render_template, request
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.core.composition import Reading, directory, reading
+from web.core.people_picker import heads_country
+from web.core.route_guards import signed_in
+from web.staffing.offices import get_or_unknown, headed
+from web.staffing.paging import AT_ONCE, part_of
+from web.staffing.periods import begins
+from web.staffing.views import POLICY, blueprint
+from web.text.areas import area_choices
+from web.text.formatting import bangkok_date, long_date
+from web.text.template_texts import language
+from workflows.organization.authority import who_may
+from workflows.organization.titles import unit_name
+from workflows.organization.vacancies import count_vacancies, places_of, vacancies
+
+MONTHS_AHEAD: Final = 12
+
+
+@blueprint.get("/offices/<unit>/vacancies")
+@signed_in
+def vacant(unit: str) -> str:
+    """Show the vacant positions of a unit and of what lies in it, on a day; who opens cycles sees those of all."""
+    with reading() as read:
+        opens_cycles = not who_may("start").isdisjoint(current_user.actor.groups)
+        area = get_or_unknown(read, unit) if opens_cycles else headed(read, unit)
+        on = _day(read)
+        at = max(begins(on), read.now)
+        places = places_of(read.session, unit, at)
+        ahead = at > read.now
+        counts = count_vacancies(read.session, places, at, ahead=ahead)
+        part = part_of("page", sum(counts.values()))
+        found = vacancies(read.session, places, at, ahead=ahead, limit=AT_ONCE, skip=part.skip)
+        may = POLICY.staffing(read.session, current_user.actor, read.now)
+        return render_template(
+            "staffing/vacancies.html",
+            area=unit,
+            area_name=unit_name(area, language=language()),
+            on=on,
+            today=on <= bangkok_date(read.now),
+            days=_days(read),
+            choosing=area_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            found=found,
+            part=part,
+            titles=directory().group_titles(read.session, [one.position for one in found]),
+            may={one.position for one in found if may(one.position)},
+        )
+
+
+def _day(read: Reading) -> dt.date:
+    today = bangkok_date(read.now)
+    asked = request.args.get("on", "")
+    return next((day for day, _words in _days(read) if day.isoformat() == asked), today)
+
+
+def _days(read: Reading) -> list[tuple[dt.date, str]]:
+    """Return the days that can be chosen: today, and the first of the months that come."""
+    day = bangkok_date(read.now)
+    days = [(day, str(_("today")))]
+    for _month in range(MONTHS_AHEAD):
+        day = (day.replace(day=1) + dt.timedelta(days=32)).replace(day=1)
+        days.append((day, long_date(day)))
+    return days

@@ -1,0 +1,90 @@
+"""What was typed into a form in words, and in what two states of it differ."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+
+from web.task_forms.bound import BoundForm, Control
+from web.task_forms.schema import FieldType
+from web.text.formatting import long_date
+from workflows.calendar import BUDDHIST_ERA
+
+_SILENT = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})
+
+
+@dataclass(frozen=True, slots=True)
+class DifferentLine:
+    """One field in which two states of a form differ."""
+
+    label: str
+    mine: str
+    theirs: str
+
+
+def told(bound: BoundForm) -> list[tuple[str, str]]:
+    """Return what a form shows as label and text, for keeping and for comparing; what is empty is left out."""
+    lines = []
+    rows = {
+        id(child): control for control in bound.walk() if control.row and control.row_name for child in control.children
+    }
+    read_only = {id(child) for control in bound.walk() if _only_shows(control) for child in control.walk()}
+    for control in bound.walk():
+        if control.field.type in _SILENT or id(control) in read_only:
+            continue
+        row = rows.get(id(control))
+        if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
+            continue  # it names the others
+        if said := said_in(control):
+            label = control.field.label or control.field.key
+            lines.append((f"{row.row_name}: {label}" if row is not None else label, said))
+    return lines
+
+
+def said_in(control: Control) -> str:
+    """Return what one field holds, in words."""
+    texts, chosen = _texts(control), {option.code: option.label for option in control.options}
+    words = _day(texts) if control.field.type is FieldType.DATETIME else ""
+    return words or " ".join(chosen.get(text, text) for text in texts)
+
+
+def _texts(control: Control) -> list[str]:
+    if control.field.outcome:
+        return [control.chosen.code] if control.chosen else []
+    names = control.field.names()[1:2] if control.lookup else control.field.names()  # of a choice, what it is called
+    return [text for name in names for text in control.shown.get(name, ()) if text]
+
+
+def _day(parts: Sequence[str]) -> str:
+    """Return a day in words; empty where the parts are none."""
+    try:
+        day, month, year = map(int, parts)
+        return long_date(dt.date(year - BUDDHIST_ERA, month, day))
+    except (ValueError, OverflowError):
+        return ""
+
+
+def _only_shows(control: Control) -> bool:
+    """Tell whether nothing can be typed there: a text of the process, or a list of such."""
+    field = control.field
+    if field.type is FieldType.LIST:
+        return not any(child.has_value for child in field.children)
+    return field.shown and not field.scope
+
+
+def differing(mine: Iterable[tuple[str, str]], theirs: Iterable[tuple[str, str]]) -> list[DifferentLine]:
+    """Return the fields in which two states differ; the rows of a list count as one text."""
+    own, other = _joined(mine), _joined(theirs)
+    return [
+        DifferentLine(label, own.get(label, ""), other.get(label, ""))
+        for label in dict.fromkeys([*own, *other])
+        if own.get(label, "") != other.get(label, "")
+    ]
+
+
+def _joined(lines: Iterable[tuple[str, str]]) -> dict[str, str]:
+    found: dict[str, list[str]] = {}
+    for label, text in lines:
+        found.setdefault(label, []).append(text)
+    return {label: " · ".join(texts) for label, texts in found.items()}

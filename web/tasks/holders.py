@@ -1,0 +1,88 @@
+"""Who has a task now, or could take it, in words."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from engine import Task, TaskFilter, TaskState
+from web.core.composition import Reading, directory
+from web.core.identity import SignedIn
+from workflows.organization.capacities import filled
+
+NAMED: Final = 3
+"""Positions that are named where a task is for many, and tasks where many follow."""
+
+
+def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None = None) -> dict[str, str]:
+    """Return in words who has each task now, by its id; asks for all names at once.
+
+    Args:
+        read: Where the names are.
+        tasks: Those that are shown.
+        reader: Who is told "with you" of what they have; nobody where it is told of a third person.
+    """
+    me = reader.person_id if reader else None
+    people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)} - {
+        me
+    }
+    offered = {task.id: task.candidate_groups for task in tasks if not task.assignee}
+    able = _able(read, offered)
+    names = directory().names_of(read.session, people) if people else {}
+    groups = {group for some in able.values() for group in some[:NAMED]}
+    titles = _titles(read, groups) if groups else {}
+    return {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
+
+
+def whom(read: Reading, positions: Sequence[str]) -> str:
+    """Name the positions in which somebody could take a task; where there is nobody, those that should, as vacant."""
+    (able,) = _able(read, {"": positions}).values()
+    return ", ".join(told_positions(able, _titles(read, able[:NAMED])))
+
+
+def _able(read: Reading, offered: Mapping[str, Sequence[str]]) -> dict[str, Sequence[str]]:
+    """Leave out the vacant ones of several positions to which a task is offered, by its id."""
+    several = {position for positions in offered.values() if len(positions) > 1 for position in positions}
+    there = filled(read.session, several, read.now)
+    return {
+        task: [position for position in positions if position in there] or list(positions)
+        for task, positions in offered.items()
+    }
+
+
+def _titles(read: Reading, positions: Collection[str]) -> dict[str, str]:
+    """Return the titles of positions; of one that nobody is in, it is said."""
+    there = filled(read.session, positions, read.now)
+    titles = directory().group_titles(read.session, positions)
+    return {
+        position: title if position in there else str(_("%(position)s (vacant)", position=title))
+        for position, title in titles.items()
+    }
+
+
+def with_the_rest(read: Reading, named: Sequence[str], wanted: TaskFilter) -> str:
+    """Join what is said of the first open tasks, and count those that are not named."""
+    more = read.tasks.count(wanted) - len(named) if len(named) >= NAMED else 0
+    return ", ".join([*named, *([str(ngettext("and %(num)d more", "and %(num)d more", more))] if more > 0 else [])])
+
+
+def told_positions(positions: Sequence[str], titles: Mapping[str, str]) -> list[str]:
+    """Return the titles of the first positions, and how many more there are."""
+    more = len(positions) - NAMED
+    told = [titles[position] for position in positions[:NAMED]]
+    return [*told, str(ngettext("and %(num)d more position", "and %(num)d more positions", more))] if more > 0 else told
+
+
+def _holder(task: Task, me: str | None, names: Mapping[str, str], offered: Sequence[str]) -> str:
+    if task.state is TaskState.COMPLETED:
+        return str(_("done"))
+    if task.state is TaskState.CANCELLED:
+        return str(_("no longer needed"))
+    if task.assignee:
+        return str(_("with you")) if task.assignee == me else names.get(task.assignee, task.assignee)
+    asked = [*offered]
+    asked += [str(_("with you")) if person == me else names.get(person, person) for person in task.candidate_users]
+    return ", ".join(asked) or str(_("nobody yet"))

@@ -1,0 +1,74 @@
+"""Rows of the inbox as markup: the same row stands on many pages and in the lists of many, and is written once."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Final
+
+from flask import get_template_attribute, url_for
+
+from engine import TaskList
+from web.tasks.inbox import Row
+from web.text.formatting import DueChip, ago, due_chip, waited
+from web.text.template_texts import language
+
+_ANY: Final = "any-task"  # stands for an id in an address
+
+
+@dataclass(frozen=True, slots=True)
+class ShownRow:
+    """All that a row says; `due` is None where the task is done."""
+
+    task_id: str
+    address: str
+    name: str
+    about: str
+    is_open: bool
+    when: str
+    """When it was done, or for how long it has waited."""
+    due: DueChip | None = None
+    why: str = ""
+    """Answers how the due date came about; empty where there is none."""
+    holder: str = ""
+    decided: str = ""
+
+
+def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
+    """Return what writes the rows of a list for a page; the router is asked once for all."""
+    page, why = url_for("tasks.show", task_id=_ANY), url_for("tasks.due_sum", task_id=_ANY)
+    spoken = language()
+
+    def write(row: Row) -> str:
+        task, subject = row.task, row.subject
+        about = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
+        address = page.replace(_ANY, task.id, 1)
+        if which is TaskList.DONE:
+            shown = ShownRow(
+                task.id, address, task.name, about, task.id == open_id, ago(task.ended_at, now), decided=row.decided
+            )
+            return _written(spoken, shown)
+        return _written(
+            spoken,
+            ShownRow(
+                task.id,
+                address,
+                task.name,
+                about,
+                task.id == open_id,
+                waited(row.came, now),
+                due_chip(task.due_at, now, row.working_days, row.came),
+                why.replace(_ANY, task.id, 1) if task.due_at else "",
+                row.holder,
+            ),
+        )
+
+    return write
+
+
+@lru_cache(maxsize=4_096)  # about five megabytes: the last eighty pages
+def _written(_language: str, row: ShownRow) -> str:
+    markup: str = get_template_attribute("tasks/_row.html", "row")(row)
+    return markup

@@ -1,0 +1,118 @@
+"""Taking back what one has finished while nothing has come of it: the task is open again, and what it had ended too."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import Task, TaskFollowed, TaskState, UnitOfWork
+from web.core.composition import Reading, composition, directory, reading
+from web.core.confirm_effects import NotShown, Shown, told_effects, transact_shown
+from web.core.route_guards import signed_in
+from web.core.visibility import visible_task
+from web.tasks.views import blueprint
+from web.text import labels
+from web.text.formatting import date_time
+from web.text.typed_text import whole
+
+LONGEST_REASON = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class Return:
+    """Whether a finished task can be taken back."""
+
+    in_the_way: str = ""  # why not, in words
+    instead: str = ""  # what to do then
+    effects: Shown | None = None  # what that does to others, before it is done
+    reason: str = ""
+
+
+@blueprint.get("/tasks/<task_id>/take-back")
+@signed_in
+def ask_take_back(task_id: str) -> str:
+    """Ask why a finished task is taken back."""
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        return _page(read, task, return_of(read, task))
+
+
+@blueprint.post("/tasks/<task_id>/take-back")
+@signed_in
+def take_back(task_id: str) -> str | tuple[str, int] | Response:
+    """Show what taking a task back does to others, or do it."""
+    reason = whole(request.form.get("reason", "").strip(), LONGEST_REASON)
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+
+    def act(uow: UnitOfWork) -> None:
+        uow.reopenings.reopen(task_id, reason=reason)
+
+    try:
+        transact_shown(act)
+    except NotShown as unseen:
+        with reading() as read:
+            return _page(read, task, Return(effects=told_effects(read, unseen.effects), reason=reason))
+    except TaskFollowed:
+        with reading() as read:
+            return _page(read, task, return_of(read, task)), 409
+    flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=task.name), "done")
+    return redirect(url_for("tasks.show", task_id=task_id), code=303)
+
+
+def return_of(read: Reading, task: Task) -> Return:
+    """Return whether the signed-in person can take a task back; where not, why, and what to do instead."""
+    if task.state is TaskState.CANCELLED:
+        return Return(str(_("This task has ended without anybody finishing it.")), instead=_instead())
+    if task.state is not TaskState.COMPLETED:
+        return Return(str(_("This task is still open, so there is nothing to take back. Go on with it on its page.")))
+    if task.completed_by != current_user.person_id:
+        name = directory().names_of(read.session, [task.completed_by or ""]).get(task.completed_by or "", "")
+        return Return(str(_("Only who has finished a task can take it back. Ask %(name)s.", name=name)))
+    refused = read.reopenings.refusal(task.id, current_user.actor)
+    if refused is None:
+        return Return()
+    if isinstance(refused, TaskFollowed):
+        return Return(_followed(read, task, refused), instead=_instead())
+    told = _("In your present position you may not do this task. Switch to the one in which you finished it.")
+    return Return(str(told), instead=_instead())
+
+
+def _instead() -> str:
+    return str(
+        _(
+            "If something must be changed, ask whoever has the next step to return the work to you. "
+            "Where that cannot be, ask the administrator to put the step right."
+        )
+    )
+
+
+def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
+    """Return in words what has come of a task."""
+    facts = followed.facts
+    kind, by, at = str(facts.get("kind") or ""), str(facts.get("by") or ""), facts.get("at")
+    if not kind or not isinstance(at, dt.datetime):
+        return str(
+            _(
+                "“%(name)s” cannot be taken back, because its result has gone on to the next step. Only a step that "
+                "ends open work of others, like closing a collection, can be, and only until somebody goes on from it.",
+                name=task.name,
+            )
+        )
+    process = read.deployments.process(task.definition_id)
+    element = process.elements.get(str(facts.get("element_id") or ""))
+    step = (element.name or "") if element is not None else ""
+    who = directory().names_of(read.session, [by]).get(by, "")
+    what = ": ".join(filter(None, [labels.history_words(kind, by), step]))
+    told = " · ".join(filter(None, [what, who, date_time(at)]))
+    return str(_("This can no longer be taken back, because something has come of it: %(what)s.", what=told))
+
+
+def _page(read: Reading, task: Task, found: Return) -> str:
+    subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
+    return render_template("tasks/take_back.html", task=task, found=found, subject=subject, now=read.now)

@@ -1,0 +1,127 @@
+"""Rungs in words: when, to whom, by which ways, how often, and what else they do."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import g, has_app_context
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from web.text.template_texts import language
+from workflows.clocks.ladder import POSITION, ROLE, Act, Audience, Deed, Rung, Until
+from workflows.organization.lanes import present_name
+from workflows.organization.role_names import SHIPPED, RoleNames, role_names
+
+AUDIENCES: Final[dict[str, LazyString]] = {
+    Audience.OWNER: _l("who has the task, else all who may take it"),
+    Audience.GROUP: _l("all who may take the task"),
+    Audience.SUPERIOR: _l("the position above"),
+    Audience.SECOND_SUPERIOR: _l("the position above that"),
+}
+CHANNELS: Final[dict[str, LazyString]] = {
+    "email": _l("e-mail"),
+    "line": _l("LINE"),
+    "push": _l("push message"),
+    "webhook": _l("webhook"),
+}
+UNTIL: Final[dict[str, LazyString]] = {
+    Until.DONE: _l("until the task is done"),
+    Until.TAKEN: _l("until somebody has taken the task"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class SaidRung:
+    """A rung as a page shows it."""
+
+    when: str
+    tells: str
+    more: tuple[str, ...]
+
+
+def say_rungs(rungs: Sequence[Rung]) -> list[SaidRung]:
+    """Return the rungs of a ladder in words, the earliest first."""
+    return [
+        SaidRung(
+            when_words(rung.days), ", ".join(audience_words(code) for code in rung.tells) or "–", tuple(_more(rung))
+        )
+        for rung in rungs
+    ]
+
+
+def when_words(days: int) -> str:
+    """Return when a rung stands."""
+    if days < 0:
+        return str(ngettext("%(num)d working day before", "%(num)d working days before", -days))
+    if days > 0:
+        return str(ngettext("%(num)d working day after", "%(num)d working days after", days))
+    return str(_("on the due day"))
+
+
+def audience_words(code: str) -> str:
+    """Return whom a code names."""
+    if code.startswith(ROLE):
+        return role_words(code.removeprefix(ROLE))
+    if code.startswith(POSITION):
+        return code.removeprefix(POSITION)
+    return str(AUDIENCES.get(code, code))
+
+
+def note_role_names(session: Session) -> None:
+    """Keep for this request what the roles are called."""
+    g.role_names = role_names(session)
+
+
+def present_names() -> RoleNames:
+    """Return what the roles are called; as shipped where nobody is signed in."""
+    names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
+    return names
+
+
+def lane_words(name: str) -> str:
+    """Return what a lane is called, now that its role may have another name."""
+    return present_name(name, present_names())
+
+
+def role_words(code: str) -> str:
+    """Return the name of a role."""
+    role = present_names().roles.get(code)
+    if role is None:
+        return code
+    return role.name_en if language() == "en" else role.name_th
+
+
+def act_words(act: Act) -> str:
+    """Return what a rung does beside telling people."""
+    if act.deed is Deed.PRIORITY:
+        return str(_("raises the priority to %(value)s", value=act.value))
+    if act.deed is Deed.RELEASE:
+        return str(_("gives the task back to its group"))
+    if act.deed is Deed.OFFER:
+        return str(_("lets others take the task too: %(whom)s", whom=audience_words(act.value)))
+    return str(_("escalates into the process: %(code)s", code=act.value))
+
+
+def _more(rung: Rung) -> list[str]:
+    said = []
+    if rung.every and rung.times > 1:
+        said.append(
+            str(
+                ngettext(
+                    "again every %(num)d working day, %(times)d times at most",
+                    "again every %(num)d working days, %(times)d times at most",
+                    rung.every,
+                    times=rung.times,
+                )
+            )
+        )
+    if rung.until is not Until.DONE:
+        said.append(str(UNTIL[rung.until]))
+    if rung.channels:
+        said.append(str(_("by %(ways)s", ways=", ".join(str(CHANNELS[way]) for way in rung.channels))))
+    return [*said, *(act_words(act) for act in rung.acts)]

@@ -1,0 +1,58 @@
+"""Writes days off as files for other programs: CSV that spreadsheets open as it stands, and iCalendar."""
+
+from __future__ import annotations
+
+import csv
+import datetime as dt
+import io
+from collections.abc import Sequence
+from typing import Final
+
+from workflows.calendar.entries import ANNOUNCED_ON, AREA, KIND
+from workflows.calendar.queries import HeldHoliday
+from workflows.calendar.seed import Kind
+from workflows.cells import harmless
+
+HEADS: Final = ("date", "name", "kind", "area", "source", "announced_on")
+
+
+def as_csv(holidays: Sequence[HeldHoliday]) -> bytes:
+    """Return a CSV file in UTF-8 with its mark, which `read_lines` takes back as it stands."""
+    out = io.StringIO()
+    writer = csv.writer(out)
+    writer.writerow(HEADS)
+    for holiday in _announced(holidays):
+        announced = holiday.announced_on.isoformat() if holiday.announced_on else ""
+        texts = (holiday.name, holiday.kind, holiday.area, holiday.source or "")
+        writer.writerow((holiday.date.isoformat(), *(harmless(text) for text in texts), announced))
+    return out.getvalue().encode("utf-8-sig")
+
+
+def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime) -> bytes:
+    """Return an iCalendar file with an all-day entry for each day off (RFC 5545)."""
+    from icalendar import Calendar, Event
+
+    calendar = Calendar()
+    calendar.add("prodid", "-//saanphaen//holidays//TH")
+    calendar.add("version", "2.0")
+    calendar.add("x-wr-calname", name)
+    for holiday in _announced(holidays):
+        event = Event()
+        event.add("uid", f"holiday-{holiday.id}@saanphaen")
+        event.add("dtstamp", now)
+        event.add("dtstart", holiday.date)
+        event.add("dtend", holiday.date + dt.timedelta(days=1))
+        event.add("summary", holiday.name)
+        event.add("transp", "TRANSPARENT")
+        if holiday.source:
+            event.add("description", holiday.source)
+        event.add(AREA, holiday.area)
+        event.add(KIND, str(holiday.kind))
+        if holiday.announced_on:
+            event.add(ANNOUNCED_ON, holiday.announced_on.isoformat())
+        calendar.add_component(event)
+    return bytes(calendar.to_ical())
+
+
+def _announced(holidays: Sequence[HeldHoliday]) -> list[HeldHoliday]:
+    return [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]

@@ -1,0 +1,353 @@
+"""What the deploy gate asks on top of the engine's own rules: known roles, known fields of forms, known handlers."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, Final
+
+from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
+from workflows.calendar import BUDDHIST_ERA
+from workflows.deploy_rules.answer_roles import (
+    ANSWER_WITHOUT_ROLE,
+    OTHER_ANSWER_WITHOUT_ROLE,
+    ROLES_ALIKE,
+    answer_findings,
+)
+from workflows.deploy_rules.form_rules import (
+    FORM_FIELD_KEY,
+    FORM_FIELD_TWICE,
+    FORM_FIELD_TYPE,
+    FORM_SHAPE,
+    form_problems,
+)
+from workflows.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
+from workflows.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
+from workflows.deploy_rules.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
+from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
+from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
+from workflows.organization.roles import ROLES, split_group
+from workflows.organization.vacancies import existing
+from workflows.plans.cycle_dates import read_cycle_date
+from workflows.plans.steps import CALENDAR_NAMES
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine import Definitions, Element, Expression, Process
+
+UNKNOWN_ROLE: Final = Rule(
+    "unknown_role",
+    "Expected a role of the table of roles, but found `{role}`.",
+    "Choose one of the roles, written `role@unit`.",
+)
+UNKNOWN_OFFICE: Final = Rule(
+    "unknown_office",
+    "Expected a position that exists, but there is no `{role}` at `{unit}`: the task would reach nobody.",
+    "Choose the role and its unit from the lists.",
+)
+ROLE_NOT_THERE: Final = Rule(
+    "role_not_there",
+    "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
+    "Choose of which unit it is: one by its name, or the office whose matter it is. Or choose another role.",
+)
+NOBODY_MAY_TAKE_IT: Final = Rule(
+    "nobody_may_take_it",
+    "Expected a role or a person for this task, but it has none.",
+    "Choose who may take it.",
+)
+TASK_WITHOUT_FORM: Final = Rule(
+    "task_without_form",
+    "Expected a form for this task, but it has none.",
+    "Choose the form that the person fills in.",
+)
+STEP_OF_NOBODY: Final = Rule(
+    "step_of_nobody",
+    "Expected a kind of step that somebody or the system does, but this one has none: runs pass it at once.",
+    "Make it a task for somebody, or say what else it is.",
+    Severity.WARNING,
+)
+UNKNOWN_HANDLER: Final = Rule(
+    "unknown_handler",
+    "Expected work that the product does, but `{handler}` is none.",
+    "Choose one of the kinds of work from the list; for a worker of your own, call it `external.{handler}`.",
+)
+UNKNOWN_DUE_STEP: Final = Rule(
+    "unknown_due_step",
+    "Expected a step of the cycle's calendar, but `{step}` is none.",
+    "Use one of: {known}.",
+)
+BUDDHIST_YEAR: Final = Rule(
+    "buddhist_year",
+    "Expected a year of the common era, but {year} is one of the Buddhist era, centuries from now.",
+    "Write {common}.",
+)
+DOMAIN_RULES: Final = {
+    rule.code: rule
+    for rule in (
+        UNKNOWN_ROLE,
+        UNKNOWN_OFFICE,
+        ROLE_NOT_THERE,
+        OUTCOMES_ALIKE,
+        OUTCOME_WITHOUT_WAY,
+        ROLES_ALIKE,
+        NOBODY_MAY_TAKE_IT,
+        ANSWER_WITHOUT_ROLE,
+        OTHER_ANSWER_WITHOUT_ROLE,
+        TASK_WITHOUT_FORM,
+        STEP_OF_NOBODY,
+        FORM_SHAPE,
+        FORM_FIELD_TYPE,
+        FORM_FIELD_KEY,
+        FORM_FIELD_TWICE,
+        UNKNOWN_HANDLER,
+        UNKNOWN_DUE_STEP,
+        BUDDHIST_YEAR,
+        REQUIRED_STEP_GONE,
+        REQUIRED_STEP_AVOIDED,
+        RESULT_GONE,
+        ANSWER_GONE,
+        RESULT_SHARED,
+        ANSWERS_NOT_COLLECTED,
+    )
+}
+"""Rule by code: for pages that say it in Thai."""
+NOT_APPROVED: Final = frozenset({OUTCOME_WITHOUT_WAY.code, ROLES_ALIKE.code, RESULT_GONE.code})
+"""Warnings of what runs, but cannot do what it says: no proposal passes with them."""
+
+_BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
+_GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
+_WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
+_ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
+
+
+def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tuple[DefinitionRule, ...]:
+    """Return the domain's rules over these roles and handler types."""
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers))
+    return (
+        *known,
+        roles_that_are_there,
+        outcomes_told_apart,
+        results_kept_apart,
+        steps_of_nobody,
+        known_due_steps,
+        common_era,
+    )
+
+
+class KnownRoles:
+    """A candidate group is `role@UNIT`; its role must be one of the table of roles."""
+
+    def __init__(self, roles: Collection[str]) -> None:
+        self._roles = frozenset(roles)
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
+        """Return the unknown roles of a file."""
+        problems: list[Problem] = []
+        for element in _elements(definitions):
+            unknown = {role for text in _texts(element) for role in _roles_in(text)} - self._roles
+            problems += [_problem(definitions, element, UNKNOWN_ROLE, role=role) for role in sorted(unknown)]
+            problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
+            settings = element.user_task
+            if settings is not None and settings.assignee is None:
+                groups = settings.candidate_groups
+                nobody = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
+                problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
+        return problems
+
+
+def known_offices(session: Session, file: str, process: Process, _in_force: Process | None) -> Sequence[Problem]:
+    """A role at a unit that the diagram itself names is a position of the organisation (engine.ChangeRule)."""
+    named = [
+        (element, group)
+        for element in process.elements.values()
+        for text in _texts(element)
+        for group in _WHOLE_GROUP.findall(text)
+        if split_group(group)[0] in ROLES
+    ]
+    there = existing(session, {group for _element, group in named}) if named else set()
+    return [
+        UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
+        for element, group in named
+        if group not in there
+        for role, unit in [split_group(group)]
+    ]
+
+
+def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A role at the unit of the run, or at the office of a matter, is one that units of this kind have."""
+    problems = []
+    for process in definitions.processes:
+        kinds = kinds_of(process)
+        problems += [
+            _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
+            for element, role, value in roles_at_values(process)
+            if ROLES[role].level is not kinds[value] and not _has_its_own(process, element, value)
+        ]
+    return problems
+
+
+def _has_its_own(process: Process, element: Element, value: str) -> bool:
+    """Tell whether a step, or a part of the process around it, gives a value another meaning than the run's."""
+    several = element.multi_instance
+    if any(one.target == value for one in element.inputs) or (several is not None and several.input_element == value):
+        return True
+    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], value)
+
+
+def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """What somebody chooses to finish a task makes a difference to what follows."""
+    forms = _read_forms(resources)
+    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
+    problems = []
+    for process in definitions.processes:
+        outcomes = Outcomes(process, forms, tables)
+        problems += [
+            _problem(definitions, element, rule, **facts)
+            for element in process.elements.values()
+            for rule, facts in outcomes.findings(element)
+        ]
+    return problems
+
+
+def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """Steps that are open side by side give results of their own."""
+    answers = {name: set(answers_in(form)) for name, form in _read_forms(resources).items()}
+    return [
+        _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
+        for process in definitions.processes
+        for step, other, names in shared_results(process, answers)
+    ] + [
+        _problem(definitions, step, ANSWERS_NOT_COLLECTED, value="`, `".join(names))
+        for process in definitions.processes
+        for step, names in not_collected(process, answers)
+    ]
+
+
+class KnownForms:
+    """A task has a form, and the form uses only the fields that pages can show; that it is there, the engine asks."""
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+        """Return tasks without form, and fields that are not of the subset."""
+        problems: list[Problem] = []
+        forms = _read_forms(resources)
+        used: dict[str, Element] = {}
+        for element in _elements(definitions):
+            if element.user_task is None:
+                continue
+            form_id = element.user_task.form_id
+            if form_id is None:
+                if element.user_task.form_key is None:  # else the engine refuses a form of another system
+                    problems.append(_problem(definitions, element, TASK_WITHOUT_FORM))
+            elif form_id in forms:
+                used.setdefault(form_id, element)
+        for form_id, element in used.items():
+            problems += [
+                _problem(definitions, element, rule, form=form_id, **facts)
+                for rule, facts in form_problems(forms[form_id])
+            ]
+        return problems
+
+
+class KnownHandlers:
+    """A service task's type is one that the product does, or says that a worker of the office does it."""
+
+    def __init__(self, handlers: Collection[str]) -> None:
+        self._handlers = frozenset(handlers)
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
+        """Return the unknown handlers of a file."""
+        return [
+            _problem(definitions, element, UNKNOWN_HANDLER, handler=element.work.type.text)
+            for element in _elements(definitions)
+            if element.work is not None and not element.work.type.is_feel
+            if element.work.type.text not in self._handlers and not element.work.type.text.startswith(OWN_WORK)
+        ]
+
+
+def steps_of_nobody(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A step says who or what does it; editors that only draw leave that open."""
+    elements = _elements(definitions)
+    return [_problem(definitions, one, STEP_OF_NOBODY) for one in elements if one.kind is ElementKind.TASK]
+
+
+def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A due date `cycle:<step>`, or days before or after it, names a step of the calendar."""
+    problems = []
+    for element in _elements(definitions):
+        due = element.user_task.due_date if element.user_task is not None else None
+        text = due.text.strip().strip('"') if due is not None else ""
+        named = read_cycle_date(text)
+        if named is not None and named.step not in CALENDAR_NAMES:
+            known = ", ".join(CALENDAR_NAMES)
+            problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
+    return problems
+
+
+def common_era(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A timer or due date says its year as the common era counts, by which the engine's calendar goes."""
+    problems = []
+    for element in _elements(definitions):
+        timers = [event.timer for event in element.events if event.timer is not None]
+        said = [text for timer in timers for text in (timer.value, timer.until)]
+        said.append(element.user_task.due_date if element.user_task is not None else None)
+        found = {int(first or second) for text in said if text for first, second in _BUDDHIST.findall(text.text)}
+        problems += [
+            _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(year - BUDDHIST_ERA))
+            for year in sorted(found)
+        ]
+    return problems
+
+
+def _elements(definitions: Definitions) -> Iterator[Element]:
+    for process in definitions.processes:
+        yield from process.elements.values()
+
+
+def _texts(element: Element) -> Iterator[str]:
+    settings = element.user_task
+    if settings is not None and settings.candidate_groups is not None:
+        groups = settings.candidate_groups
+        yield groups.text if groups.is_feel else ",".join(f'"{name.strip()}"' for name in groups.text.split(","))
+    if element.call is not None:
+        yield from (_feel(mapping.source) for mapping in element.inputs)
+
+
+def _without_unit(element: Element) -> list[str]:
+    """Return the candidate groups that are written out and name no unit."""
+    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    if groups is None:
+        return []
+    if groups.is_feel:
+        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_TEXTS.fullmatch(groups.text) else []
+    else:
+        names = [name.strip() for name in groups.text.split(",")]
+    return [name for name in names if name and not name.partition("@")[2]]
+
+
+def _feel(expression: Expression) -> str:
+    return expression.text if expression.is_feel else ""
+
+
+def _roles_in(text: str) -> set[str]:
+    return {first or second for first, second in _GROUP.findall(text)} - {""}
+
+
+def _read_forms(resources: Mapping[str, bytes]) -> dict[str, Mapping[str, object]]:
+    """Return the forms that can be read; the engine reports the others."""
+    forms: dict[str, Mapping[str, object]] = {}
+    for name, content in resources.items():
+        if not name.endswith(".form"):
+            continue
+        try:
+            form = json.loads(content)
+        except (ValueError, RecursionError):
+            continue
+        if isinstance(form, dict):
+            forms[str(form.get("id") or name.rpartition("/")[2].removesuffix(".form"))] = form
+    return forms
+
+
+def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
+    return rule.problem(element_id=element.id, file=definitions.file, line=element.line, **facts)
