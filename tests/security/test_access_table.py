@@ -11,8 +11,9 @@ from werkzeug.test import TestResponse
 from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identities
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
-from web.access_table import EVERYBODY, ROUTES, SEES, Answer, Line, Route, Thing, routes_by_key
+from web.core.access_terms import EVERYBODY, SEES, Answer, Line, Route, Thing
 from web.core.route_guards import Kind, access_of
+from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 _ASKED = re.compile(r"[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")

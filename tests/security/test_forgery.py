@@ -12,7 +12,8 @@ from werkzeug.test import TestResponse
 from tests.support.identities import Identity, identities
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
-from web.access_table import ROUTES, Answer, Route, Thing
+from web.core.access_terms import Answer, Route, Thing
+from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
 
 MOST_ABLE: Final = ("province_strategy", "system_admin", "nesdc", "cluster_office", "auditor")

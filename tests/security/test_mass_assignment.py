@@ -14,7 +14,7 @@ from engine import Actor
 from tests.security.test_forgery import WRITES, able, addressed, name_of
 from tests.support.wall_requests import form_of
 from tests.support.walls import LAMPANG, Walls
-from web.access_table import Route
+from web.core.access_terms import Route
 from workflows.definitions import bundle
 from workflows.organization import appointments
 

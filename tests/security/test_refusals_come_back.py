@@ -13,7 +13,8 @@ from tests.security.test_refused_commands import sender
 from tests.support.identities import identities
 from tests.support.wall_requests import address_of
 from tests.support.walls import Walls
-from web.access_table import ROUTES, Route
+from web.core.access_terms import Route
+from web.rights.table import ROUTES
 from workflows.plans.errors import PlanClosed
 
 TYPED = "บรรทัดแรก <b>\nบรรทัดที่สอง"

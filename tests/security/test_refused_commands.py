@@ -13,7 +13,8 @@ from tests.security.test_access_table import rule_of
 from tests.support.identities import ANONYMOUS, Identity, identities
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
-from web.access_table import ROUTES, Answer, Route
+from web.core.access_terms import Answer, Route
+from web.rights.table import ROUTES
 
 WITHOUT_A_FORM = {
     "picking.search",  # asked by a page's script

@@ -8,17 +8,9 @@ from html import unescape
 import pytest
 
 from tests.support.walls import Walls
-from web.access_table import (
-    EVERYBODY,
-    IN_OFFICE,
-    NATION,
-    NO_POSITION,
-    PROVINCE,
-    ROUTES,
-    SIGNED_IN,
-    Answer,
-)
-from web.rights.words import ANSWERS, ROOMS, THINGS, standings, who_words
+from web.core.access_terms import EVERYBODY, IN_OFFICE, NATION, NO_POSITION, PROVINCE, SIGNED_IN, Answer
+from web.rights.table import ROUTES
+from web.rights.words import ANSWERS, HEADINGS, THINGS, standings, who_words
 
 LINES = [line for route in ROUTES for line in route.lines]
 
@@ -75,7 +67,7 @@ def test_sets_of_roles_are_told_by_the_name_of_their_group(walls: Walls) -> None
 def test_every_term_of_the_table_has_words() -> None:
     assert {line.thing for line in LINES} <= THINGS.keys()
     assert set(Answer) == ANSWERS.keys()
-    assert {route.room for route in ROUTES} == ROOMS.keys()
+    assert {route.heading for route in ROUTES} == HEADINGS.keys()
 
 
 def test_the_page_has_its_place_among_the_administration(walls: Walls) -> None:

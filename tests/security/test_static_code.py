@@ -35,7 +35,6 @@ ALLOWED = {
     ("web/cli/bench/decision.py", "runs code"): "the floor is Python's own eval of tests that stand in this file",
     ("web/cli/bench/feel.py", "runs code"): "the floor is Python's own eval of tests that stand in this file",
     ("web/cli/bench/", "starts programs"): "servers of its own, without a shell",
-    ("web/cli/bench/command.py", "starts programs"): "starts none itself: tells of one that the bench could not start",
     ("web/cli/demo.py", "connects out"): "opens the socket that the demo listens on",
     ("web/cli/demo.py", "starts programs"): "its own commands serve and worker, without a shell",
     ("web/cli/serve/", "connects out"): "the socket that it listens on, and lines that callers have opened; opens none",

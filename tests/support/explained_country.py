@@ -14,8 +14,9 @@ from sqlalchemy import Connection, Engine, event, text
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
 from web import create_app
-from web.cli.bench.big_country import Scale, fill
+from web.cli.bench.big_country import fill
 from web.cli.bench.country_people import PASSWORD
+from web.cli.bench.country_scale import Scale
 from web.core.config.settings import Settings
 from web.core.people_directory import OrganizationDirectory
 from workflows import install

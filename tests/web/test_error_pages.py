@@ -104,7 +104,7 @@ def test_health_follows_the_database(office: Office) -> None:
 
 def test_a_form_that_cannot_be_evaluated_answers_null(office: Office) -> None:
     with office.app.app_context():
-        assert web.composition.evaluate("1 +", {}) is None
+        assert web.core.composition.evaluate("1 +", {}) is None
 
 
 @pytest.mark.parametrize(

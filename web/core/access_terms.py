@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
@@ -118,7 +118,7 @@ class Route:
     does: LazyString
     lines: tuple[Line, ...]
     trace: LazyString | None = None
-    room: str = ""
+    heading: str = ""
 
 
 PLANS: Final = (
@@ -182,3 +182,24 @@ def written_lines(may: Mapping[Thing, Collection[str]], *things: Thing, ends: An
         answer = ends if thing is Thing.FINISHED_PLAN else Answer.YES
         lines.append(Line(thing, {answer: doers, Answer.FORBIDDEN: seers - doers}, Answer.UNKNOWN))
     return tuple(lines)
+
+
+def under(heading: str, *routes: Route) -> tuple[Route, ...]:
+    """Return the routes as they stand under a heading of the page of the table."""
+    return tuple(replace(route, heading=heading) for route in routes)
+
+
+MOVERS: Final = CYCLE_DESK | ADMINISTRATORS
+"""Who may open cycles and move due dates, of any task."""
+NOT_KEPT_LINES: Final = task_lines(
+    own=Answer.CONFLICT,
+    open_=Answer.CONFLICT,
+    colleague=Answer.CONFLICT,
+    next_step=Answer.CONFLICT,
+    finished=Answer.CONFLICT,
+)
+PASSED_OVER_LINES: Final = tuple(
+    line(thing, SIGNED_IN, Answer.UNKNOWN) for thing in (Thing.OWN_RECORD, Thing.FOREIGN_RECORD, Thing.UNKNOWN)
+)
+"""Of what is not one's own nothing happens, and the answer is the same."""
+CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=Answer.CHECKED)

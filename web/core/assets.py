@@ -11,7 +11,7 @@ from markupsafe import Markup, escape
 
 from web.core.url_cache import install_addresses
 
-DIST = Path(__file__).resolve().parent / "static" / "dist"
+DIST = Path(__file__).resolve().parents[1] / "static" / "dist"
 
 
 class AssetsMissing(Exception):

@@ -2,21 +2,36 @@
 
 from __future__ import annotations
 
+# Each of these adds its pages to the blueprint as it is imported.
+import web.processes.drafts.approvers
+import web.processes.drafts.comments
+import web.processes.drafts.presence
+import web.processes.drafts.views
+import web.processes.editor.conflicts
+import web.processes.editor.decisions.views
+import web.processes.editor.forms.views
+import web.processes.editor.steps.views
+import web.processes.editor.views
+import web.processes.migrations.blocked
+import web.processes.migrations.progress
+import web.processes.migrations.views
+import web.processes.repairs.requests
+import web.processes.repairs.views
+import web.processes.roles
+import web.processes.runs.optional_work
+import web.processes.runs.views
+import web.processes.trials.scenarios
+import web.processes.trials.system
+import web.processes.trials.views
+import web.processes.versions.compare
+import web.processes.versions.deploy
+import web.processes.versions.restore
+import web.processes.versions.standing
+import web.processes.versions.views  # noqa: F401
 from web.core.panels import Panels
-from web.processes import drafts, roles, runs, start, versions
+from web.processes import start
 from web.processes.blueprint import blueprint
-from web.processes.drafts import comments, presence
-from web.processes.editor import conflicts, decisions, forms, views
-from web.processes.editor.steps import views as steps
-from web.processes.migrations import blocked, progress
-from web.processes.migrations import views as migrating
-from web.processes.repairs import requests
-from web.processes.repairs import views as repairing
-from web.processes.runs import optional_work
 from web.processes.runs.earlier_answers import earlier_panel
-from web.processes.trials import scenarios, system
-from web.processes.trials import views as trying
-from web.processes.versions import compare, deploy, restore, standing
 
 
 def install_panels(panels: Panels) -> None:
@@ -25,32 +40,4 @@ def install_panels(panels: Panels) -> None:
     panels.add_panel(earlier_panel, order=1)
 
 
-__all__ = [
-    "blocked",
-    "blueprint",
-    "comments",
-    "compare",
-    "conflicts",
-    "decisions",
-    "deploy",
-    "drafts",
-    "forms",
-    "install_panels",
-    "migrating",
-    "optional_work",
-    "presence",
-    "progress",
-    "repairing",
-    "requests",
-    "restore",
-    "roles",
-    "runs",
-    "scenarios",
-    "standing",
-    "start",
-    "steps",
-    "system",
-    "trying",
-    "versions",
-    "views",
-]
+__all__ = ["blueprint", "install_panels"]

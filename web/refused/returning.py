@@ -12,7 +12,6 @@ from flask import Flask, Response, current_app, make_response, request, url_for
 from werkzeug.exceptions import HTTPException
 
 from engine import NotAuthorized, NotFound
-from web.access_table import routes_by_key
 from web.core.errors import COMES_BACK
 from web.core.inner_requests import inner_request
 from web.core.other_positions import fitting_positions
@@ -20,6 +19,7 @@ from web.core.preferences import local_address
 from web.core.refusal_words import refusal_of
 from web.core.sent_forms import SENT_FROM, SentForm, find_sent_form
 from web.refused.refilling import refilled
+from web.rights.table import routes_by_key
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")

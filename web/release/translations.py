@@ -1,4 +1,4 @@
-"""Translations: `python -m web.release.translations update` collects texts, `check` finds gaps, `compile` writes what runs."""
+"""Translations: `python -m web.release.translations update` collects texts, `check` finds gaps, `compile` builds."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from engine import GATE_RULES
 from web.processes.text.editor import TEXTS
 from workflows.deploy_rules.gate import DOMAIN_RULES
 
-HERE = Path(__file__).resolve().parent
+HERE = Path(__file__).resolve().parents[1]
 MAPPING = HERE / "babel.cfg"
 TRANSLATIONS = HERE / "translations"
 KEYWORDS = {"_": None, "_l": None, "gettext": None, "ngettext": (1, 2), "lazy_gettext": None}

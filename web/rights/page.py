@@ -9,8 +9,9 @@ from itertools import groupby
 from flask import current_app
 from flask_babel import LazyString
 
-from web.access_table import ANONYMOUS, EVERYBODY, ROUTES, Answer, Line, Route
-from web.rights.words import ANSWERS, ROOMS, THINGS, who_words
+from web.core.access_terms import ANONYMOUS, EVERYBODY, Answer, Line, Route
+from web.rights.table import ROUTES
+from web.rights.words import ANSWERS, HEADINGS, THINGS, who_words
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
 
@@ -65,8 +66,8 @@ def addresses() -> dict[tuple[str, str], str]:
 def rooms(places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
     """Return the table by room; with `who` only what that standing is answered."""
     return [
-        Room(code, ROOMS[code], [_page(route, places, who) for route in inside])
-        for code, inside in groupby(ROUTES, lambda route: route.room)
+        Room(code, HEADINGS[code], [_page(route, places, who) for route in inside])
+        for code, inside in groupby(ROUTES, lambda route: route.heading)
     ]
 
 

@@ -9,7 +9,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.access_table import (
+from web.core.access_terms import (
     ANONYMOUS,
     CLUSTER,
     ELSEWHERE,
@@ -60,7 +60,7 @@ THINGS: Final[dict[Thing, LazyString]] = {
     Thing.UNKNOWN: _l("one that does not exist"),
     Thing.UNKNOWN_PLAN: _l("of a plan that does not exist"),
 }
-ROOMS: Final[dict[str, LazyString]] = {
+HEADINGS: Final[dict[str, LazyString]] = {
     "everybody": _l("Open to everybody"),
     "account": _l("One's own account"),
     "tasks": _l("Tasks"),

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.tasks import (  # they add their pages to the blueprint
+from web.tasks import (  # noqa: F401 - they add their pages to the blueprint
     agenda,
     autosave,
     correction,

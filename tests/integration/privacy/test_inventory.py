@@ -35,7 +35,7 @@ def test_every_column_that_may_hold_something_about_persons_is_classified() -> N
         if columns - classified.get(table, set())
     }
 
-    assert not missing, "say in web/privacy/inventory.py what these columns hold, why and how long"
+    assert not missing, "say in web/privacy/inventory/ what these columns hold, why and how long"
 
 
 def test_the_inventory_names_nothing_that_is_not_there() -> None:

@@ -17,6 +17,7 @@ from sqlalchemy import Connection, insert, text
 
 from engine import describe_subjects
 from web.cli.bench.country_people import PARTNERS, populate
+from web.cli.bench.country_scale import FULL, Scale
 from web.cli.bench.country_sql import Sql
 from web.core.diagrams import steps_of
 from workflows.definitions import ORDER, stage_of
@@ -29,39 +30,12 @@ from workflows.replay.fresh import NotFresh, holds_work
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-RUNS_OF_A_PLAN: Final = 10
 LINES_OF_A_RUN: Final = 40
-_OPEN_SHARE: Final = 5  # every fifth plan, the newest ones, is still at work
 _RUNNING: Final = 3  # cycles at a time, whatever stragglers the earlier ones have
 _HALF_YEAR: Final = dt.timedelta(days=182)
 
 Progress = Callable[[str], None]
 """Told what is written next."""
-
-
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Scale:
-    """How much of everything."""
-
-    plans: int = 5_000
-    open_tasks: int = 100_000
-    done_tasks: int = 400_000
-    history: bool = True  # 40 lines a run
-    messages: int = 1_000_000
-
-    @property
-    def runs(self) -> int:
-        """How many runs: a plan's own, its consultations, its part of the national review and of the cycle."""
-        return self.plans * RUNS_OF_A_PLAN
-
-    @property
-    def open_plans(self) -> int:
-        """How many plans are still at work."""
-        return max(1, self.plans // _OPEN_SHARE)
-
-
-FULL: Final = Scale()
-TENTH: Final = Scale(plans=500, open_tasks=10_000, done_tasks=40_000, messages=100_000)
 
 
 @dataclass(frozen=True, slots=True)

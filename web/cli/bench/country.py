@@ -5,8 +5,9 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import Final
 
-from web.cli.bench.big_country import Country, Scale, fill
+from web.cli.bench.big_country import Country, fill
 from web.cli.bench.bulk import settle
+from web.cli.bench.country_scale import Scale
 from web.cli.bench.run import Run
 from workflows.install import open_engine
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 if TYPE_CHECKING:
-    from web.cli.bench.big_country import Scale
+    from web.cli.bench.country_scale import Scale
     from web.cli.bench.country_sql import Sql
 
 _DAY: Final = 86_400

@@ -94,7 +94,7 @@ class Bench:
     def rows(self, tell: Callable[[str], None]) -> Iterator[Row]:
         """Measure; `tell` hears which measure on which store begins."""
         for name in self._wish.names:
-            measure = importlib.import_module(f"web.bench.{name.replace('-', '_')}").measure
+            measure = importlib.import_module(f"web.cli.bench.{name.replace('-', '_')}").measure
             for store in self.stores:
                 tell(f"{name} · {store.name}")
                 profile = cProfile.Profile() if self._wish.profile else None

@@ -2,36 +2,18 @@
 
 from __future__ import annotations
 
-import re
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
-from web.task_forms import Field, FieldType, FormSchemaError, parse_form
+from web.processes.text.forms import asked_in
+from web.task_forms import Field
 from web.task_forms.numbers import with_commas
-
-_OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
-_SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
-
-
-def form_title(form_id: str, steps: Iterable[str]) -> str:
-    """Return what people call a form: its name, but its steps where that is a program's, such as `plan-draft`."""
-    return (", ".join(steps) if _OF_PROGRAMS.fullmatch(form_id) else "") or form_id
-
-
-def labels_in(content: bytes) -> dict[str, str]:
-    """Return the labels of a form's fields by the names of their answers."""
-    return {field.key: field.label or field.key for field in _fields(content)}
-
-
-def form_fields(content: bytes) -> list[str]:
-    """Return what a form asks, in its own words; nothing where it cannot be read."""
-    return [field.label for field in _fields(content) if field.label]
 
 
 def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
     """Return what changes in a form; where no field says it, that it words or checks its entries otherwise."""
-    old, new = ({field.key: field for field in _fields(content)} for content in (before, after))
+    old, new = ({field.key: field for field in asked_in(content)} for content in (before, after))
     more = ", ".join(field.label or key for key, field in new.items() if key not in old)
     less = ", ".join(field.label or key for key, field in old.items() if key not in new)
     found = []
@@ -51,14 +33,6 @@ def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
                 for what in _differences(old[key], field)
             ]
     return found or [_("Form “%(name)s” words or checks its entries otherwise", name=name)]
-
-
-def _fields(content: bytes) -> Sequence[Field]:
-    try:
-        schema = parse_form(content)
-    except FormSchemaError:
-        return []
-    return [field for field in schema.walk() if field.type not in _SILENT]
 
 
 def _differences(old: Field, new: Field) -> Iterator[str]:

@@ -1,0 +1,1 @@
+"""Drafts of processes: begun, commented on, proposed, and approved by a second person."""

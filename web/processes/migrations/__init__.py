@@ -1,0 +1,1 @@
+"""Running plans go over to another version, and back."""

@@ -1,0 +1,1 @@
+"""A run is put right by hand, with a second person."""

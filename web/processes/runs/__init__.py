@@ -1,0 +1,1 @@
+"""One run of a process: where it stands, what it knows, what has happened."""

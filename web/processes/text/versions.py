@@ -12,12 +12,12 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Bundle, form_ids
 from web.core.composition import Reading
-from web.processes.changes.forms import form_title, labels_in
 from web.processes.text.choices import KEYS, WORK
 from web.processes.text.condition_form import condition_words, quoted_expression
 from web.processes.text.decisions import decisions_in
 from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, read_wait, read_who
 from web.processes.text.diagrams import names_in
+from web.processes.text.forms import form_title, labels_in
 from web.processes.text.known_values import Known, KnownValue, KnownValues
 from web.processes.text.result_roles import ByResult, answers_of, read_by_result
 from web.processes.text.step_names import kind_words

@@ -24,12 +24,12 @@ from web.core.composition import Reading, directory, reading
 from web.core.diagrams import Step, steps_of
 from web.core.route_guards import oversees
 from web.processes.blueprint import blueprint
-from web.processes.changes.forms import form_fields
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.archives import packed
 from web.processes.start import startable
 from web.processes.text.decision_tables import told_decisions
 from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.forms import form_fields
 from web.processes.text.run_lines import RUNS_OF_PAGE, RunLine, run_lines
 from web.processes.versions.standing import StandingPlans, standing_plans
 from web.text.ladders import present_names

@@ -13,7 +13,6 @@ from flask_babel import gettext as _
 from engine import Draft, DraftState, Problem, form_ids
 from web.core.composition import Reading, evaluate
 from web.core.page_forms import add_error
-from web.processes.changes.forms import form_title
 from web.processes.drafts.parts import Files, origin
 from web.processes.editor.forms.about import about_form
 from web.processes.editor.forms.asked import is_asked_for
@@ -24,6 +23,7 @@ from web.processes.editor.typed_together import Together, began_with, both_value
 from web.processes.editor.views import changed_by
 from web.processes.text.diagrams import used_at
 from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.forms import form_title
 from web.task_forms import (
     BoundForm,
     DifferentLine,

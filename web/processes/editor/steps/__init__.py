@@ -1,0 +1,1 @@
+"""The list editor: the steps of a draft as pages and forms."""

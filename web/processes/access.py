@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of processes: versions, drafts, trials, runs and their repairs."""
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
 
 from __future__ import annotations
 
@@ -15,9 +15,11 @@ from web.core.access_terms import (
     Route,
     managed_lines,
     page_lines,
+    under,
 )
 
-PROCESSES: Final = (
+ROUTES: Final = under(
+    "administration",
     Route("GET", "processes.index", _l("The deployed processes"), page_lines(OVERSEERS)),
     Route("GET", "processes.version", _l("A version of a process"), managed_lines(who=OVERSEERS)),
     Route(

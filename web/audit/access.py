@@ -1,4 +1,4 @@
-"""Who gets which answer at the addresses of the auditor's pages."""
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
 
 from __future__ import annotations
 
@@ -6,9 +6,17 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import AUDITORS, PLANS, Route, audited_lines, page_lines
+from web.core.access_terms import (
+    AUDITORS,
+    PLANS,
+    Route,
+    audited_lines,
+    page_lines,
+    under,
+)
 
-AUDIT: Final = (
+ROUTES: Final = under(
+    "administration",
     Route("GET", "audit.index", _l("Search all histories"), page_lines(AUDITORS)),
     Route("GET", "audit.files", _l("Who has read the files"), page_lines(AUDITORS)),
     Route("GET", "audit.accounts", _l("What was done with accounts"), page_lines(AUDITORS)),
@@ -18,4 +26,4 @@ AUDIT: Final = (
     Route("POST", "audit.check", _l("Verify chains and anchors"), page_lines(AUDITORS)),
     Route("GET", "audit.progress", _l("How far the verification is"), page_lines(AUDITORS)),
     Route("POST", "audit.export", _l("Export the whole history"), page_lines(AUDITORS)),
-)
+)  # fmt: skip

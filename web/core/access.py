@@ -1,0 +1,38 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    EVERYBODY,
+    SIGNED_IN,
+    Answer,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = (
+    *under(
+        "everybody",
+        Route("GET", "static", _l("Scripts, styles and fonts"), (
+            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+        )),
+        Route("POST", "preferences.language", _l("Choose the language"), page_lines(EVERYBODY)),
+    ),
+    *under(
+        "account",
+        Route("GET", "navigation.index", _l("The list of all places"), page_lines(SIGNED_IN)),
+        Route("POST", "picking.search", _l("Search people for a field; the page says who can be chosen"), page_lines(
+            SIGNED_IN, answer=Answer.CHECKED
+        )),
+        Route("GET", "preferences.token", _l("A fresh form token for a page that stayed open"), page_lines(SIGNED_IN)),
+        Route("POST", "preferences.shortcuts", _l("Switch keyboard shortcuts on or off"), page_lines(SIGNED_IN)),
+    ),
+)  # fmt: skip

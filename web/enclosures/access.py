@@ -1,0 +1,21 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    OVERSEERS,
+    Route,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = under(
+    "administration",
+    Route("GET", "enclosures.index", _l("Which files a step asks for"), page_lines(OVERSEERS)),
+    Route("POST", "enclosures.save", _l("Change which files a step asks for"), page_lines(ADMINISTRATORS)),
+)  # fmt: skip

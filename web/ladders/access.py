@@ -1,0 +1,25 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    OVERSEERS,
+    Route,
+    managed_lines,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = under(
+    "administration",
+    Route("GET", "ladders.index", _l("The ladders of reminders"), page_lines(OVERSEERS)),
+    Route("POST", "ladders.assign", _l("Say for whom a ladder is"), page_lines(ADMINISTRATORS)),
+    Route("GET", "ladders.ahead", _l("Who would be told on a day"), page_lines(OVERSEERS)),
+    Route("GET", "ladders.show", _l("A ladder with its versions"), managed_lines(who=OVERSEERS)),
+    Route("POST", "ladders.save", _l("Change a ladder"), managed_lines()),
+)  # fmt: skip

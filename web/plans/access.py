@@ -1,0 +1,107 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    AUDITORS,
+    CLUSTER_PLANNERS,
+    NOBODY,
+    NOT_KEPT_LINES,
+    PLANNERS,
+    PLANS,
+    PROVINCE,
+    READERS,
+    SEES,
+    SIGNED_IN,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    seen_lines,
+    under,
+    written_lines,
+)
+
+_FILES: Final = (Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.FINISHED_PLAN)
+_OF_A_PART: Final = (
+    # Whoever may write there is told of a part of another plan what is told of a part that does not exist.
+    Line(Thing.FOREIGN_PART, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
+    Line(Thing.UNKNOWN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
+    line(Thing.UNKNOWN_PLAN, NOBODY, Answer.UNKNOWN),
+)
+
+ROUTES: Final = (
+    *under(
+        "tasks",
+        Route("POST", "plans.returns.attach", _l("Attach files to the data of one's own task"), NOT_KEPT_LINES),
+        Route("POST", "plans.returns.detach", _l("Take a file out of the data of one's own task"), NOT_KEPT_LINES),
+    ),
+    *under(
+        "plans",
+        Route("GET", "plans.index", _l("The list of the plans that one sees"), page_lines(SIGNED_IN)),
+        Route("GET", "plans.plan", _l("The page of a plan"), seen_lines(*PLANS)),
+        Route("GET", "plans.diagram", _l("The diagram of a plan's process"), seen_lines(*PLANS)),
+        Route("GET", "plans.due_sum", _l("Why a step of a plan is due that day"), seen_lines(
+            Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN,
+        )),
+        Route("GET", "plans.files.download", _l("A file of a plan"), (
+            # A working copy is its unit's own; what was handed in is read by all who see the plan.
+            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
+            *seen_lines(Thing.FINISHED_PLAN), line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
+        ), trace=_l("Who reads a file is written down.")),
+        Route("GET", "plans.returns.download", _l("A file that an office sent with its data"), (
+            # The office that has sent it reads its own.
+            *(line(thing, PROVINCE, Answer.UNKNOWN) for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),
+            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
+            line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        ), trace=_l("Who reads a file is written down.")),
+        Route("GET", "plans.readers.index", _l("Who has read the files of a plan"), (
+            *written_lines(
+                {
+                    **dict.fromkeys(PLANS, ADMINISTRATORS | AUDITORS),
+                    Thing.OWN_PLAN: READERS, Thing.FINISHED_PLAN: READERS,
+                    Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS | {"cluster_head"} | ADMINISTRATORS | AUDITORS,
+                },
+                *PLANS,
+            ),
+            line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        )),
+        Route("POST", "plans.files.upload", _l("Attach a file to a plan"), (
+            *written_lines(
+                {
+                    Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
+                },
+                *PLANS, ends=Answer.CHECKED,
+            ),
+            line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        )),
+        Route("POST", "plans.files.begin", _l("Begin an edition as a copy of the last one"), (
+            *written_lines(
+                {
+                    Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS,
+                },
+                *PLANS,
+            ),
+            line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        )),
+        Route("POST", "plans.files.remove", _l("Take a file out of a draft"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS, Thing.FINISHED_PLAN: PLANNERS}, *_FILES), *_OF_A_PART,
+        )),
+        Route("POST", "plans.observations.carry", _l("Carry a remark on with a reason"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
+            *_OF_A_PART,
+        )),
+        Route("POST", "plans.observations.close", _l("Close a remark with the proof"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
+            *_OF_A_PART,
+        )),
+    ),
+)  # fmt: skip

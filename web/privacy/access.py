@@ -1,0 +1,33 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    SIGNED_IN,
+    Answer,
+    Route,
+    managed_lines,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = (
+    *under(
+        "account",
+        Route("GET", "privacy.mine", _l("What is kept of oneself"), page_lines(SIGNED_IN)),
+        Route("POST", "privacy.my_file", _l("Get what is kept of oneself as a file"), page_lines(SIGNED_IN)),
+    ),
+    *under(
+        "administration",
+        Route("GET", "privacy.index", _l("The persons whose data are kept"), page_lines(ADMINISTRATORS)),
+        Route("POST", "privacy.find", _l("Find a person by name"), page_lines(ADMINISTRATORS)),
+        Route("GET", "privacy.person", _l("What is kept of a person"), managed_lines()),
+        Route("POST", "privacy.file", _l("Get what is kept of a person as a file"), managed_lines()),
+        Route("POST", "privacy.take_out", _l("Take a person out"), managed_lines(answer=Answer.CHECKED)),
+    ),
+)  # fmt: skip

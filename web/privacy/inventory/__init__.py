@@ -1,0 +1,20 @@
+"""What is kept of persons: every table, every column of text, why, on which basis, who sees it, how long, how it goes.
+
+A column of text that stands in no entry fails a test, so that nothing personal is kept without somebody having said
+why. `saanphaen privacy inventory` prints it as a table.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.privacy.inventory import changes, clocks, engine, notifications, organization, plans, web
+from web.privacy.kept import Way
+
+INVENTORY: Final = tuple(
+    kept for part in (organization, web, notifications, clocks, plans, changes, engine) for kept in part.TABLES
+)
+"""Every table of the product; diagrams and forms (`bpm_resource`) may not name persons, which is the author's duty."""
+
+BY_TABLE: Final = {kept.table: kept for kept in INVENTORY}
+PERSONAL: Final = tuple(kept for kept in INVENTORY if kept.way is not Way.NONE)

@@ -1,0 +1,124 @@
+"""What the tables of plans (plan_*) keep of persons."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.privacy.inventory.terms import (
+    ARCHIVED,
+    DUTY,
+    NOTHING,
+    OFFICE,
+    PLAN,
+    RECORD,
+    SAFETY,
+    table,
+)
+from web.privacy.kept import Way
+
+TABLES: Final = (
+    table(
+        "plan_file_read",
+        Way.BY_LAW,
+        "plain:name,sha256,capacity,way person:person_id",
+        (
+            "who read which file (s. 37)",
+            SAFETY,
+            "who writes or heads the plan; administrators; the person",
+            "SAANPHAEN_KEEP_READS days",
+        ),
+    ),
+    table("plan_file", Way.BY_LAW, "plain:role,media_type,sha256,capacity text:name person:uploaded_by", RECORD),
+    table(
+        "plan_return_file",
+        Way.BY_LAW,
+        "plain:unit,media_type,sha256,capacity text:name person:uploaded_by",
+        ("the files that an agency sent with its data", OFFICE, "the agency; the unit that makes the plan", ARCHIVED),
+    ),
+    table("plan_edition", Way.BY_LAW, "plain:state,hash,capacity text:note person:created_by", RECORD),
+    table(
+        "plan_enclosure_rule",
+        Way.BY_LAW,
+        "plain:process_id,element_id,role,demand,capacity person:actor",
+        RECORD,
+    ),
+    table(
+        "plan_sending",
+        Way.BY_LAW,
+        "plain:edition_hash,process_id,element_id,missing,capacity text:reason person:actor",
+        RECORD,
+    ),
+    table(
+        "plan_decision",
+        Way.BY_LAW,
+        "plain:body,subject,outcome,word,edition_hash,meeting_no,capacity,task_id text:comment,remarks,correction "
+        "person:actor",
+        RECORD,
+    ),
+    table(
+        "plan_left_out",
+        Way.BY_LAW,
+        "plain:business_key,task_id,element_id,name,body,legal_basis,capacity text:reason person:asked_by,approved_by",
+        RECORD,
+    ),
+    table("plan_cycle_reissue", Way.BY_LAW, "text:reason plain:order_ref,capacity person:actor", RECORD),
+    table(
+        "plan_observation",
+        Way.REPLACED,
+        "plain:unit,body,owner,state,closed_capacity text:text,proof person:closed_by",
+        RECORD,
+    ),
+    table("plan_carrying", Way.REPLACED, "plain:why,capacity text:reason person:actor", RECORD),
+    table(
+        "plan_attendance",
+        Way.REPLACED,
+        "plain:sector,presence name:name",
+        ("who came to a consultation", DUTY, PLAN, ARCHIVED),
+    ),
+    table(
+        "plan_invitation",
+        Way.REPLACED,
+        "plain:sector,unit,role name:name",
+        ("who was invited to a consultation", DUTY, PLAN, ARCHIVED),
+    ),
+    table(
+        "plan_opinion",
+        Way.REPLACED,
+        "plain:sector,channel,disposition name:speaker text:on_what,text,reason person:answered_by",
+        ("what was said in a consultation and what became of it", DUTY, PLAN, ARCHIVED),
+    ),
+    table("plan_consultation", Way.REPLACED, "text:place,summary plain:channel,letter_number", RECORD),
+    table(
+        "plan_data_return",
+        Way.REPLACED,
+        "plain:unit,role text:name,summary,needs,source person:returned_by",
+        ("what an agency sent to a plan", OFFICE, PLAN, ARCHIVED),
+    ),
+    table(
+        "plan_cluster_input",
+        Way.REPLACED,
+        "plain:province,state text:projects,summary,comment person:sent_by",
+        ("what a province sent to its cluster", OFFICE, PLAN, ARCHIVED),
+    ),
+    table(
+        "plan_step",
+        Way.REPLACED,
+        "plain:process_id,element_id,stage,task_id,name,groups,due_step,state,capacity,outcome person:actor",
+        RECORD,
+    ),
+    table(
+        "plan_document",
+        Way.NONE,
+        "plain:unit,level,plan_key,title,state,review_stage,submission_number,url,emenscr_code",
+        NOTHING,
+    ),
+    table(
+        "plan_cycle",
+        Way.REPLACED,
+        "plain:code,name,kind,state,cabinet_verb,ending_body,circular_number person:opened_by",
+        RECORD,
+    ),
+    table("plan_cycle_due", Way.NONE, "plain:step,unit", NOTHING),
+    table("plan_cycle_unit", Way.NONE, "plain:unit,level,name,region,cluster", NOTHING),
+    table("plan_setting", Way.NONE, "plain:name,value", NOTHING),
+)

@@ -1,0 +1,35 @@
+"""What a form is called and what it asks, in its own words."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+
+from web.task_forms import Field, FieldType, FormSchemaError, parse_form
+
+_OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
+_SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})
+
+
+def form_title(form_id: str, steps: Iterable[str]) -> str:
+    """Return what people call a form: its name, but its steps where that is a program's, such as `plan-draft`."""
+    return (", ".join(steps) if _OF_PROGRAMS.fullmatch(form_id) else "") or form_id
+
+
+def labels_in(content: bytes) -> dict[str, str]:
+    """Return the labels of a form's fields by the names of their answers."""
+    return {field.key: field.label or field.key for field in asked_in(content)}
+
+
+def form_fields(content: bytes) -> list[str]:
+    """Return what a form asks, in its own words; nothing where it cannot be read."""
+    return [field.label for field in asked_in(content) if field.label]
+
+
+def asked_in(content: bytes) -> Sequence[Field]:
+    """Return the fields that ask something; none where the form cannot be read."""
+    try:
+        schema = parse_form(content)
+    except FormSchemaError:
+        return []
+    return [field for field in schema.walk() if field.type not in _SILENT]

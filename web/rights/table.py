@@ -1,0 +1,46 @@
+"""Who gets which answer at which address: the table that a test asks line by line and that auditors read as a page.
+
+Each room has its lines in `access.py`: one for each address, method and object; whoever a line does not name is
+refused. tests/security/test_access_table.py asks every line as everybody, so that the table cannot say what the product
+does not do.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from web.accounts import access as accounts
+from web.audit import access as audit
+from web.clocks import access as clocks
+from web.core import access as core
+from web.core.access_terms import Route
+from web.cycles import access as cycles
+from web.deadlines import access as deadlines
+from web.enclosures import access as enclosures
+from web.first_steps import access as first_steps
+from web.holidays import access as holidays
+from web.ladders import access as ladders
+from web.notifications import access as notifications
+from web.operations import access as operations
+from web.plans import access as plans
+from web.privacy import access as privacy
+from web.processes import access as processes
+from web.rights import access as rights
+from web.rights.words import HEADINGS
+from web.staffing import access as staffing
+from web.substitutes import access as substitutes
+from web.tasks import access as tasks
+
+_ROOMS: Final = (
+    core, accounts, tasks, plans, cycles, processes, audit, clocks, deadlines,
+    enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
+)  # fmt: skip
+ROUTES: Final = tuple(
+    route for heading in HEADINGS for room in _ROOMS for route in room.ROUTES if route.heading == heading
+)
+
+
+def routes_by_key(routes: Iterable[Route] = ROUTES) -> dict[tuple[str, str], Route]:
+    """Return the routes by method and endpoint."""
+    return {(route.method, route.endpoint): route for route in routes}
