@@ -29,6 +29,7 @@ from engine import (
     StateUnreadable,
 )
 from web.core.composition import has_saved
+from web.core.config.settings import MOST_DISCARDED
 from web.core.sent_forms import find_sent_form
 from web.text.formatting import file_size
 from web.text.typed_text import TooMuchText
@@ -36,7 +37,6 @@ from workflows.errors import DomainError
 
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
-MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
 WHY_SIGNED_OUT = "saanphaen_why_signed_out"  # the room of accounts leaves a function there that has better words
 COMES_BACK = "saanphaen_comes_back"  # web.refused leaves a function there that answers with the page of a form

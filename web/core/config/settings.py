@@ -18,6 +18,7 @@ from web.core.config.values import MIN_SECRET, READERS
 from web.core.hosts import is_public_name
 from workflows.files.kinds import USUAL
 
+MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PREFIX = "SAANPHAEN_"
 
 
