@@ -25,6 +25,7 @@ _MADE: Final = (
 )
 _ADD: Final = "INSERT OR IGNORE INTO mark VALUES (?, ?, ?, ?)"
 _ALL: Final = "SELECT instance_id, lines, head, anchor FROM mark ORDER BY instance_id, lines, anchor"
+_COVERED: Final = "SELECT coalesce(sum(most), 0) FROM (SELECT max(lines) AS most FROM mark GROUP BY instance_id)"
 
 
 class AnchorSeries:
@@ -83,6 +84,16 @@ class AnchorSeries:
         if self._complete_at is not None:
             since[None] = moment_text(self._complete_at - GRACE)
         return Marks(self._read(), since)
+
+    @property
+    def last_at(self) -> dt.datetime | None:
+        """When the last anchor was taken; None where there is none."""
+        return self._last.anchor.at if self._last is not None else None
+
+    @property
+    def covered(self) -> int:
+        """How many lines of all chains the anchors hold."""
+        return int(self._marks.execute(_COVERED).fetchone()[0])
 
     def _take(self, signed: SignedAnchor, anchor: Anchor) -> None:
         number = anchor.sequence

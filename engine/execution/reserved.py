@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from typing import Final
 
 from engine.bpmn.bypassed_steps import Ways
@@ -30,13 +30,13 @@ def expect_free(tx: Transaction, process: Process, names: Mapping[str, object]) 
         raise DecidedByOthers(element_id=step, names=sorted(names))
 
 
-def in_the_way(run: Run, steps: Sequence[RepairStep]) -> Iterator[Obstacle]:
-    """Yield why steps of a repair would decide for others."""
+def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> Iterator[Obstacle]:
+    """Yield why steps of a repair would decide for others; `calls` lead to processes in which somebody decides."""
     reserved, process = run.tx.ports.reserved, run.deployed.process
     if reserved is None:
         yield from (_obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops, ways, tokens = _stops(reserved, process), Ways(process), _tokens(run)
+    stops, ways, tokens = _stops(reserved, process, calls), Ways(process), _tokens(run)
     visited = entered(run.tx, run.id) if stops else {}
     for step in steps:
         at = [tokens[token].element_id for token in step.tokens if token in tokens]
@@ -48,7 +48,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep]) -> Iterator[Obstacle]:
             if decided := _writer(reserved, process, step.variables):
                 yield _obstacle(ObstacleCode.DECIDED_THERE, decided)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
-            required = reserved.required(process)
+            required = list(dict.fromkeys([*reserved.required(process), *calls]))
             passed = (
                 ways.passed_by(here, step.to, stops, visited) or ways.gone_around(here, step.to, required, visited)
                 for here in at
@@ -59,7 +59,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep]) -> Iterator[Obstacle]:
             if len(at) != 1 or not list(tasks):
                 is_over = len(at) < len(step.tokens)
                 yield _obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
-            elif not step.basis.strip():
+            elif not any(sign.isalpha() for sign in step.basis):
                 yield _obstacle(ObstacleCode.NO_BASIS, *at)
 
 
@@ -69,14 +69,19 @@ def led_past(
     plan: MigrationPlan,
     versions: tuple[Process, Process],
     steps: Sequence[tuple[str, str]],
+    *,
+    calls: Callable[[int], Sequence[str]],
 ) -> Iterator[Obstacle]:
-    """Yield where a plan brings an instance past a decision, by pairing steps that are not each other's."""
+    """Yield where a plan brings an instance past a decision, by pairing steps that are not each other's.
+
+    `calls` tells which steps of a version lead to processes in which somebody decides.
+    """
     reserved, (old, new) = tx.ports.reserved, versions
     chosen = [(before, after) for before, after in steps if before != after] if reserved is not None else []
     if reserved is None or not chosen:
         return
     stops, ways, visited = (
-        _stops(reserved, new),
+        _stops(reserved, new, calls(plan.target)),
         Ways(new),
         {plan.elements.get(one, one) for one in entered(tx, run_id)},
     )
@@ -86,14 +91,14 @@ def led_past(
         if here == after:
             continue
         passed = ways.passed_by(here, after, stops, visited) if here is not None else None
-        if here is None and before in reserved.steps(old) and after not in stops:
+        if here is None and before in {*reserved.steps(old), *calls(plan.source)} and after not in stops:
             passed = before
         if passed is not None:
             yield _obstacle(ObstacleCode.DECIDED_THERE, passed, after)
 
 
-def _stops(reserved: Reserved, process: Process) -> list[str]:
-    return list(dict.fromkeys([*reserved.steps(process), *reserved.required(process)]))
+def _stops(reserved: Reserved, process: Process, calls: Sequence[str]) -> list[str]:
+    return list(dict.fromkeys([*reserved.steps(process), *reserved.required(process), *calls]))
 
 
 def _writer(reserved: Reserved, process: Process, names: Mapping[str, object]) -> str:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
+from functools import partial
 from typing import Any, Final
 
 from sqlalchemy import bindparam, select, update
@@ -19,6 +20,7 @@ from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, Obs
 from engine.migration.preview import Preview, preview
 from engine.migration.rows import last_move
 from engine.services.authority import check
+from engine.services.deciding_calls import deciding_calls
 from engine.services.ids import number
 from engine.services.starting import find_called, find_version
 from engine.states import InstanceState, MigrationState
@@ -137,7 +139,9 @@ class Migrations:
             return refused(*wrong)
         found = preview(self._tx, row, plan)
         if found.verdict.moves:
-            passed = led_past(self._tx, row["id"], plan, self._versions(plan.source, plan.target), found.verdict.steps)
+            versions = self._versions(plan.source, plan.target)
+            calls = partial(deciding_calls, self._tx, run_id=row["id"])
+            passed = led_past(self._tx, row["id"], plan, versions, found.verdict.steps, calls=calls)
             if wrong := (*passed, *self._other_calls(plan, found)):
                 return refused(*wrong)
         return found.verdict, found

@@ -22,6 +22,7 @@ from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep,
 from engine.repair.skipped_steps import SkippedSteps
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables
+from engine.services.deciding_calls import deciding_calls
 from engine.services.ids import number
 from engine.services.incidents import Incidents
 from engine.services.instances import Instances
@@ -53,6 +54,15 @@ class Repairs:
         found = self._instances.get(instance_id)
         check(self._tx, act, found)
         return found
+
+    def deciding_calls(self, instance_id: str) -> list[str]:
+        """Return the steps of a run that call a process in which somebody decides: they are left out like a decision.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+        """
+        found = self._instances.get(instance_id)
+        return deciding_calls(self._tx, found.definition_id, int(found.id))
 
     def approve(self, plan: RepairPlan, *, reason: str, asked_by: str, single: bool = False) -> RepairVerdict:
         """Carry out what another person has asked for: the history names both.
@@ -94,15 +104,14 @@ class Repairs:
         for act in dict.fromkeys(step.act.asked_as for step in steps):
             check(self._tx, act, instance_view(row, run.deployed.definition))
         self._expect_repairable(run, plan)
-        if obstacles := tuple(dict.fromkeys(in_the_way(run, steps))):
+        calls = deciding_calls(self._tx, run.deployed.definition.id, run.id)
+        if obstacles := tuple(dict.fromkeys(in_the_way(run, steps, calls))):
             raise RepairRefused(RepairVerdict(str(run.id), run.revision, obstacles, state=run.state))
         if any(step.act is RepairAct.END for step in steps):
             return self._end(run, plan, reason, approval)
         revision = run.revision
         why = SkippedSteps(run, self._instances, self._tasks, reason, str(approval.get("asked_by", "")))
-        steps = tuple(
-            replace(one, variables=checked_variables(self._tx, one.variables)) for one in map(why.tell, steps)
-        )
+        steps = tuple(map(why.tell, steps))
         for step in steps:
             if step.act is RepairAct.RETRY:
                 self._retry(run, step)

@@ -14,6 +14,7 @@ from engine.execution.transaction import Run
 from engine.migration.rows import entered
 from engine.ports import SYSTEM, LeftOut
 from engine.repair.plan import RepairAct, RepairStep
+from engine.services.checked_variables import checked_variables
 from engine.services.instances import Instances
 from engine.services.task_lists import TaskLists
 from engine.states import InstanceState
@@ -46,7 +47,7 @@ class SkippedSteps:
             return step
         if step.act is RepairAct.LEAVE_OUT:
             for one in self._left_out(step):
-                said = reserved.leave_out(tx.session, one, tx.now)
+                said = checked_variables(tx, reserved.leave_out(tx.session, one, tx.now))
                 step = replace(step, variables=said if one.instance.id == str(self.run.id) else {})
         elif tx.actor.id != SYSTEM.id and self._leads_on(step):
             for one in self._left_out(step):

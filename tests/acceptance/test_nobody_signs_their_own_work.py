@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 import io
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
+from threading import Barrier
 
 import pytest
 
-from engine import SYSTEM, Actor
+from engine import SYSTEM, Actor, TaskNotActive
 from tests.acceptance.story import A_PDF, Story
 from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
@@ -65,6 +67,19 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     assert refused.status_code == 422
     assert "โปรดเลือกผู้อื่น" in refused.text
     assert "ลาพักผ่อน" in refused.text
+
+    product.engine.release(task.id, DEPUTY)
+    start = Barrier(2)
+
+    def sign(actor: Actor) -> None:
+        start.wait()
+        product.engine.complete(task.id, {"outcome": "sign"}, actor, outcome="sign")
+
+    with ThreadPoolExecutor(2) as pool:  # at the same moment
+        author, other = (pool.submit(sign, one) for one in (acting, Actor(DEPUTY, capacity_of(product, DEPUTY))))
+    assert isinstance(author.exception(), OwnWork | TaskNotActive)
+    assert other.exception() is None
+    assert product.engine.task(task.id).completed_by == DEPUTY
     product.close()
 
 

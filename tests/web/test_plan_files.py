@@ -288,7 +288,7 @@ def test_lost_bytes_are_an_accident_and_told_as_one(drafting: Product, tmp_path:
     (stored,) = [path for path in (tmp_path / "data" / "files").rglob("*") if path.is_file()]
     stored.unlink()
 
-    assert fetch(browser, file).status_code == 500
+    assert fetch(browser, file).status_code == 409
 
 
 # --- frozen

@@ -37,7 +37,7 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
         business_keys=_keys(read, asked) if asked.names_plans else None,
         before=(moment_at(place[0]), place[1], min(place[2], _MOST_LINES)) if place else None,
     )
-    return _told(read, read.history.search(wanted, limit=limit))
+    return told(read, read.history.search(wanted, limit=limit))
 
 
 def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
@@ -48,7 +48,8 @@ def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
     return keys
 
 
-def _told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
+def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
+    """Return lines of any runs in words."""
     runs = {run: read.instances.get(run) for run in {entry.instance_id for entry in entries}}
     of_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
     for entry in entries:
@@ -56,8 +57,8 @@ def _told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
     lines: dict[tuple[str, int], RunLine] = {}
     for version, own in of_version.items():
         names, words = element_names(read.deployments.process(version)), words_in(read.deployments.bundle(version))
-        told = run_history(read, own, names, words, limit=len(own)).lines
-        lines |= {(entry.instance_id, entry.seq): line for entry, line in zip(own, told, strict=True)}
+        said = run_history(read, own, names, words, limit=len(own)).lines
+        lines |= {(entry.instance_id, entry.seq): line for entry, line in zip(own, said, strict=True)}
     keys = [
         (text(entry.details, "plan") if entry.kind in {SENT, DECIDED} else runs[entry.instance_id].business_key) or ""
         for entry in entries

@@ -8,6 +8,7 @@ from flask import render_template
 from flask_login import current_user
 from sqlalchemy import func, select
 
+from web.audit.comparing import compare
 from web.audit.proof import proof_of
 from web.audit.views import blueprint
 from web.core.composition import directory, reading
@@ -30,9 +31,11 @@ def report(cycle: str, unit: str) -> str:
         first, last = func.min(FileRead.at).label("first"), func.max(FileRead.at).label("last")
         wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
+        view = build_view(read, current_user, document)
         return render_template(
             "audit/report.html",
-            view=build_view(read, current_user, document),
+            view=view,
+            compared=compare(read, document, view.page),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,
             names=directory().names_then(read.session, {current_user.person_id, *(one.person_id for one in readers)}),

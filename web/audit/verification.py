@@ -44,6 +44,13 @@ class Result:
     wrong: int
     findings: list[tuple[str, int, str]]  # instance, line, reason
     anchor_findings: list[tuple[int, str]]
+    last_anchor: str = ""  # its moment; empty without one, and in results that were kept without it
+    unanchored: int = 0  # lines that no anchor holds
+
+    @property
+    def anchored_at(self) -> dt.datetime | None:
+        """When the last anchor was taken."""
+        return dt.datetime.fromisoformat(self.last_anchor) if self.last_anchor else None
 
 
 def latest(session: Session, kind: str) -> AuditRun | None:
@@ -121,6 +128,7 @@ class _Check:
             last = self._add_outside(series)
             series.add(self._own_after(last))
             report = self._engine.verify_audit(self._note, anchors=series)
+            last_at, covered = series.last_at, series.covered
         return Result(
             chains=report.instances,
             lines=report.entries,
@@ -132,6 +140,8 @@ class _Check:
             wrong=len(report.findings) + len(report.anchor_findings),
             findings=[(one.instance_id, one.seq, one.reason) for one in report.findings[:MOST_FINDINGS]],
             anchor_findings=[(one.sequence, one.reason) for one in report.anchor_findings[:MOST_FINDINGS]],
+            last_anchor=last_at.isoformat() if last_at is not None else "",
+            unanchored=max(0, report.entries - covered),
         )
 
     def _add_outside(self, series: AnchorSeries) -> int:

@@ -29,6 +29,7 @@ from web.core.page_forms import (
 )
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
+from web.core.skipped_tasks import skipped_tasks
 from web.core.visibility import opens_task, visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema
@@ -129,7 +130,7 @@ def _page(read: Reading, task: Task, clock: ClockView | None, bound: BoundForm |
         task=task,
         opens_task=opens_task(read, current_user, task.id),
         subject=subject,
-        state=STATES[clock.state] if clock else "",
+        state=skipped_tasks(read, [task]).get(task.id, STATES[clock.state]) if clock else "",
         now=read.now,
         working_days=directory().day_counter(read.session, read.now)(late_from(clock.due, clock.started_at), clock.unit)
         if clock

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import sys
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
 from typing import TypeAlias, TypeVar
 
@@ -26,6 +26,7 @@ from workflows.files.store import DirectoryStore
 
 EXTENSION = "saanphaen"
 _HANDED_ON = "saanphaen_reading"
+_AT_HAND = "saanphaen_readings_open"
 _SAVED = "saanphaen_saved"
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
@@ -135,6 +136,8 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     opened: AbstractContextManager[Reading]
     read: Reading
     opened, read = g.pop(_HANDED_ON, None) or _opened()
+    at_hand: list[Reading] = g.setdefault(_AT_HAND, [])
+    at_hand.append(read)
     try:
         yield read
     except BaseException:
@@ -145,6 +148,14 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
             setattr(g, _HANDED_ON, (opened, read))
         else:
             opened.__exit__(None, None, None)
+    finally:
+        at_hand.remove(read)
+
+
+def reading_at_hand() -> AbstractContextManager[Reading]:
+    """Return the reading within which a template is rendered, else a new one: a request holds one connection."""
+    at_hand: list[Reading] = g.get(_AT_HAND, [])
+    return nullcontext(at_hand[-1]) if at_hand else reading()
 
 
 def _opened() -> tuple[AbstractContextManager[Reading], Reading]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
+from unicodedata import category
 
 from flask_babel import gettext as _
 from werkzeug.datastructures import MultiDict
@@ -83,9 +84,14 @@ class TypedRepair:
             self.kind, self.value = chosen.kind, chosen.typed
 
 
+def has_words(typed: str) -> bool:
+    """Tell whether a text says something: a dash, a number or a single letter does not."""
+    return any(sign.isalpha() for sign in typed) and sum(category(sign)[0] in "LMN" for sign in typed) > 1
+
+
 def reason_problem(reason: str) -> str:
     """Return what is wrong with a reason that the history of a run keeps; empty when nothing is."""
-    if not reason:
+    if not has_words(reason):
         return str(_("Write why: it is kept in the history of the plan."))
     if len(reason) > LONGEST_REASON:
         return str(_("The reason is longer than 1,000 characters: shorten it."))

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from flask import Flask
-from flask_babel import gettext as _
 
-from web.core.composition import directory, reading
+from web.core.composition import directory, reading_at_hand
+from web.core.skipped_tasks import skipped_words
 from workflows.organization.capacities import split_capacity
 from workflows.plans.queries.left_out import LeftOutView, instead_of_one
 from workflows.plans.queries.registers import DecisionView
@@ -14,25 +14,24 @@ from workflows.plans.states import Outcome
 
 def skipped_by(one: LeftOutView) -> str:
     """Return who let a plan go on without a step."""
-    with reading() as read:
-        names = directory().names_then(read.session, one.people)
-    return str(_("Skipped by %(names)s", names=", ".join(names.at(person, one.at) or person for person in one.people)))
+    with reading_at_hand() as read:
+        return skipped_words(read, one.people, one.at)
 
 
 def decision_skipped_by(decision: DecisionView) -> str:
     """Return the same of a decision; empty where a body has decided."""
     if decision.outcome != Outcome.SKIPPED:
         return ""
-    with reading() as read:
+    with reading_at_hand() as read:
         instead = decision.left_out or instead_of_one(read.session, decision.id)
-    return skipped_by(instead) if instead is not None else ""
+        return skipped_words(read, instead.people, instead.at) if instead is not None else ""
 
 
 def deputy_of(decision: DecisionView) -> str:
     """Return who has decided by an acting order, with that order; empty where the holder did, or nobody."""
     if decision.outcome == Outcome.SKIPPED or split_capacity(decision.capacity)[1] is None:
         return ""
-    with reading() as read:
+    with reading_at_hand() as read:
         name = directory().names_then(read.session, [decision.actor]).at(decision.actor, decision.at)
         return f"{name or decision.actor} · {directory().capacity_title(read.session, decision.capacity)}"
 

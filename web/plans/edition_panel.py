@@ -10,10 +10,9 @@ from engine import Task
 from workflows.plans.enclosures import SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView
-from workflows.plans.states import Body, Outcome
+from workflows.plans.states import SIGNERS, Body, Outcome
 
 _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
-_SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 
 
 @dataclass(frozen=True, slots=True)
@@ -35,7 +34,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     decisions = [one for one in page.decisions if one.edition and one.stands and (ended is None or one.at <= ended)]
     sendings = [one for one in page.sendings if one.edition == number and (ended is None or one.at <= ended)]
     signatures = [
-        one.at for one in decisions if one.body in _SIGNERS and one.edition == number and one.outcome != Outcome.RETURN
+        one.at for one in decisions if one.body in SIGNERS and one.edition == number and one.outcome != Outcome.RETURN
     ]
     resolutions = [one for one in decisions if one.body in _COMMITTEES and one.outcome != Outcome.SKIPPED]
     leaves_the_unit = task.element_id == SIGNING or task.business_key != page.summary.plan_key

@@ -10,6 +10,7 @@ from urllib.parse import quote
 import structlog
 from flask import Blueprint, flash, make_response, render_template, request, send_file, url_for
 from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
 from werkzeug.exceptions import RequestedRangeNotSatisfiable
@@ -18,7 +19,7 @@ from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.errors import RETRY_AFTER
+from web.core.errors import RETRY_AFTER, ErrorText, error_page
 from web.core.preferences import local_address
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
@@ -34,6 +35,7 @@ from web.plans.uploads import (
     told_refusal,
 )
 from workflows.files.errors import FileRefused
+from workflows.files.intact import is_intact
 from workflows.files.kinds import KIND_OF_TYPE, PDF
 from workflows.plans import commands
 from workflows.plans.commands import Uploaded, Vacated
@@ -47,6 +49,11 @@ from workflows.plans.reading import ReadingWay, keep_reading
 from workflows.plans.showing import offered_of, write_shown
 
 log = structlog.get_logger("web.plans")
+_DAMAGED = ErrorText(
+    _l("This file is missing from the store, or is no longer the one that was added"),
+    _l("So it is not handed out. The other data of the plan stay as they are."),
+    _l("Ask the operator to restore the file from a backup."),
+)
 files = Blueprint("files", __name__)
 files.add_app_template_global(kinds_in_words)
 files.add_app_template_global(largest_file)
@@ -146,6 +153,9 @@ def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Answer the bytes of a file to somebody who may read it."""
     name, media_type, size, sha256 = file.name, file.media_type, file.size, file.sha256
     shown = media_type == PDF and request.args.get("show") == "1"
+    if not is_intact(composition().files, sha256):
+        log.error("stored_file_damaged", sha256=sha256)
+        return error_page(HTTPStatus.CONFLICT, _DAMAGED)
     bytes_of = composition().files.open(sha256)
     try:
         _write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED)

@@ -7,14 +7,17 @@ from itertools import dropwhile
 from typing import Final
 
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from engine import Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.panels import Panel
+from web.core.skipped_tasks import skipped_tasks
 from workflows.plans.concerning import editions_before
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING, MEETING
-from workflows.plans.states import Sector
+from workflows.plans.models import Step
+from workflows.plans.states import Outcome, Sector
 from workflows.plans.values import day, mapping, number, rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
@@ -44,12 +47,24 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         "date": day(meeting, "date"),
         "place": text(meeting, "place"),
         "channel": text(meeting, "channel"),
-        "signers": list(directory().group_titles(read.session, task.candidate_groups[:1]).values()),
+        "signers": _signature(read, task),
         "count": len(invited),
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
         "note": text(planned, "comment"),
     }
     return Panel("letter", str(_("The letter of invitation")), "plans/_panel_letter.html", context, first=True)
+
+
+def _signature(read: Reading, task: Task) -> list[str]:
+    """Return the lines under the letter: who has signed and in which capacity, who has skipped that, or who is to."""
+    if skipped := skipped_tasks(read, [task]):
+        return [skipped[task.id]]
+    step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
+    if step is not None and step.outcome != Outcome.RETURN:
+        name = directory().names_then(read.session, [step.actor or ""]).at(step.actor, step.done_at)
+        if title := directory().capacity_title(read.session, step.capacity or ""):
+            return [*filter(None, [name]), title]
+    return list(directory().group_titles(read.session, task.candidate_groups[:1]).values())
 
 
 def _planned(read: Reading, task: Task) -> Mapping[str, object]:

@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
+from web.core.skipped_tasks import skipped_lines
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
 from workflows.organization.capacities import split_capacity
@@ -68,7 +69,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
     together = [list(group) for _same, group in groupby(shown, key=lambda entry: _alike(entry, of_plans))]
     titles = directory().group_titles(read.session, {group for groups in offered.values() for group in groups})
     capacities = {one: directory().capacity_title(read.session, one) for one in {entry.capacity for entry in shown}}
-    lines = []
+    lines, skipped = [], skipped_lines(read, shown)
     for group in together:
         entry = group[0]
         tasks = [str(one.details.get("task")) for one in reversed(group)]
@@ -83,7 +84,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
             ", ".join(told_positions(positions, titles)),
         ]
         is_recall = _is_by_a_body(entry)
-        act = labels.history_words(entry.kind, entry.actor)
+        act = skipped.get((entry.instance_id, entry.seq)) or labels.history_words(entry.kind, entry.actor)
         who = [known.at(entry.actor, entry.at), capacities[entry.capacity]]
         outcome = labels.outcome_word(entry.details, step)
         has_reason = entry.kind == "task_cancelled" or (entry.kind == "instance_repaired" and entry.actor != SYSTEM.id)

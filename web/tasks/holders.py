@@ -11,6 +11,7 @@ from flask_babel import ngettext
 from engine import Task, TaskFilter, TaskState
 from web.core.composition import Reading, directory
 from web.core.identity import SignedIn
+from web.core.skipped_tasks import skipped_tasks
 from workflows.organization.capacities import filled
 
 NAMED: Final = 3
@@ -34,7 +35,8 @@ def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None 
     names = directory().names_of(read.session, people) if people else {}
     groups = {group for some in able.values() for group in some[:NAMED]}
     titles = _titles(read, groups) if groups else {}
-    return {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
+    held = {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
+    return held | skipped_tasks(read, tasks)
 
 
 def whom(read: Reading, positions: Sequence[str]) -> str:

@@ -30,6 +30,7 @@ def papers_of(session: Session, document: Document, edition: Edition) -> dict[st
 def decided_on(session: Session, document: Document, edition: Edition, decision: Decision) -> dict[str, object]:
     """Return who has decided what, and on which papers."""
     said: dict[str, object] = {"body": str(decision.body), "outcome": str(decision.outcome), "decision": decision.id}
+    said["word"] = decision.word
     if decision.corrects is not None:
         said["corrects"] = decision.corrects
     return papers_of(session, document, edition) | said

@@ -14,6 +14,7 @@ from engine import Actor
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
+from workflows.plans.documents import drafters_of, signer_of
 from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import NATIONAL, Body, DocumentState, Level, Outcome, Subject
 
@@ -54,16 +55,6 @@ _BY_BODY: Final[Mapping[str, Next]] = {
     Body.CLUSTER_COMMITTEE: Next.SIGN,
     Body.CABINET: Next.ANNOUNCE,
 }
-_DRAFTERS: Final[Mapping[str, str]] = {Level.PROVINCE: "province_strategy", Level.CLUSTER: "cluster_office"}
-_SIGNERS: Final[Mapping[str, str]] = {Level.PROVINCE: "governor", Level.CLUSTER: "cluster_head"}
-_OPENS_A_TASK: Final[Mapping[Next, Mapping[str, str]]] = {
-    Next.REVISE: {Level.PROVINCE: _DRAFTERS[Level.PROVINCE]},  # a cluster waits for its members first
-    Next.CORRECT: _DRAFTERS,
-    Next.ANSWER_REJECTION: _DRAFTERS,
-    Next.SIGN: _SIGNERS,
-    Next.SIGN_UNCHANGED: _SIGNERS,
-}
-"""Who gets a task by a result: the news of that task is their one message of it, with the reason of a return."""
 
 
 def tell_decided(session: Session, document: Document, decision: Decision) -> None:
@@ -85,7 +76,6 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
     }
     if split_capacity(decision.capacity)[1] is not None:
         said |= {"by": decision.actor, "capacity": decision.capacity}
-    role = _OPENS_A_TASK.get(then, {}).get(document.level) if decision.corrects is None else None
     _tell(
         session,
         document,
@@ -94,8 +84,8 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         key=f"decision:{decision.id}",
         by=decision.actor,
         now=decision.at,
-        with_task=group(role, document.unit) if role else "",
-        at_once=group(_DRAFTERS[document.level], document.unit) if then is Next.NEXT_MEETING and remarks else "",
+        with_task=_gets_a_task(document, then) if decision.corrects is None else "",
+        at_once=drafters_of(document) if then is Next.NEXT_MEETING and remarks else "",
     )
     if decision.body in NATIONAL and decision.subject == Subject.PLAN:
         told = said | {"next": Next.CIRCULATE if then is Next.ANNOUNCE else then}
@@ -126,6 +116,14 @@ def _next(decision: Decision) -> Next:
     if decision.subject == Subject.REVIEW:  # noted by the nation, or left out: then the plan is revised
         return Next.NOTHING if decision.body == Body.CENTRAL_TEAM else Next.REVISE
     return _BY_BODY.get(decision.body, Next.NEXT_BODY)
+
+
+def _gets_a_task(document: Document, then: Next) -> str:
+    """Return who gets a task by a result: the news of that task is their one message of it."""
+    if then in {Next.SIGN, Next.SIGN_UNCHANGED}:
+        return group(signer_of(document), document.unit)
+    revises_now = then is Next.REVISE and document.level == Level.PROVINCE  # a cluster waits for its members first
+    return drafters_of(document) if revises_now or then in {Next.CORRECT, Next.ANSWER_REJECTION} else ""
 
 
 def _of_unit(level: str, unit: str) -> list[str]:

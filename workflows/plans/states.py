@@ -108,6 +108,7 @@ AGAINST: Final = frozenset(
 )  # fmt: skip
 """The outcomes that are no consent."""
 
+SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 FORWARD: Final = frozenset(
     {
         Outcome.APPROVE,

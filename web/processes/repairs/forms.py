@@ -11,7 +11,7 @@ from werkzeug.datastructures import MultiDict
 
 from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
 from web.core.double_submit import key_of
-from web.core.repair_fields import LONGEST_REASON, EntryError, TypedRepair
+from web.core.repair_fields import LONGEST_REASON, EntryError, TypedRepair, has_words
 from web.processes.repairs.skipped_answers import Unsaid
 from workflows.repairs import RepairRequested
 
@@ -86,7 +86,7 @@ class TypedRun(TypedRepair):
             self.refuse("to", _("Choose the step where it goes on."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
-        if self.leaves_out and not self.basis:
+        if self.leaves_out and not has_words(self.basis):
             self.refuse("basis", _("Write by which law or rule the plan goes on without this decision."))
         if self.leaves_out and self.name:
             self.refuse("name", _("Nobody else writes data for those who decide there: leave this empty."))

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator, Mapping, Sequence
 
 from flask_babel import gettext as _
 
-from engine import Expression, Instance, Task, TaskFilter
+from engine import Expression, Instance, Process, Task, TaskFilter, expressions_in
 from web.core.composition import Reading, directory, evaluate
 from web.core.run_words import element_names
 from web.processes.text.step_order import steps_before
@@ -18,7 +18,8 @@ Values = Mapping[str, object]
 def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
     """Return in words what would have come otherwise with these values, and how that is put right."""
     process = read.deployments.process(run.definition_id)
-    said, passed = list[str](), dict[str, None]()
+    standing = list(dict.fromkeys(token.element_id for token in read.instances.tokens(run.id)))
+    said = [*_read_by_nothing(read, run, process, corrected), *_written_anew(process, standing, corrected)]
     for listed in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
         settings = process.elements[listed.element_id].user_task
         if settings is None:
@@ -31,9 +32,8 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
                 said += _of_doers(read, task, settings.candidate_groups, corrected)
             if changed[-1]:
                 said.append(_("The due date of “%(step)s” was taken from this value, and stays.", step=task.name))
-        passed |= dict.fromkeys(steps_before(process, listed.element_id)[1:])
     names = element_names(process)
-    for step in passed:
+    for step in dict.fromkeys(one for here in standing for one in steps_before(process, here)[1:]):
         conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
         if any(_changes(text, run.variables, corrected) for text in conditions):
             words = _(
@@ -43,6 +43,33 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
             )
             said.append(words)
     return list(dict.fromkeys(said))
+
+
+def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: Values) -> Iterator[str]:
+    """Yield the new values that nothing in the version names; a process that is handed all may read them."""
+    if any(one.call and one.call.propagate_all_parent_variables for one in process.elements.values()):
+        return
+    files = read.deployments.bundle(run.definition_id).files.values()
+    texts = [text for _at, _place, text in expressions_in(process)]
+    texts += [file.content.decode(errors="replace") for file in files if file.kind != "diagram"]
+    for name in corrected:
+        if name not in run.variables and not any(name in text for text in texts):
+            yield _(
+                "No condition, step, form or table of this process reads “%(name)s”: this changes nothing in the way "
+                "of the plan. Check the name; to go on without a step, skip that step.",
+                name=name,
+            )
+
+
+def _written_anew(process: Process, standing: Sequence[str], corrected: Values) -> Iterator[str]:
+    names = element_names(process)
+    for step in standing:
+        for output in process.elements[step].outputs:
+            if output.target in corrected and not _reads(output.source, corrected):
+                yield _(
+                    "When “%(step)s” is done, it writes this value anew: the correction does not outlast that.",
+                    step=names.get(step, step),
+                )
 
 
 def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:

@@ -354,7 +354,8 @@ def _unsaid(read: Reading, instance_id: str, typed: TypedRun, *, only_chosen: bo
 
 def _decided(read: Reading, instance_id: str) -> frozenset[str]:
     """Return the steps of a run's version at which somebody decides."""
-    return BodiesDecide(lawful_steps).tasks(read.deployments.process(read.instances.get(instance_id).definition_id))
+    process = read.deployments.process(read.instances.get(instance_id).definition_id)
+    return BodiesDecide(lawful_steps).tasks(process).union(read.repairs.deciding_calls(instance_id))
 
 
 def _undecided(verdict: RepairVerdict) -> list[str]:

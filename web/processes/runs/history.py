@@ -15,6 +15,7 @@ from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
 from web.core.former_names import NamesThen
 from web.core.run_words import KINDS
+from web.core.skipped_tasks import skipped_lines
 from web.core.variables import described
 from web.processes.repairs.values import RunValues
 from web.processes.text.known_values import KnownValues
@@ -69,6 +70,7 @@ class _Known:
     holders: Mapping[str, Sequence[str]]  # the offices that could take a task, by its id
     words: KnownValues
     capacities: Mapping[str, str]
+    skipped: Mapping[tuple[str, int], str]  # by whom, of the lines by which skipped tasks ended
 
 
 def run_history(
@@ -96,6 +98,7 @@ def run_history(
         holders=holders,
         capacities={one: directory().capacity_title(read.session, one) for one in acted_as},
         words=words,
+        skipped=skipped_lines(read, shown),
     )
     lines = [_line(entry, known) for entry in shown]
     return RunHistory(lines, shown[-1].seq if len(entries) > limit else None)
@@ -103,6 +106,7 @@ def run_history(
 
 def _line(entry: HistoryEntry, known: _Known) -> RunLine:
     text = labels.history_words(entry.kind, entry.actor, KINDS, reason=entry.details.get("reason"))
+    text = known.skipped.get((entry.instance_id, entry.seq), text)
     about = _BY_HAND[entry.kind](entry.details, known) if entry.kind in _BY_HAND else _place(entry, known)
     ended_so = entry.kind == "instance_completed"  # then the reason is a word of the engine's
     if entry.kind == "instance_cancelled" and labels.is_left_by_caller(reason := entry.details.get("reason")):

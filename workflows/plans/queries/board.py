@@ -9,13 +9,14 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import case, exists, func, or_, select
+from sqlalchemy import case, exists, func, literal, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import late_from
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
+from workflows.plans.queries.left_out import CONSULTATION, consultations_without_tasks
 from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState, Subject
 from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
@@ -236,9 +237,12 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
     done = select(
         finished.c.document_id, finished.c.stage, finished.c.late, finished.c.missed, Step.name, finished.c.missing
     ).join(Step, Step.id == finished.c.last)
+    idle = consultations_without_tasks(documents).subquery()
+    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1))
+    found = sorted(session.execute(union_all(done, skipped)), key=lambda row: row.missing)  # the last one counts
     return {
         (document_id, stage): _Finished(name, late or 0, bool(is_missing), bool(missed))
-        for document_id, stage, late, missed, name, is_missing in session.execute(done)
+        for document_id, stage, late, missed, name, is_missing in found
     }
 
 

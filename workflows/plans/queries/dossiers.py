@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.plans.files import with_successors
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
-from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
+from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
@@ -71,6 +71,7 @@ class Dossier:
     changes: Changes | None  # None: all before have decided on this edition
     said: tuple[str, ...]  # what the unit wrote when it sent this edition on
     heard: tuple[Heard, ...]
+    unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
 
     @property
     def is_objected(self) -> bool:
@@ -103,6 +104,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
     sent = select(Sending).where(Sending.document_id.in_(ids), Sending.reason != "").order_by(Sending.id)
     for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
         said[sending.document_id, sending.edition_number].append(sending.reason)
+    unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
@@ -120,6 +122,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 changes=_changes(own, number, decisions[document.id], body),
                 said=tuple(one for one in dict.fromkeys(said[document.id, number]) if one not in with_decisions),
                 heard=tuple(heard[document.id]),
+                unheard=unheard.get(document.plan_key, ()),
             )
         )
     return found

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, or_, select
+from sqlalchemy import ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep
 from workflows.plans.states import Outcome
 
+CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
+CONSULTATION: Final = "consultation"  # its stage
 _MEETING: Final = "hold_meeting"
 _OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING})  # what the law asks for inside of it
 
@@ -51,6 +53,34 @@ def left_out_in(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
     return _read(session, LeftOutStep.business_key == cycle.code)
 
 
+def left_out_under(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
+    """Return what the plans and cycles with these keys have gone on without."""
+    return _read(session, LeftOutStep.business_key.in_(keys))
+
+
+def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
+    """Return the whole consultations that some plans have gone on without, by their keys."""
+    wanted = select(LeftOutStep).where(LeftOutStep.business_key.in_(plan_keys), LeftOutStep.element_id == CONSULTING)
+    found: dict[str, tuple[LeftOutView, ...]] = {}
+    for row in session.scalars(wanted.order_by(LeftOutStep.id)) if plan_keys else ():
+        found[row.business_key] = (*found.get(row.business_key, ()), _view(row))
+    return found
+
+
+def consultations_without_tasks(documents: Sequence[int]) -> Select[int, str]:
+    """Select plan and name of the step where a consultation was skipped while no task was open, and none followed."""
+    made_up = exists().where(
+        Consultation.document_id == Document.id,
+        Consultation.opened_at > LeftOutStep.at,
+        Consultation.closed_at.is_not(None),
+    )
+    return (
+        select(Document.id, LeftOutStep.name)
+        .join(LeftOutStep, LeftOutStep.business_key == Document.plan_key)
+        .where(Document.id.in_(documents), LeftOutStep.element_id == CONSULTING, LeftOutStep.task_id == "", ~made_up)
+    )
+
+
 def instead_of(decision: Decision, left_out: tuple[LeftOutView, ...]) -> LeftOutView | None:
     """Return what stands instead of a decision; None where a body has decided."""
     if decision.outcome != Outcome.SKIPPED:
@@ -82,11 +112,11 @@ def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict
 
 
 def _read(session: Session, wanted: ColumnElement[bool]) -> tuple[LeftOutView, ...]:
-    rows = session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))
-    return tuple(
-        LeftOutView(
-            tuple(row.task_id.split()), row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])),
-            row.reason, row.legal_basis, row.at, row.instance_id, row.element_id,
-        )
-        for row in rows
+    return tuple(map(_view, session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))))
+
+
+def _view(row: LeftOutStep) -> LeftOutView:
+    return LeftOutView(
+        tuple(row.task_id.split()), row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])),
+        row.reason, row.legal_basis, row.at, row.instance_id, row.element_id,
     )  # fmt: skip

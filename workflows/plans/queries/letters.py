@@ -8,13 +8,12 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.plans.enclosures import SIGNING
 from workflows.plans.queries.plan import PlanPage
-from workflows.plans.states import Body, Outcome
+from workflows.plans.states import SIGNERS, Outcome
 from workflows.plans.values import mapping, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 _MOST_STEPS: Final = 1_000
 
 
@@ -30,7 +29,7 @@ def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
     """Return the submissions of a plan, oldest first; of several, the audit trail knows each one's letter."""
     if page.submitted_at is None:
         return ()
-    went = [one for one in page.decisions if one.body in _SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
+    went = [one for one in page.decisions if one.body in SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
     if len(went) <= 1 or page.summary.instance_id is None:
         return (HandedIn(page.submitted_at, page.submission_number or ""),)
     done = read.history.latest(page.summary.instance_id, limit=_MOST_STEPS, kinds=("task_completed",))

@@ -1,0 +1,58 @@
+"""Steps that call a process in which somebody decides: to go on without them is to go on without that decision."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Final
+
+from sqlalchemy import bindparam, select
+
+from engine.bpmn.model import CallSettings
+from engine.errors import ProcessNotFound
+from engine.execution.transaction import Transaction
+from engine.ports import Reserved
+from engine.services.starting import find_called
+from engine.states import InstanceState
+from engine.store import InstanceRow
+
+_I: Final = InstanceRow.__table__.c
+_CALLED: Final = select(_I.id, _I.definition_id, _I.parent_element_id).where(
+    _I.parent_id == bindparam("run"), _I.state.in_([str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED)])
+)
+
+
+def deciding_calls(tx: Transaction, definition_id: int, run_id: int) -> list[str]:
+    """Return these steps of a version, however deep the decision lies.
+
+    Where an expression names the process, it is known only while the run waits for it.
+    """
+    if (reserved := tx.ports.reserved) is None:
+        return []
+    elements = tx.models.get(tx.connection, definition_id).process.elements.values()
+    calls = {one.id: one.call for one in elements if one.call is not None}
+    found = {step for step, call in calls.items() if _leads_to_one(tx, reserved, definition_id, call, set())}
+    for child in tx.connection.execute(_CALLED, {"run": run_id}).all() if calls.keys() - found else ():
+        if child.parent_element_id not in found and (
+            _has_one(tx, reserved, child.definition_id, set()) or deciding_calls(tx, child.definition_id, child.id)
+        ):
+            found.add(child.parent_element_id)
+    return [step for step in calls if step in found]
+
+
+def _leads_to_one(tx: Transaction, reserved: Reserved, caller: int, call: CallSettings, seen: set[int]) -> bool:
+    bound = {"binding": call.binding, "version_tag": call.version_tag, "version": call.version}
+    if not call.process_id.is_feel:
+        with suppress(ProcessNotFound):
+            return _has_one(tx, reserved, find_called(tx, caller, {"process_id": call.process_id.text, **bound}), seen)
+    return False
+
+
+def _has_one(tx: Transaction, reserved: Reserved, definition_id: int, seen: set[int]) -> bool:
+    if definition_id in seen:
+        return False
+    seen.add(definition_id)
+    process = tx.models.get(tx.connection, definition_id).process
+    if reserved.steps(process) or reserved.required(process):
+        return True
+    calls = (one.call for one in process.elements.values() if one.call is not None)
+    return any(_leads_to_one(tx, reserved, definition_id, call, seen) for call in calls)

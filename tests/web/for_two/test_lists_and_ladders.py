@@ -1,0 +1,36 @@
+"""A list of staff takes one approval for all its people, and reminders go only by two."""
+
+from __future__ import annotations
+
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.test_staff_list_pages import GOOD, fields, people, send, workbook
+from workflows.clocks import read_ladders
+
+
+def test_one_approval_covers_a_whole_list(two: Product, first: Browser, second: Browser) -> None:
+    before = people(two)
+    address = send(first, workbook(*GOOD)).location
+
+    asked = first.post(address, {**fields(first.get(address).text), "act": "take"}).location
+    assert people(two) == before
+    assert second.post(f"{asked}/approved").status_code == 303
+
+    assert people(two) == before + len(GOOD)
+
+
+def test_reminders_stay_until_the_second_administrator_lets_them_go(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    def rungs() -> int:
+        with two.engine.reading() as read:
+            return len(read_ladders(read.session).ladders["default"].rungs)
+
+    before = rungs()
+    only = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
+
+    asked = first.post("/ladders/default", {**only, "v:title": "เกณฑ์ใหม่", "v:reason": "แจ้งบ่อยเกินไป"}).location
+    assert rungs() == before > 1
+    assert second.post(f"{asked}/approved").status_code == 303
+
+    assert rungs() == 1

@@ -1,0 +1,217 @@
+"""Compares what the report of a plan prints with the lines of its history, which alone are chained and anchored."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
+from web.audit.histories import told
+from web.audit.results import Found
+from web.core.composition import Reading, composition
+from web.core.skipped_tasks import people_of
+from web.text import labels
+from web.text.formatting import date_time
+from workflows.files.intact import Damage, damage_of
+from workflows.plans.models import Document, LeftOutStep
+from workflows.plans.papers import DECIDED, SENT
+from workflows.plans.queries import LeftOutView, PlanPage
+from workflows.plans.queries.registers import DecisionView
+from workflows.plans.states import Outcome
+from workflows.plans.values import day, mapping, rows, text
+
+_AT_ONCE: Final = 200
+_REPAIRED: Final = "instance_repaired"
+_BY_HAND: Final = (_REPAIRED, "variables_set", "instance_migrated", "migration_undone")
+_SIGNINGS: Final = frozenset({"sign_submission", "sign_unchanged"})
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """A letter with which a plan was handed in, as its signer has entered it."""
+
+    number: str
+    dated: dt.date | None
+    at: dt.datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Compared:
+    """What the history adds to the report, and where the two differ."""
+
+    differences: Sequence[str]  # all of them, in words
+    wrong_decisions: Collection[int]
+    unproved_decisions: Collection[int]  # on no edition, or too old: the history has no line to compare them with
+    earlier_skips: Sequence[str]  # in words: too old to be in the list of skips
+    skips_differ: bool
+    damaged: Mapping[str, str]  # in words, by hash
+    repairs: Sequence[Found]
+    letters: Sequence[Letter]
+
+
+def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
+    """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
+    key, cycle = document.plan_key, page.summary.cycle
+    naming = _lines(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
+    decided = [one for one in naming if one.details.get("plan") == key]
+    by_id = {number: one for one in decided if isinstance(number := one.details.get("decision"), int)}
+    wrong = dict(_decisions(read, page.decisions, by_id))
+    own = _lines(read, _BY_HAND, {key: ""})
+    by_hand = [one for one in (*own, *_of_cycle(read, document, cycle)) if one.actor != SYSTEM.id]
+    by_hand.sort(key=lambda one: one.at)
+    repairs = told(read, by_hand)
+    skips, earlier = _skips(read, page.left_out, list(zip(by_hand, repairs, strict=True)), own)
+    files = [*(file for edition in page.editions for file in edition.files), *page.files]
+    damaged = dict(_damaged({file.sha256 for file in files}))
+    broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
+    return Compared(
+        differences=[*wrong.values(), *skips, *_editions(page, decided), *broken],
+        wrong_decisions=wrong.keys(),
+        unproved_decisions={one.id for one in page.decisions} - by_id.keys() - wrong.keys(),
+        earlier_skips=earlier,
+        skips_differ=bool(skips),
+        damaged=damaged,
+        repairs=repairs,
+        letters=list(_letters(_lines(read, ("task_completed",), {key: ""}))),
+    )
+
+
+def _lines(read: Reading, kinds: Collection[str], keys: Mapping[str, str]) -> list[HistoryEntry]:
+    """Return all lines of these kinds, the oldest first."""
+    wanted = HistoryFilter(kinds=kinds, business_keys=keys)
+    found: list[HistoryEntry] = []
+    while page := read.history.search(wanted, limit=_AT_ONCE):
+        found += page
+        wanted = replace(wanted, before=(page[-1].at, int(page[-1].instance_id), page[-1].seq))
+    return found[::-1]
+
+
+def _of_cycle(read: Reading, document: Document, cycle: str) -> list[HistoryEntry]:
+    """Return what was done by hand in the runs of the cycle, but for skips that concern only other plans."""
+    lines = _lines(read, _BY_HAND, {cycle: ""})
+    plans = select(Document.plan_key).where(Document.cycle_id == document.cycle_id)
+    skips = select(LeftOutStep.business_key, LeftOutStep.instance_id, LeftOutStep.at)
+    found = read.session.execute(skips.where(LeftOutStep.business_key.in_(plans))).all() if lines else ()
+    own = {(str(run), at) for key, run, at in found if key == document.plan_key}
+    others = {(str(run), at) for _key, run, at in found} - own
+    return [one for one in lines if (one.instance_id, one.at) not in others]
+
+
+def _is_too_old(read: Reading, at: dt.datetime) -> bool:
+    """Tell whether something was done before this installation wrote its first line about papers."""
+    return not read.history.search(HistoryFilter(kinds=(SENT, DECIDED), until=at + dt.timedelta(seconds=1)), limit=1)
+
+
+def _decisions(
+    read: Reading, printed: Sequence[DecisionView], lines: Mapping[int, HistoryEntry]
+) -> Iterator[tuple[int, str]]:
+    """Yield the decisions that stand otherwise in the history, or only in one of the two."""
+    replaced = {line.details.get("corrects") for line in lines.values()}
+    for one in printed:
+        said = _decision(one.body, one.outcome, one.word, one.edition, one.at)
+        if (line := lines.get(one.id)) is None:
+            follows_one = any(number < one.id for number in lines)
+            if one.edition is not None and (follows_one or not _is_too_old(read, one.at)):
+                yield one.id, _only_printed(said)
+            continue
+        kept = [line.details.get(name) for name in ("body", "outcome", "edition", "hash")]
+        shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.is_replaced]
+        if [*kept, line.details.get("word", one.word), line.actor, one.id in replaced] != shown:
+            words = _("The report and the history differ. Report: %(report)s. History: %(history)s.",
+                      report=said, history=_decided(line))  # fmt: skip
+            yield one.id, words
+    for number in sorted(lines.keys() - {one.id for one in printed}):
+        yield number, _only_in_history(_decided(lines[number]))
+
+
+def _decision(body: str, outcome: str, chosen: str, edition: object, at: dt.datetime) -> str:
+    word = _("Skipped") if outcome == Outcome.SKIPPED else labels.word_of(body, outcome, chosen)
+    on = _("on edition %(number)s", number=edition) if edition else ""
+    return " · ".join(filter(None, [f"{labels.label(labels.BODIES, body)} {word}", on, date_time(at)]))
+
+
+def _decided(line: HistoryEntry) -> str:
+    body, outcome, word = (text(line.details, name) for name in ("body", "outcome", "word"))
+    said = _decision(body, outcome, word, line.details.get("edition"), line.at)
+    return f"{said} ({_('Chain %(chain)s, line %(line)s', chain=line.instance_id, line=line.seq)})"
+
+
+def _skips(
+    read: Reading,
+    printed: Sequence[LeftOutView],
+    repairs: Sequence[tuple[HistoryEntry, Found]],
+    own: Sequence[HistoryEntry],
+) -> tuple[list[str], list[str]]:
+    """Return where the printed skips and those of the history differ, and those that are older than that list."""
+    proved, differing, earlier = list[LeftOutView](), list[str](), list[str]()
+    for line, words in repairs:
+        for step in rows(line.details.get("steps")):
+            same = [one for one in printed if _is_same(one, line, step)]
+            proved += same
+            ends_a_task = step.get("act") in {RepairAct.SKIP, RepairAct.DROP} and line in own and _of_people(line, step)
+            said = f"{words.act} · {words.who} · {date_time(line.at)}"
+            if not same and ends_a_task and _is_too_old(read, line.at):
+                earlier.append(said)
+            elif not same and (ends_a_task or step.get("act") == RepairAct.LEAVE_OUT):
+                differing.append(_only_in_history(said))
+    unproved = (one for one in printed if one not in proved)
+    return [
+        *differing,
+        *(_only_printed(f"{_('Skipped')}: {one.name} · {date_time(one.at)}") for one in unproved),
+    ], earlier
+
+
+def _is_same(skip: LeftOutView, line: HistoryEntry, step: Mapping[str, object]) -> bool:
+    same = (skip.at, skip.people, skip.legal_basis) == (line.at, people_of(line), text(step, "basis"))
+    return same and skip.element_id in _listed(step.get("at"))
+
+
+def _of_people(line: HistoryEntry, step: Mapping[str, object]) -> bool:
+    """Tell whether a task has ended where a step of a repair stood."""
+    ended = [_listed(one)[:2] for one in _listed(line.details.get("before"))]
+    return any(["user_task", at] in ended for at in _listed(step.get("at")))
+
+
+def _listed(value: object) -> list[object]:
+    return list(value) if isinstance(value, list | tuple) else []
+
+
+def _only_printed(what: str) -> str:
+    return str(_("In the report, but not so in the history: %(what)s", what=what))
+
+
+def _only_in_history(what: str) -> str:
+    return str(_("In the history, but not so in the report: %(what)s", what=what))
+
+
+def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+    """Yield the editions that are listed with other files than those on which the last decision was taken."""
+    last = {one.details.get("edition"): one.details for one in decided if "decision" in one.details}
+    for edition in page.editions:
+        if edition.number in last:
+            then = sorted(text(file, "sha256") for file in rows(last[edition.number].get("files")))
+            if then != sorted(file.sha256 for file in edition.files):
+                yield _("Edition %(number)s lists other files than the history does.", number=edition.number)
+
+
+def _damaged(hashes: Collection[str]) -> Iterator[tuple[str, str]]:
+    words = {
+        Damage.ALTERED: _("The stored file does not match its hash."),
+        Damage.GONE: _("The stored file is missing, or cannot be read."),
+    }
+    for sha256 in hashes:
+        if damage := damage_of(composition().files, sha256):
+            yield sha256, words[damage]
+
+
+def _letters(done: Sequence[HistoryEntry]) -> Iterator[Letter]:
+    for line in done:
+        said = mapping(line.details.get("variables"))
+        if line.element_id in _SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
+            yield Letter(text(said, "document_number"), day(said, "document_date"), line.at)
