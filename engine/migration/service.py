@@ -10,7 +10,6 @@ from sqlalchemy import bindparam, select, update
 
 from engine.bpmn.model import Process
 from engine.errors import InstanceNotFound, InvalidArgument
-from engine.execution.reserved import led_past
 from engine.execution.rows import Columns, instance_view
 from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Transaction
@@ -18,6 +17,7 @@ from engine.migration import mapping
 from engine.migration.apply import carry_out, undo
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode
 from engine.migration.preview import Preview, preview
+from engine.migration.reserved import led_past
 from engine.migration.rows import last_move
 from engine.services.authority import check
 from engine.services.deciding_calls import deciding_calls

@@ -12,13 +12,13 @@ from engine.errors import IncidentNotFound, InstanceNotFound, StateConflict
 from engine.execution import stepper
 from engine.execution.jobs import offer_failed_work
 from engine.execution.open_rows import OpenRows
-from engine.execution.reserved import in_the_way
 from engine.execution.rows import instance_view
 from engine.execution.run_locks import lock_run
 from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
+from engine.repair.reserved import in_the_way
 from engine.repair.skipped_steps import SkippedSteps
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables

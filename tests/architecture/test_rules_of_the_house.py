@@ -6,8 +6,10 @@ import ast
 import re
 import subprocess
 import sys
+from graphlib import TopologicalSorter
 from pathlib import Path
 
+import grimp
 import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -111,3 +113,10 @@ def test_the_house_imports_as_drawn() -> None:
     result = subprocess.run([str(script), "--no-cache"], cwd=ROOT, capture_output=True, text=True, check=False)
 
     assert result.returncode == 0, result.stdout
+
+
+def test_no_files_import_each_other_in_a_circle() -> None:
+    """The contract `no cycles` compares siblings: it does not see a circle through the `__init__.py` above them."""
+    graph = grimp.build_graph(*PACKAGES, cache_dir=None)
+
+    TopologicalSorter({name: graph.find_modules_directly_imported_by(name) for name in graph.modules}).prepare()

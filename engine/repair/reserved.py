@@ -1,0 +1,55 @@
+"""Steps in which somebody decides: a repair neither writes what comes of them nor leads past them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from engine.bpmn.bypassed_steps import Ways
+from engine.bpmn.model import ElementKind
+from engine.execution import stepper
+from engine.execution.reserved import stops_of, writer_of
+from engine.execution.transaction import Run
+from engine.migration.plan import Obstacle, ObstacleCode
+from engine.migration.rows import entered
+from engine.repair.plan import RepairAct, RepairStep
+from engine.views import Token
+
+_LEFT_OUT: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY})
+
+
+def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> Iterator[Obstacle]:
+    """Yield why steps of a repair would decide for others; `calls` lead to processes in which somebody decides."""
+    reserved, process = run.tx.ports.reserved, run.deployed.process
+    if reserved is None:
+        yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
+        return
+    stops, ways, tokens = stops_of(reserved, process, calls), Ways(process), _tokens(run)
+    visited = entered(run.tx, run.id) if stops else {}
+    for step in steps:
+        at = [tokens[token].element_id for token in step.tokens if token in tokens]
+        if step.act is RepairAct.SET and (decided := writer_of(reserved, process, step.variables)):
+            yield Obstacle(ObstacleCode.DECIDED_THERE, decided)
+        elif step.act in (RepairAct.SKIP, RepairAct.DROP):
+            within = (one for here in at for one in (here, *ways.inside(here)) if one in stops)
+            yield from (Obstacle(ObstacleCode.DECIDED_THERE, one) for one in within)
+            if decided := writer_of(reserved, process, step.variables):
+                yield Obstacle(ObstacleCode.DECIDED_THERE, decided)
+        elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
+            required = list(dict.fromkeys([*reserved.required(process), *calls]))
+            passed = (
+                ways.passed_by(here, step.to, stops, visited) or ways.gone_around(here, step.to, required, visited)
+                for here in at
+            )
+            yield from (Obstacle(ObstacleCode.DECIDED_THERE, one, step.to) for one in passed if one is not None)
+        elif step.act is RepairAct.LEAVE_OUT:
+            tasks = (one for one in at if one in stops and process.elements[one].kind in _LEFT_OUT)
+            if len(at) != 1 or not list(tasks):
+                is_over = len(at) < len(step.tokens)
+                yield Obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
+            elif not any(sign.isalpha() for sign in step.basis):
+                yield Obstacle(ObstacleCode.NO_BASIS, *at)
+
+
+def _tokens(run: Run) -> dict[str, Token]:
+    return {token.id: token for token in stepper.tokens(run.tx, run.id)}
