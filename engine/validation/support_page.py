@@ -121,12 +121,10 @@ def _lines() -> Iterator[str]:
     )
     yield "\nAny other element or attribute of the standard or of `zeebe:` is refused; other engines' extensions too.\n"
     yield "## All rules\n"
+    yield "Each finding also says its remedy, in the editor and by `saanphaen validate`.\n"
     yield from _table(
-        ("rule", "weight", "clause", "says", "remedy"),
-        (
-            (f"`{rule.code}`", _WEIGHTS[rule.severity], rule.clause, rule.message, rule.remedy)
-            for rule in GATE_RULES.values()
-        ),
+        ("rule", "weight", "clause", "says"),
+        ((f"`{rule.code}`", _WEIGHTS[rule.severity], rule.clause, rule.message) for rule in GATE_RULES.values()),
     )
     yield ""
 
