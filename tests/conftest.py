@@ -67,7 +67,7 @@ def pytest_runtest_makereport() -> Iterator[None]:
 
 
 def pytest_collection_finish() -> None:
-    """Let the garbage collector pass over what was imported and collected, and come less often: it took a sixth of the time."""
+    """Let the garbage collector pass over what was imported and collected, and come less often: that saves a sixth of the time."""
     gc.set_threshold(5_000, 10, 20)
     gc.collect()
     gc.freeze()
