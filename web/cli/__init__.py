@@ -49,7 +49,7 @@ NOUNS: Final = {
 }
 INTERRUPTED: Final = 130
 _LEFT_LYING: Final = 10_000
-"""Objects after which the garbage collector looks: what a command imports stays, and looking costs a tenth of the start."""
+"""Objects after which the garbage collector looks: what a command imports stays; this saves a tenth of the start."""
 
 
 class Commands(click.Group):
