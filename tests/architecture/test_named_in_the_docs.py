@@ -1,0 +1,61 @@
+"""What the manual names is there: files, folders, modules, and the pages to which it links."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+PAGES = {
+    path: path.read_text("utf-8")
+    for path in (ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").rglob("*.md")))
+}
+BUILT = ("web/static/dist",)
+
+
+def _is_module(name: str) -> bool:
+    """Tell whether a dotted name is a module, or a name that stands in one."""
+    path = ROOT
+    for part in name.split("."):
+        if (path / part / "__init__.py").exists():
+            path /= part
+        elif (path / f"{part}.py").exists():
+            path /= f"{part}.py"
+        else:
+            return re.search(rf"\b{part}\b", (path if path.is_file() else path / "__init__.py").read_text()) is not None
+    return True
+
+
+def test_every_path_is_there() -> None:
+    named = {
+        (page.name, path)
+        for page, text in PAGES.items()
+        for path in re.findall(r"`((?:engine|workflows|web|tests|migrations)/[\w./-]*)`", text)
+    }
+
+    assert len(named) > 50
+    assert {(page, path) for page, path in named if not (ROOT / path).exists() and not path.startswith(BUILT)} == set()
+
+
+def test_every_module_of_the_recipes_is_there() -> None:
+    recipes = " ".join(text for page, text in PAGES.items() if page.parent.name == "recipes")
+    named = set(re.findall(r"(?:`|-m )((?:workflows|web)(?:\.\w+)+)", recipes))
+
+    assert named
+    assert {name for name in named if not _is_module(name)} == set()
+
+
+def test_the_plan_of_the_house_has_every_room_and_no_other() -> None:
+    plan = PAGES[ROOT / "docs" / "architecture.md"]
+    for package, listed in re.findall(r"^## `(\w+)/`.*?```\n(.*?)```", plan, re.MULTILINE | re.DOTALL):
+        first_words = " ".join(re.split(r"  +", line)[0] for line in listed.splitlines()).split()
+        rooms = {path.parent.name for path in (ROOT / package).glob("*/__init__.py")}
+
+        assert [name for name in first_words if not (ROOT / package / name).exists()] == []
+        assert rooms - {name.split("/")[0] for name in first_words} == set()
+
+
+def test_every_link_leads_to_a_file() -> None:
+    links = {(page, to) for page, text in PAGES.items() for to in re.findall(r"\]\((?!\w+:)([^)#\s]+)", text)}
+
+    assert {(page.name, to) for page, to in links if not (page.parent / to).exists()} == set()
