@@ -62,6 +62,7 @@ def run_processes(
     signals: set[int] = set()  # each process goes on with a copy of its own
     for number in (*_STOPS, signal.SIGHUP):
         signal.signal(number, lambda number, _frame: signals.add(number))
+    signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by what rotates logs; ours is no file that would be reopened
     watcher = os.getpid()
 
     def work() -> None:
