@@ -64,6 +64,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     desk.get_by_role("link", name="แก้ไขขั้นตอนของแผน").click()
     desk.get_by_label("ทำขั้นตอนเดิมใหม่").check()
     whole = desk.locator("#token .form-check").filter(has_not_text="ส่วนหนึ่งของ")
+    expect(whole.first).to_be_visible()
     for box in whole.locator("input").all():
         box.check()
     desk.locator("[data-diagram]").scroll_into_view_if_needed()
@@ -71,6 +72,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     desk.locator("[data-element-id=work_plan]").first.click()
     expect(desk.get_by_label("ดำเนินการต่อที่")).to_have_value("work_plan")
     desk.get_by_role("button", name="ดูผลที่จะเกิดขึ้น").click()
+    expect(desk.get_by_label("คงวันเดิม").first).to_be_visible()
     for choice in desk.get_by_label("คงวันเดิม").all():
         choice.check()
     desk.get_by_role("button", name="ดูผลที่จะเกิดขึ้น").click()

@@ -21,6 +21,10 @@ ALLOWED = {
     ("engine/store/database.py", "SQL from strings"): "pragmas with a number from the settings",
     ("migrations/versions/", "SQL from strings"): OUR_CONSTANTS,
     ("web/release/", "starts programs"): "auditors and listers with arguments of ours",
+    (
+        "web/refused/refilling.py",
+        "reads XML unhardened",
+    ): "our own pages, as HTML: that parser knows no entities of a file",
     ("web/core/qr_codes.py", "raw markup"): "an SVG that the QR library draws from modules; holds no text",
     ("web/accounts/slips.py", "raw markup"): "hands on the picture of web/core/qr_codes.py; makes none",
     ("web/accounts/openid_client.py", "connects out"): "the providers that the settings name",

@@ -147,12 +147,22 @@ def broken(was: dict[str, Told], present: dict[str, Told]) -> Iterator[str]:
         yield from _broken_name(f"engine.{name}", told, present["engine"].get(name))
     for path, told in was["commands"].items():
         yield from _broken_command(path, told, present["commands"].get(path))
-    for path, methods in was["routes"].items():
-        gone = set(methods) - set(present["routes"].get(path, ()))
-        yield from (f"{method} {path}: gone" for method in sorted(gone))
+    yield from (f"{method} {path}: gone" for method, path in sorted(_addresses(was) - _addresses(present)))
     for name, value in was["settings"].items():
         if present["settings"].get(name) != value:
             yield f"{name}: was {value} where nobody sets it, now {present['settings'].get(name, 'gone')}"
+
+
+def _addresses(told: dict[str, Told]) -> set[tuple[str, str]]:
+    return {(method, one) for path, methods in told["routes"].items() for one in _spelled(path) for method in methods}
+
+
+def _spelled(path: str) -> list[str]:
+    """Return a route once for each of the words of which it takes one: more words break nothing."""
+    choice = re.search(r"<any\((.*?)\):\w+>", path)
+    if choice is None:
+        return [path]
+    return [one for word in choice[1].split(",") for one in _spelled(path.replace(choice[0], word.strip(" '\"")))]
 
 
 def _broken_name(name: str, was: Told, now: Told | None) -> Iterator[str]:

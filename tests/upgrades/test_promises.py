@@ -59,6 +59,9 @@ def _lose(told: dict[str, Any], change: str) -> None:
             users["arguments"].clear()
         case "a page takes no forms":
             told["routes"]["/sign-in"] = ["GET"]
+        case "an address takes a word less":
+            path = next(path for path in told["routes"] if "<any(add, " in path)
+            told["routes"][path.replace("<any(add, ", "<any(")] = told["routes"].pop(path)
         case "a setting means something else":
             told["settings"]["SAANPHAEN_PORT"] = "80"
 
@@ -68,7 +71,8 @@ def _lose(told: dict[str, Any], change: str) -> None:
     [
         "a name of the engine", "a parameter is called otherwise", "a new parameter must be given",
         "parameters in another order", "a default means something else", "a state has another name", "a flag",
-        "a flag must be given", "an argument", "a page takes no forms", "a setting means something else",
+        "a flag must be given", "an argument", "a page takes no forms", "an address takes a word less",
+        "a setting means something else",
     ],
 )  # fmt: skip
 def test_a_broken_promise_is_found(change, present) -> None:
