@@ -11,8 +11,8 @@ from engine.interpreter.conditional_events import look, look_again
 from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.node import Node
+from engine.interpreter.inclusive_joins import next_join, refuse_dead_joins
 from engine.interpreter.instance import Instance
-from engine.interpreter.joins import next_join, refuse_dead_joins
 from engine.interpreter.spiffworkflow import DONE, DUE, ON_ITS_WAY, Token
 from engine.interpreter.state_codec import load_body
 

@@ -22,8 +22,8 @@ from engine.interpreter.elements.event_gateway import EventGateway
 from engine.interpreter.elements.event_sub_process import ScopeListener
 from engine.interpreter.elements.join import Join
 from engine.interpreter.elements.start_quantity import StartQuantity
+from engine.interpreter.inclusive_joins import reaching
 from engine.interpreter.instance import Instance
-from engine.interpreter.joins import reaching
 from engine.interpreter.spiffworkflow import AT_A_JOIN, ON_ITS_WAY, FlowNode, ScopeSpec, Token
 from engine.migration.plan import Obstacle, ObstacleCode, TimeChoice
 from engine.migration.reachable_states import ReachableStates, Spot, TooManyWays, same_shape

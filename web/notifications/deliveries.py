@@ -20,7 +20,7 @@ from web.core.panels import Subject
 from web.core.people_picker import whole_register
 from web.core.preferences import select_locale
 from web.core.route_guards import requires_role
-from web.notifications.default_texts import CHANNELS
+from web.notifications.sentences import CHANNELS
 from web.task_forms import BoundForm, Hits
 from web.task_forms.schema import FormSchema
 from web.text.labels import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words

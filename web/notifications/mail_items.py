@@ -8,7 +8,7 @@ from typing import Final
 
 from flask_babel import ngettext
 
-from web.notifications.default_texts import Said
+from web.notifications.sentences import Said
 from workflows.notifications import Message
 
 LONGEST_LIST: Final = 100

@@ -16,10 +16,10 @@ from engine import TaskNotFound
 from web.core.composition import Reading, composition, directory
 from web.core.identity import SignedIn
 from web.core.panels import Subject
-from web.notifications.default_texts import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.notifications.deputy_texts import IN_ONES_NAME, with_names
 from web.notifications.mail_items import Item, Line, lines_of, write_plain
 from web.notifications.new_task_texts import name_new_tasks, reason_of
+from web.notifications.sentences import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.notifications.template_language import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
 from web.text.formatting import bangkok_date, long_date
 from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind

@@ -18,8 +18,8 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.qr_codes import picture_of
 from web.core.route_guards import signed_in
 from web.notifications.channels import offered
-from web.notifications.default_texts import CHANNELS
 from web.notifications.push import public_key
+from web.notifications.sentences import CHANNELS
 from web.notifications.template_language import LANGUAGES
 from web.text.labels import MESSAGE_KINDS
 from workflows.calendar import day_of

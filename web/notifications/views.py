@@ -18,8 +18,8 @@ from web.core.composition import Reading, composition, reading, unit_of_work
 from web.core.identity import Capacity
 from web.core.panels import Subject
 from web.core.route_guards import background, signed_in
-from web.notifications.default_texts import Said, act_of, is_owner, say, say_together
 from web.notifications.deputy_texts import with_names
+from web.notifications.sentences import Said, act_of, is_owner, say, say_together
 from web.text.formatting import bangkok_date
 from workflows.notifications import (
     OF_ACCOUNTS,

@@ -12,7 +12,7 @@ import web.processes.editor.decisions.views
 import web.processes.editor.forms.views
 import web.processes.editor.steps.views
 import web.processes.editor.views
-import web.processes.migrations.blocked
+import web.processes.migrations.held_back
 import web.processes.migrations.progress
 import web.processes.migrations.views
 import web.processes.repairs.requests

@@ -8,8 +8,8 @@ transaction of whoever asks.
 from __future__ import annotations
 
 from workflows.deadlines.board import Cell, DeadlineBoard, Lateness, Row, deadline_board
+from workflows.deadlines.board_stages import COLUMNS
 from workflows.deadlines.causes import Cause, CauseSum, record_cause, sums_by_cause
-from workflows.deadlines.columns import COLUMNS
 from workflows.deadlines.extent import Extent, Place, extent_of, home_of
 from workflows.deadlines.forecasts import forecast_plan, forecast_steps
 from workflows.deadlines.month import DueDay, DueStep, due_days, month_after, steps_due

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.calendar import DaysOff, day_of, late_from
 from workflows.clocks.models import CAME_LATE, RUNNING, Clock
-from workflows.deadlines.columns import COLUMNS, column_of
+from workflows.deadlines.board_stages import COLUMNS, column_of
 from workflows.deadlines.extent import Extent, Place, home_of
 from workflows.plans.steps import Stage
 

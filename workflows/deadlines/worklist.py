@@ -14,7 +14,7 @@ from workflows.calendar import day_of, end_of
 from workflows.clocks.models import RUNNING, Clock, ClockEvent
 from workflows.clocks.states import ClockEventKind
 from workflows.deadlines.board import DUE_SOON, DaysOffOf, Lateness, standing
-from workflows.deadlines.columns import OTHER, column_of, elements_of
+from workflows.deadlines.board_stages import OTHER, column_of, elements_of
 from workflows.deadlines.extent import Extent, home_of
 from workflows.deadlines.models import CAUSE, DelayCause
 from workflows.organization.geography import NATION

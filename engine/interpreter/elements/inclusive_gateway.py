@@ -1,4 +1,4 @@
-"""Inclusive gateways that join; `joins` works out when no token can come any more."""
+"""Inclusive gateways that join; `inclusive_joins` works out when no token can come any more."""
 
 from __future__ import annotations
 
