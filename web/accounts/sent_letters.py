@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.text.labels import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
 from workflows.notifications.delivery_log import facts_of
 from workflows.notifications.models import Delivery

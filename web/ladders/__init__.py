@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from web.ladders import ahead  # noqa: F401  # it adds its page to the blueprint
 from web.ladders.views import blueprint
 
 __all__ = ["blueprint"]

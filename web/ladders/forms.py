@@ -14,7 +14,18 @@ from web.core.preferences import select_locale
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema
 from web.text.ladders import AUDIENCES, CHANNELS, UNTIL, role_words
-from workflows.clocks.ladder import FURTHEST, MOST_TIMES, POSITION, ROLE, Act, Audience, Deed, Rung, Until
+from workflows.clocks.errors import LadderRefused
+from workflows.clocks.ladder import (
+    FURTHEST,
+    MOST_TIMES,
+    POSITION,
+    ROLE,
+    Act,
+    Audience,
+    Deed,
+    Rung,
+    Until,
+)
 from workflows.organization.roles import ROLES
 
 TOLD_ROLES: Final = ("province_office_head", "governor", "cluster_office", "cluster_head", "nesdc", "policy_committee")
@@ -200,3 +211,33 @@ def _text(row: Mapping[str, object], key: str) -> str:
 def _texts(row: Mapping[str, object], key: str) -> list[str]:
     found = row.get(key)
     return [str(value) for value in found] if isinstance(found, (list, tuple)) else []
+
+
+REFUSED_AT: Final = {
+    "name": "name",
+    "title": "title",
+    "reason": "reason",
+    "ladder": "ladder",
+    "use": "step",
+    "role": "role",
+}
+
+
+def refusal_words(refused: LadderRefused) -> str:
+    """Return why a ladder, or for whom it is, was refused."""
+    why, number = str(refused.facts["why"]), refused.facts.get("rung", "")
+    if refused.facts.get("known"):
+        return str(_("There is a ladder with this short name already."))
+    texts = {
+        "name": _("Use small letters, digits and hyphens, beginning with a letter."),
+        "title": _("Enter a title."),
+        "reason": _("Say why, so that others understand the change later."),
+        "use": _("Choose a process, a step or a role."),
+        "many": _("These are too many rungs."),
+        "days": _("Rung %(number)s reaches too far: at most 250 working days from the due day.", number=number),
+        "times": _("Rung %(number)s: say after how many working days it speaks again, and how often.", number=number),
+        "silent": _("Rung %(number)s tells nobody and does nothing.", number=number),
+        "audience": _("Rung %(number)s: there is no such position.", number=number),
+        "act": _("Rung %(number)s: check the priority and the code of the escalation.", number=number),
+    }
+    return str(texts.get(why, _("This cannot be saved; check the rungs.")))

@@ -23,7 +23,7 @@ from web.core.route_guards import requires_role
 from web.notifications.sentences import CHANNELS
 from web.task_forms import BoundForm, Hits
 from web.task_forms.schema import FormSchema
-from web.text.labels import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
 from workflows.notifications.channels import OUTWARD
 from workflows.notifications.delivery_log import (

@@ -27,7 +27,7 @@ from web.notifications.deliveries import ADMINISTRATOR
 from web.notifications.deputy_texts import IN_ONES_NAME
 from web.notifications.mail_rendering import Letter, fill_in
 from web.notifications.template_language import DIGEST, LANGUAGES, MESSAGE, NEW_TASKS, Text, TextProblem
-from web.text.labels import MESSAGE_TEXTS
+from web.text.notifications import MESSAGE_TEXTS
 from web.text.typed_text import whole
 from workflows.calendar import day_of, read_calendar
 from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind

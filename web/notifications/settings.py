@@ -21,7 +21,7 @@ from web.notifications.channels import offered
 from web.notifications.push import public_key
 from web.notifications.sentences import CHANNELS
 from web.notifications.template_language import LANGUAGES
-from web.text.labels import MESSAGE_KINDS
+from web.text.notifications import MESSAGE_KINDS
 from workflows.calendar import day_of
 from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, MessageKind, page
 from workflows.notifications.models import Address

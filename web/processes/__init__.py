@@ -10,6 +10,8 @@ import web.processes.drafts.views
 import web.processes.editor.conflicts
 import web.processes.editor.decisions.views
 import web.processes.editor.forms.views
+import web.processes.editor.steps.condition
+import web.processes.editor.steps.undo
 import web.processes.editor.steps.views
 import web.processes.editor.views
 import web.processes.migrations.held_back
@@ -25,6 +27,7 @@ import web.processes.trials.system
 import web.processes.trials.views
 import web.processes.versions.compare
 import web.processes.versions.deploy
+import web.processes.versions.exports
 import web.processes.versions.restore
 import web.processes.versions.standing
 import web.processes.versions.views  # noqa: F401

@@ -19,6 +19,7 @@ from web.core.people_picker import heads_country
 from web.core.request_limits import takes_files
 from web.core.route_guards import may_open, signed_in
 from web.core.second_person import transact_for_two
+from web.staffing.allowed import POLICY, staffs_province
 from web.staffing.for_others import said_of_list
 from web.staffing.import_page import choice_in_form, remark_words, review
 from web.staffing.import_store import (
@@ -34,7 +35,7 @@ from web.staffing.import_store import (
 )
 from web.staffing.import_words import STATES, why_words
 from web.staffing.models import KeptList
-from web.staffing.views import POLICY, blueprint, staffs_province
+from web.staffing.views import blueprint
 from web.text.areas import area_choices, area_name
 from web.text.lists import finding_words, place_words, refusal_words
 from web.text.template_texts import language

@@ -15,12 +15,14 @@ from web.core.composition import Reading, directory, reading
 from web.core.page_forms import add_error, choice_field, choices, folded, page_form, schema
 from web.core.route_guards import signed_in
 from web.core.second_person import transact_for_two
+from web.staffing.allowed import POLICY
 from web.staffing.for_others import for_others, said_of
+from web.staffing.forms import refusal
 from web.staffing.offices import headed
 from web.staffing.periods import begins, ends, first_day_field, last_day_field
 from web.staffing.person_field import Arrival, arrive, submit_who, tell_what_stays, who_fields, whoever
 from web.staffing.successor import lead_to_successor
-from web.staffing.views import POLICY, begun_words, blueprint, refusal
+from web.staffing.views import begun_words, blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date
 from web.text.template_texts import language

@@ -18,10 +18,11 @@ from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import Way, kept_as_alone, transact_for_two, way_of
+from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.for_others import said_of_closing
 from web.staffing.offices_page import view_of
-from web.staffing.views import POLICY, blueprint
+from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text import labels

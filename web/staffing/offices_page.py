@@ -11,9 +11,9 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory
+from web.staffing.allowed import POLICY
 from web.staffing.paging import AT_ONCE, Part, part_of
 from web.staffing.terms import Corrected, as_corrected
-from web.staffing.views import POLICY
 from workflows.organization.corrections import corrections_of
 from workflows.organization.districts import districts_of
 from workflows.organization.models import Position, Unit

@@ -28,8 +28,10 @@ from web.core.people_picker import Positions
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import transact_for_two
+from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.for_others import ACTS as FOR_TWO
+from web.staffing.forms import refusal, title_field
 from web.staffing.periods import begins, ends, first_day_field, known_days, last_day, last_day_field
 from web.staffing.person_acts import said_of_change, said_of_mending
 from web.staffing.person_corrections import (
@@ -46,7 +48,7 @@ from web.staffing.person_corrections import (
 from web.staffing.person_field import email_field
 from web.staffing.shared_addresses import asks_sharing, check_address, sharing_field
 from web.staffing.terms import as_corrected, as_terms
-from web.staffing.views import POLICY, begun_words, blueprint, refusal, title_field
+from web.staffing.views import begun_words, blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date, long_date

@@ -13,9 +13,11 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.page_forms import page_form, reason_field, schema
 from web.core.preferences import select_locale
+from web.staffing.allowed import POLICY
 from web.staffing.conflicts import settled
+from web.staffing.forms import title_field
 from web.staffing.periods import begins, ends, first_day_field, known_days, last_day, last_day_field
-from web.staffing.views import LONGEST_ID, POLICY, title_field
+from web.staffing.views import LONGEST_ID
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date

@@ -15,9 +15,10 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.page_forms import add_error, choice_field, choices, person_field, text_field, with_own
 from web.core.people_picker import People, anybody
+from web.staffing.allowed import POLICY
+from web.staffing.forms import title_field
 from web.staffing.periods import known_days
 from web.staffing.shared_addresses import asks_sharing, check_address, sharing_field
-from web.staffing.views import POLICY, title_field
 from web.task_forms import BoundForm, TaskForm
 from workflows.organization.appointments import end_holding, register_person
 from workflows.organization.models import Holding, covers

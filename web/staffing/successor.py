@@ -17,11 +17,13 @@ from web.core.composition import Reading, directory, reading
 from web.core.page_forms import add_error, choices, page_form, schema, text_field
 from web.core.route_guards import signed_in
 from web.core.second_person import transact_for_two
+from web.staffing.allowed import POLICY, check_position
 from web.staffing.for_others import for_others, said_of
+from web.staffing.forms import refusal
 from web.staffing.periods import begins, first_day_field
 from web.staffing.person_field import Arrival, arrive, submit_who, tell_what_stays, who_fields, whoever
 from web.staffing.terms import Term, as_terms
-from web.staffing.views import POLICY, blueprint, check_position, refusal
+from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date, long_date
 from workflows.errors import DomainError

@@ -12,10 +12,11 @@ from flask_login import current_user
 from web.core.composition import Reading, directory, reading
 from web.core.people_picker import heads_country
 from web.core.route_guards import signed_in
+from web.staffing.allowed import POLICY
 from web.staffing.offices import get_or_unknown, headed
 from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.periods import begins
-from web.staffing.views import POLICY, blueprint
+from web.staffing.views import blueprint
 from web.text.areas import area_choices
 from web.text.formatting import bangkok_date, long_date
 from web.text.template_texts import language

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-from functools import cache
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
@@ -15,60 +14,37 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.page_forms import (
-    ON_A_PAPER,
     add_error,
-    choice_field,
-    choices,
-    date_field,
-    last_administrator_words,
-    page_form,
-    person_field,
-    reason_field,
-    schema,
-    text_field,
 )
-from web.core.people_picker import anybody, heads_country, holders_of
+from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
-from web.staffing.by_others import done_by_others
+from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
 from web.staffing.for_others import ACTS, for_others, said_of, said_of_term, said_reason
+from web.staffing.forms import position_forms, refusal
+from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
-from web.staffing.periods import begins, ends, known_days, period_fields
+from web.staffing.periods import begins, ends, known_days
 from web.staffing.terms import Term, as_terms
-from web.task_forms import BoundForm, TaskForm
-from web.task_forms.schema import FormSchema, set_apart
+from web.task_forms import BoundForm
 from web.text.areas import area_choices
-from web.text.formatting import bangkok_date, long_date, period
+from web.text.formatting import long_date
 from workflows.errors import DomainError
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.acting import ActingKind, expect_able, make_order, withdraw_order
-from workflows.organization.appointments import appoint, end_holding, get_position
-from workflows.organization.authority import Authority
-from workflows.organization.capacities import Directory
-from workflows.organization.errors import (
-    AdministratorNeeded,
-    OfficeRefused,
-    OrderRefused,
-    PeriodRefused,
-    PositionTaken,
-    StaffingRefused,
-    UnknownRole,
-)
+from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.first_days import first_moment
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.roles import IN_PROVINCES, ROLES, role_of, split_group
-from workflows.organization.staff import count_terms, present_in, terms_in
-from workflows.organization.substitutes import able_from_now_on, holders_at
+from workflows.organization.roles import IN_PROVINCES, ROLES
+from workflows.organization.staff import present_in
 from workflows.organization.units import unit_names
 from workflows.plans.values import as_day
 
 MOST_NAMES: Final = 5
 """Of those who are in a position now, as the list of positions names them."""
 LONGEST_ID: Final = 19
-LONGEST_PERSON: Final = 64
-POLICY: Final = Authority(Directory())
 blueprint = Blueprint("staffing", __name__)
 
 
@@ -113,7 +89,7 @@ def show(position: str) -> str:
     """Show who holds a position and acts in it, now, later and before, with the forms for changing it."""
     with reading() as read:
         check_position(read, position, only_reads=True)
-        return _page(read, position)
+        return position_page(read, position)
 
 
 @blueprint.post("/positions/<position>")
@@ -123,12 +99,12 @@ def change(position: str) -> str | tuple[str, int] | Response:
     act = act if (act := request.form.get("act", "")) in {"appoint", "order"} else "end"
     with reading() as read:
         check_position(read, position)
-        if act in {"appoint", "order"} and not _may(read, position, delegating=act == "order"):
+        if act in {"appoint", "order"} and not may_staff(read, position, delegating=act == "order"):
             abort(403)
-        form = _forms(read, position)[act]
+        form = position_forms(read, position)[act]
         bound = form.submit(known_days(read), request.form.to_dict(flat=False))
         if bound.errors:
-            return _page(read, position, {act: bound}), 422
+            return position_page(read, position, {act: bound}), 422
     try:
         with reading() as read:
             if act == "order":  # whoever writes it hears this, before another is asked to approve it
@@ -142,7 +118,7 @@ def change(position: str) -> str | tuple[str, int] | Response:
     except DomainError as refused:
         add_error(bound, *refusal(refused))
         with reading() as read:
-            return _page(read, position, {act: bound}), 422
+            return position_page(read, position, {act: bound}), 422
     flash(done, "done")
     return redirect(url_for("staffing.show", position=position), code=303)
 
@@ -205,160 +181,8 @@ def begun_words(read: Reading, person: str, position: str, start: dt.datetime) -
     return str(_("%(who)s: %(position)s from %(date)s on.", who=name, position=title, date=long_date(start)))
 
 
-def staffs_province(read: Reading, province: str) -> bool:
-    """Tell whether the signed-in person may say who works in the offices of a province."""
-    return POLICY.heads(read.session, province, current_user.actor, read.now)
-
-
-def _may(read: Reading, position: str, *, delegating: bool = False) -> bool:
-    return POLICY.may_staff(read.session, position, current_user.actor, read.now, delegating=delegating)
-
-
-def check_position(read: Reading, position: str, *, only_reads: bool = False) -> None:
-    """Let only those in who may change something there, or read it; to the others every position is as good as none."""
-    asking = read.session, current_user.actor, read.now
-    if not (POLICY.reading(*asking) if only_reads else POLICY.staffing(*asking, delegating=True))(position):
-        abort(403)
-    try:
-        get_position(read.session, position)
-    except UnknownRole:
-        abort(404)
-
-
-def _page(read: Reading, position: str, bound: dict[str, BoundForm] | None = None) -> str:
-    forms, bound = _forms(read, position), bound or {}
-    today = {"start": bangkok_date(read.now).isoformat()}
-    part = part_of("page", count_terms(read.session, position))
-    terms = as_terms(read, terms_in(read.session, position, read.now, limit=AT_ONCE, skip=part.skip))
-    may_appoint, (done, done_part) = _may(read, position), done_by_others(read, position)
-    return render_template(
-        "staffing/position.html",
-        position=position,
-        title=directory().group_title(read.session, position),
-        terms=terms,
-        part=part,
-        sole=role_of(split_group(position)[0]).sole,
-        done=done,
-        done_part=done_part,
-        may_appoint=may_appoint,
-        may_order=_may(read, position, delegating=True),
-        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
-        may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
-        appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
-        ordering=bound.get("order") or forms["order"].open(today),
-        ending=bound.get("end") or forms["end"].open({}),
-        failed=next(iter(bound), ""),
-        which=request.form.get("which", ""),
-    )
-
-
-def _chosen(read: Reading) -> dict[str, object]:
-    """Return who is to be appointed, where a link names somebody of the register."""
-    person = request.args.get("appoint", "")[:LONGEST_PERSON]
-    return {"person": person} if person in directory().names_of(read.session, [person]) else {}
-
-
 def _unit_name(read: Reading, unit: str) -> str:
     names = unit_names(read.session, {unit})
     if unit not in names:
         return unit
     return names[unit].name_en if str(select_locale()) == "en" else names[unit].name_th
-
-
-def _forms(read: Reading, position: str) -> dict[str, TaskForm]:
-    """Return the forms for changing who is in a position, by what they do."""
-    locale, near = select_locale(), [split_group(position)[1]]
-    there = holders_at(read.session, position, read.now)
-    able = able_from_now_on(read.session, [position], read.now, without=there)
-    return {
-        "appoint": page_form(read, _appointment(locale), people=anybody(read, near=near, left=True)),
-        "order": page_form(read, set_apart(_order(locale)), people=holders_of(read, able, without=there)),
-        "end": page_form(read, _end(locale)),
-    }
-
-
-@cache
-def _appointment(_locale: str) -> FormSchema:
-    return schema("appointment", person_field("person", _("Person")), title_field(), *period_fields())
-
-
-def title_field() -> dict[str, object]:
-    """Return the field `title`, of the job."""
-    hint = _("For example: นักวิเคราะห์นโยบายและแผนชำนาญการ")
-    return text_field("title", _("Title of the job"), hint=hint, required=False, longest=200)
-
-
-@cache
-def _order(_locale: str) -> FormSchema:
-    kinds = [
-        (ActingKind.IN_PLACE.value, str(_("in the place of the holder: nobody is there, or the holder cannot"))),
-        (ActingKind.ON_BEHALF.value, str(_("on behalf of the holder, who delegates"))),
-    ]
-    return schema(
-        "acting-order",
-        person_field("person", _("Person")),
-        {**choice_field("kind", _("How the person acts"), values=choices(kinds)), "type": "radio"},
-        text_field("number", _("Number of the order"), hint=_("For example: 2145/2567"), longest=100),
-        date_field("dated", _("Date of the order"), within=ON_A_PAPER),
-        *period_fields(),
-    )
-
-
-@cache
-def _end(_locale: str) -> FormSchema:
-    return schema("end-of-term", reason_field(_("Reason")))
-
-
-def refusal(refused: DomainError) -> tuple[str, str]:
-    """Return beside which field, and in which words, a refusal is told."""
-    if isinstance(refused, AdministratorNeeded):
-        return "reason", last_administrator_words()
-    if isinstance(refused, PositionTaken):
-        return "person", taken_words(refused)
-    if isinstance(refused, PeriodRefused):
-        return ("reason", str(_("This has ended already."))) if request.form.get("act") == "end" else (
-            "end", str(_("The last day must come after the first.")),
-        )  # fmt: skip
-    if isinstance(refused, OrderRefused):
-        return _refusal_of_order(refused)
-    words = {
-        StaffingRefused: _("The person moved to another office by that. Whoever heads both takes it back."),
-        OfficeRefused: _("The office is closed. Open it again first."),
-    }
-    return "person", str(words.get(type(refused)) or _("This person cannot be chosen."))
-
-
-def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
-    if refused.facts.get("why") == "date":
-        since = dt.datetime.fromisoformat(str(refused.facts["since"]))
-        day = long_date(bangkok_date(since - dt.timedelta.resolution) + dt.timedelta(days=1))  # the first whole one
-        return "start", str(_("This person may act here from %(date)s on. Choose that day or a later one.", date=day))
-    if refused.facts.get("why") == "office":
-        return "person", str(_("Only people of the same office act in this position. Choose another."))
-    return "person", str(
-        _("The person is in this position already, nobody holds it who could delegate, or another is in the place.")
-    )
-
-
-def taken_words(refused: PositionTaken) -> str:
-    """Return who holds a position in the time that was typed, and from when to when."""
-    by, since, until = (refused.facts.get(fact) for fact in ("by", "since", "until"))
-    with reading() as read:
-        name = directory().names_of(read.session, [str(by)]).get(str(by), "–")
-    role = split_group(str(refused.facts.get("position")))[0]
-    if until is None and request.form.get("act") in {"appoint", "move"} and role_of(role).sole:
-        return str(
-            _(
-                "%(who)s holds this position. On its page choose “Say who follows”: "
-                "that ends one and begins the other.",
-                who=name,
-            )
-        )
-    when = period(since, until if isinstance(until, dt.datetime) else None) if isinstance(since, dt.datetime) else ""
-    return str(
-        _(
-            "%(who)s holds this position in that time (%(when)s). Choose other days, or correct the dates there first.",
-            who=name,
-            when=when,
-        )
-    )

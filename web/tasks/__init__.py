@@ -5,6 +5,7 @@ from __future__ import annotations
 from web.tasks import (  # noqa: F401 - they add their pages to the blueprint
     agenda,
     autosave,
+    complete,
     correction,
     due,
     enclosure_view,

@@ -17,7 +17,8 @@ from web.core.composition import unit_of_work
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.tasks import drafts
-from web.tasks.views import blueprint, show, to_task
+from web.tasks.views import blueprint, show
+from web.tasks.way_back import to_task
 from workflows.plans import agendas
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.values import rows, text

@@ -18,10 +18,11 @@ from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.task_forms.records import Lookup, look_up
 from web.tasks.page import colleagues
-from web.tasks.views import LONGEST_REASON, blueprint
+from web.tasks.views import blueprint
 from web.text.typed_text import whole
 
 log = structlog.get_logger("web.tasks")
+LONGEST_REASON = 1_000
 
 
 @blueprint.get("/tasks/<task_id>/hand-over")

@@ -83,7 +83,7 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     from web.cli.doctor.report_mail import read_receivers, send_findings
     from web.core.smtp import MailUnavailable
     from web.operations.words import NOBODY_IS_TOLD
-    from web.text.labels import DELIVERY_TROUBLES
+    from web.text.notifications import DELIVERY_TROUBLES
 
     wrong = [f"{_SIGNS[str(one.status)]} {one.message}" for one in found if one.status != "good"]
     if not settings.smtp_url:

@@ -35,7 +35,7 @@ from web.operations.models import WorkerSign
 from web.operations.unattended import unattended
 from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
 from web.operations.worker import LATE_AFTER
-from web.text.labels import trouble_in_words
+from web.text.notifications import trouble_in_words
 from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
 from workflows.organization.capacities import filled
 from workflows.organization.last_administrator import administrators

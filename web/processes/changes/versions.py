@@ -13,7 +13,7 @@ from web.processes.changes.forms import form_sentences
 from web.processes.changes.tables import table_sentences
 from web.processes.text.known_values import Known
 from web.processes.text.versions import VersionWords
-from web.text.labels import MESSAGE_TEXTS
+from web.text.notifications import MESSAGE_TEXTS
 
 
 def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Sentence]:

@@ -42,7 +42,7 @@ from web.processes.text.editor import editor_words
 from web.processes.text.findings import told_all
 from web.processes.text.known_values import ToldValues, known_in
 from web.processes.text.lanes import Lanes, lanes_of
-from web.processes.versions.views import answer_file
+from web.processes.versions.exports import answer_file
 from web.text.formatting import date_time
 from web.text.ladders import present_names
 from workflows.organization.lanes import with_present_names

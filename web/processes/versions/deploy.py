@@ -20,7 +20,7 @@ from web.processes.drafts.proposal_form import proposal_form, said_in
 from web.processes.drafts.uploads import Upload, read_upload
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all
-from web.processes.versions.views import author_of
+from web.processes.versions.page import author_of
 from web.task_forms import BoundForm
 from workflows.trials.scenarios import take_over_scenarios
 

@@ -16,7 +16,7 @@ from web.processes.changes.versions import changes_between
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.trials.scenario_words import undone_lines
-from web.processes.versions.views import show_version
+from web.processes.versions.page import show_version
 from workflows.trials.scenarios import take_over_scenarios
 
 LONGEST_REASON = 1_000

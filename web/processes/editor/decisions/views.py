@@ -40,7 +40,7 @@ from web.processes.editor.typed_together import BEGAN, Together
 from web.processes.text.cells import TEXT
 from web.processes.text.diagrams import used_at
 from web.processes.text.known_values import KnownValue, known_in
-from web.processes.versions.views import answer_file
+from web.processes.versions.exports import answer_file
 from web.task_forms import BoundForm, TaskForm
 
 Answer = Response | str | tuple[str, int]

@@ -1,0 +1,145 @@
+"""What the list of drafts and the page of one show."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import render_template, request
+from flask_login import current_user
+
+from engine import (
+    Draft,
+    DraftEvent,
+    DraftState,
+    ProcessDefinition,
+    WrittenDecision,
+)
+from web.core.approvals import may_approve
+from web.core.composition import Reading, directory, reading
+from web.processes.drafts.approvers import SecondPeople, second_people
+from web.processes.drafts.comments import comments_of
+from web.processes.drafts.impact import Touched, touched_by
+from web.processes.drafts.presence import editors_of
+from web.processes.drafts.proposal_form import proposal_form
+from web.processes.drafts.words import EVENTS, STATES
+from web.processes.text.decision_tables import told_decisions
+from web.processes.text.diagrams import diagrams_in
+from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.lanes import lanes_of
+from web.processes.trials.scenario_words import ScenarioLine, scenario_lines
+from web.task_forms import BoundForm
+
+DRAFTS_OF_PAGE: Final = 50
+_WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
+_ORDER: Final = (*_WAITING, DraftState.DEPLOYED, DraftState.DISCARDED)
+
+
+@dataclass(frozen=True, slots=True)
+class DraftPage:
+    """Everything that the page of a draft shows."""
+
+    draft: Draft
+    base: ProcessDefinition | None
+    came_of_it: Sequence[ProcessDefinition]  # versions, once it is in force
+    names: dict[str, str]
+    events: Sequence[DraftEvent]
+    problems: Sequence[ToldProblem]
+    may_approve: bool
+    approver: str  # the name of whoever looks at it
+    second: SecondPeople | None
+    grounds: str  # the change of the law that its proposal names
+    files: Sequence[str]
+    form: BoundForm
+    touched: Sequence[Touched]  # its processes, as long as it is not in force
+    decisions: Sequence[WrittenDecision]
+    scenarios: Sequence[ScenarioLine]
+    goes_back_to: ProcessDefinition | None  # the earlier version that it puts in force again as it was
+
+    @property
+    def newer(self) -> ProcessDefinition | None:
+        """The version that has come since this draft was begun."""
+        if self.base is None:
+            return None
+        newest = (process.newest for process in self.touched if process.newest is not None)
+        return next((found for found in newest if found.key == self.base.key and found.id > self.base.id), None)
+
+    @property
+    def has_diagram(self) -> bool:
+        """Tell whether there is something to draw on: decisions may be proposed alone."""
+        return bool(diagrams_in(self.files))
+
+    @property
+    def refuses(self) -> bool:
+        """Tell whether the gate would refuse it as it is, whatever change of the law is named."""
+        return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
+
+    @property
+    def against_the_law(self) -> dict[str, str]:
+        """The steps that the law asks for and it goes without, by name, each with that law."""
+        return {one.facts["name"]: one.facts["law"] for one in self.problems if one.needs_grounds}
+
+
+def list_page(refused: str = "") -> str:
+    """Return the list of drafts, with why no new one was begun."""
+    after = request.args.get("after", type=int)
+    laid_aside = request.args.get("all") == "1"
+    states = () if laid_aside else _WAITING
+    with reading() as read:
+        found = read.drafts.find(states=states, limit=DRAFTS_OF_PAGE + 1, after=after)
+        page, rest = found[:DRAFTS_OF_PAGE], found[DRAFTS_OF_PAGE:]
+        names = directory().names_of(read.session, {draft.changed_by for draft in page})
+        page.sort(key=lambda draft: _ORDER.index(draft.state))
+        return render_template(
+            "processes/drafts.html",
+            refused=refused,
+            drafts=page,
+            editors=editors_of(read, [draft.id for draft in page]),
+            names=names,
+            states=STATES,
+            next=page[-1].id if rest else None,
+            laid_aside=laid_aside,
+        )
+
+
+def draft_page(
+    read: Reading, draft_id: int, *, refused: str = "", note: str = "", form: BoundForm | None = None
+) -> str:
+    """Return the page of a draft, with what was refused and what was typed for it."""
+    found = read.drafts.get(draft_id)
+    events = read.drafts.events(draft_id)
+    people = {found.created_by, found.changed_by, *(event.actor for event in events)}
+    files = read.drafts.files(draft_id)
+    problems = told_all(read.drafts.problems(draft_id), files)
+    names = directory().names_of(read.session, {*people, current_user.person_id})
+    processes = [bundle.process for bundle in read.drafts.bundles(draft_id)]
+    page = DraftPage(
+        draft=found,
+        base=read.deployments.get(found.base_id) if found.base_id else None,
+        came_of_it=read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else (),
+        names=names,
+        events=events,
+        problems=problems,
+        may_approve=may_approve(*read.drafts.authors(draft_id)),
+        approver=names.get(current_user.person_id, ""),
+        second=second_people(read, found),
+        grounds=read.proposals.grounds(draft_id),
+        files=sorted(files),
+        form=form or proposal_form(read, grounds=any(problem.needs_grounds for problem in problems)),
+        touched=touched_by(read, found) if found.state is not DraftState.DEPLOYED else (),
+        decisions=told_decisions(processes, files),
+        scenarios=scenario_lines(read, draft_id),
+        goes_back_to=read.proposals.goes_back_to(draft_id),
+    )
+    return render_template(
+        "processes/draft.html",
+        comments=comments_of(read, draft_id),
+        strays=lanes_of(processes)["strays"],
+        page=page,
+        states=STATES,
+        events=EVENTS,
+        form=page.form,
+        refused=refused,
+        note=note,
+    )

@@ -1,0 +1,64 @@
+"""Drafts in words: their states, what happened to one, and why it is not proposed or approved."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import (
+    DeploymentRejected,
+    DraftState,
+    NotAuthorized,
+    Severity,
+)
+from web.processes.drafts.approvers import approves_alone
+from web.processes.drafts.comments import CommentsOpen
+from web.processes.trials.scenarios import ScenariosChanged
+from workflows.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.trials.scenarios import SET_ASIDE
+
+STATES: Final[dict[DraftState, LazyString]] = {
+    DraftState.EDITING: _l("is being edited"),
+    DraftState.PROPOSED: LazyString(
+        lambda: _("waits for approval") if approves_alone() else _("waits for a second person")
+    ),
+    DraftState.APPROVED: _l("approved, waits for its day"),
+    DraftState.DEPLOYED: _l("in force"),
+    DraftState.DISCARDED: _l("laid aside"),
+}
+EVENTS: Final[dict[str, LazyString]] = {
+    "created": _l("Begun"),
+    "proposed": _l("Proposed"),
+    "withdrawn": _l("Taken back to edit on"),
+    "returned": _l("Returned to its author"),
+    "approved": _l("Approved by a second person"),
+    "approved_alone": _l("Approved by its author alone, as this installation allows"),
+    "deployed": _l("Put in force"),
+    "unchanged": _l("Put in force; it is what was in force already, so that there is no new version"),
+    "refused": _l("Refused by the check on its day, and returned to its author"),
+    "grounds_named": _l("A change of the law is named"),
+    "grounds_confirmed": _l("Confirmed that the law no longer asks for this step as before"),
+    "discarded": _l("Laid aside"),
+    "restored": _l("Taken up again"),
+    SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
+}
+
+
+def refusal_words(refused: Exception) -> str:
+    """Return why a draft was not proposed, approved or returned."""
+    if isinstance(refused, DeploymentRejected):
+        if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
+            return str(_("Nothing is approved yet: confirm the change of the law for each step that it concerns."))
+        return str(_("The check found something that must be mended first; it is listed below."))
+    if isinstance(refused, CommentsOpen):
+        return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
+    if isinstance(refused, ScenariosChanged):
+        return str(_("A scenario comes to something else than before: mend the draft, or accept what has changed."))
+    if isinstance(refused, NotAuthorized):
+        return str(
+            _("Another administrator has to approve it: nobody approves what they proposed or edited themselves.")
+        )
+    return str(_("Write in one sentence what changes and why."))

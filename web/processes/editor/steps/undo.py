@@ -1,0 +1,51 @@
+"""Undoing the latest change of a draft, from whichever of its pages."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import (
+    StateConflict,
+    UnitOfWork,
+    form_ids,
+)
+from web.core.composition import reading, transact
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.changes.drafts import changes_of, in_short
+from web.processes.drafts.parts import origin
+
+_UNDONE_AT: Final = {
+    "forms": "processes.draft_forms",
+    "decisions": "processes.draft_decisions",
+    "texts": "message_texts.index",
+}
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/undo")
+@requires_role(ADMINISTRATOR)
+def undo_step(draft_id: int) -> Response:
+    """Undo the latest change that was made from the list, or on another page about the draft's files."""
+    revision = request.form.get("revision", 0, type=int)
+
+    def undo(uow: UnitOfWork) -> str:
+        changed = uow.drafts.files(draft_id)
+        uow.drafts.undo(draft_id, revision=revision)
+        return in_short(changes_of(uow, draft_id, uow.drafts.files(draft_id), changed))
+
+    try:
+        flash(_("Undone: %(what)s", what=transact(undo)), "done")
+    except StateConflict:
+        flash(_("This cannot be undone any more: the draft was changed in another way since."), "due")
+    where, key = request.form.get("place", ""), request.form.get("key", "")
+    if key and where == "decisions":  # which leads to all of them where it is gone
+        return redirect(url_for("processes.draft_decision", draft_id=draft_id, decision=key, **origin()), code=303)
+    with reading() as read:
+        if where == "forms" and key in form_ids(read.drafts.files(draft_id)):
+            return redirect(url_for("processes.draft_form", draft_id=draft_id, form=key, **origin()), code=303)
+    place = _UNDONE_AT.get(where, "processes.draft_steps")
+    return redirect(url_for(place, draft_id=draft_id, file=request.form.get("file")), code=303)

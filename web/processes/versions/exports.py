@@ -1,0 +1,49 @@
+"""The files of a version: its diagram to be looked at, one file as it was deployed, and all in one archive."""
+
+from __future__ import annotations
+
+from io import BytesIO
+
+from flask import Response, send_file
+
+from web.core.composition import reading
+from web.core.route_guards import oversees
+from web.processes.blueprint import blueprint
+from web.processes.drafts.archives import packed
+from web.text.ladders import present_names
+from workflows.organization.lanes import with_present_names
+
+
+@blueprint.get("/processes/<int:definition_id>/diagram.bpmn")
+@oversees
+def diagram(definition_id: int) -> Response:
+    """Answer the diagram of a version to be looked at: laid out, where its file brings no layout."""
+    with reading() as read:
+        drawing = with_present_names(read.deployments.drawing(definition_id), present_names())
+        return answer_file(drawing, read.deployments.get(definition_id).file)
+
+
+@blueprint.get("/processes/<int:definition_id>/files/<path:name>")
+@oversees
+def file(definition_id: int, name: str) -> Response:
+    """Answer a file of a version's bundle, as it was deployed."""
+    with reading() as read:
+        return answer_file(read.deployments.resource(definition_id, name), name)
+
+
+@blueprint.get("/processes/<int:definition_id>/version.zip")
+@oversees
+def archive(definition_id: int) -> Response:
+    """Answer all that a version is made of: diagram, forms, decisions and texts."""
+    with reading() as read:
+        definition = read.deployments.get(definition_id)
+        files = read.deployments.files(definition_id)
+        return answer_file(packed(files), f"{definition.key}-{definition.version}.zip")
+
+
+def answer_file(content: bytes, name: str) -> Response:
+    """Answer a file of a process to be kept or drawn, never to be shown as a page."""
+    kind = "application/xml" if name.endswith((".bpmn", ".dmn", ".xml")) else "application/octet-stream"
+    answer = send_file(BytesIO(content), mimetype=kind, as_attachment=True, download_name=name.rpartition("/")[2])
+    answer.headers["Cache-Control"] = "no-store"
+    return answer

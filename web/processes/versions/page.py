@@ -1,0 +1,237 @@
+"""What the list of processes and the page of a version show: people, runs, steps in words, forms, files."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import abort, render_template, request
+from flask_babel import gettext as _
+
+from engine import (
+    SYSTEM,
+    Approval,
+    Draft,
+    DraftState,
+    InstanceState,
+    Process,
+    ProcessDefinition,
+    WrittenDecision,
+)
+from web.core.composition import Reading, directory
+from web.core.diagrams import Step, steps_of
+from web.processes.drafts.approvers import second_people
+from web.processes.start import startable
+from web.processes.text.decision_tables import told_decisions
+from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.forms import form_fields
+from web.processes.text.run_lines import RUNS_OF_PAGE, RunLine, run_lines
+from web.processes.versions.standing import StandingPlans, standing_plans
+from workflows.trials.scenarios import scenarios_of
+
+VERSIONS_SHOWN = 5
+VERSIONS_OF_PAGE = 20
+COMING = (DraftState.PROPOSED, DraftState.APPROVED)
+
+
+@dataclass(frozen=True, slots=True)
+class VersionLine:
+    """One version with its author and who approved it by name, and its runs counted."""
+
+    definition: ProcessDefinition
+    author: str
+    approved_by: str  # empty where it came by command
+    draft_id: int | None  # that it came of
+    running: int
+    paused: int
+    ended: int
+    stuck: int
+
+    @property
+    def under_way(self) -> int:
+        """How many runs go on or will go on."""
+        return self.running + self.paused
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessLine:
+    """One process with its newest versions, the newest first."""
+
+    versions: Sequence[VersionLine]
+    has_more: bool
+
+    @property
+    def newest(self) -> VersionLine:
+        """The version that new runs use."""
+        return self.versions[0]
+
+
+@dataclass(frozen=True, slots=True)
+class StepLine:
+    """A step of the diagram in words, with its form."""
+
+    step: Step
+    form: str
+
+
+@dataclass(frozen=True, slots=True)
+class FormLine:
+    """A form of the bundle: the steps that use it, and what it asks."""
+
+    form_id: str
+    steps: Sequence[str]
+    fields: Sequence[str]
+
+
+@dataclass(frozen=True, slots=True)
+class VersionPage:
+    """Everything that the page of a version shows."""
+
+    line: VersionLine
+    newest: ProcessDefinition
+    back: ProcessDefinition | None  # what can be put in force again: this version, or the one before the newest
+    steps: Sequence[StepLine]
+    standing: StandingPlans
+    forms: Sequence[FormLine]
+    decisions: Sequence[WrittenDecision]
+    files: Sequence[str]
+    warnings: Sequence[ToldProblem]
+    runs: Sequence[RunLine]
+    next_runs: str
+    versions: Sequence[VersionLine]
+    next_versions: int | None
+    has_moved: bool  # plans, to another version
+    scenarios: Sequence[str]  # trials that it came through before it was in force
+    coming: Sequence[Draft]  # changes of the process that are proposed, or approved for a later day
+
+
+def show_version(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
+    """Return the page of a version, with what is wrong with the reason that somebody gave for going back to it."""
+    page = _version_page(
+        read,
+        read.deployments.get(definition_id),
+        state=_state(request.args.get("state", "")),
+        runs_after=request.args.get("after"),
+        versions_after=request.args.get("versions_after", type=int),
+    )
+    second = second_people(read) if page.back else None
+    return render_template(
+        "processes/version.html",
+        page=page,
+        now=read.now,
+        problem=problem,
+        reason=reason,
+        second=second,
+        starts=startable(read, page.newest),
+    )
+
+
+def version_lines(
+    read: Reading, definitions: Sequence[ProcessDefinition], counts: Mapping[int, Mapping[str, int]] | None = None
+) -> list[VersionLine]:
+    """Return versions with their people and counts; `counts` is what `count_by_version` says, where it is at hand."""
+    approvals = read.drafts.approvals({definition.deployment_id for definition in definitions})
+    people = {definition.author for definition in definitions} | {found.approved_by for found in approvals.values()}
+    names = directory().names_of(read.session, people)
+    if counts is None:
+        keys = {definition.key for definition in definitions}
+        counts = {found: count for key in keys for found, count in read.instances.count_by_version(key).items()}
+    return [
+        _line(definition, names, approvals.get(definition.deployment_id), counts.get(definition.id, {}))
+        for definition in definitions
+    ]
+
+
+def author_of(definition: ProcessDefinition, names: Mapping[str, str]) -> str:
+    """Return who deployed a version, in words."""
+    if definition.author == SYSTEM.id:
+        return str(_("the system, by command"))
+    return names.get(definition.author, definition.author)
+
+
+def process_lines(read: Reading, newest: Iterable[ProcessDefinition]) -> list[ProcessLine]:
+    """Return processes by name, each with its newest versions."""
+    lines = []
+    for definition in newest:
+        found = read.deployments.find(process_id=definition.key, limit=VERSIONS_SHOWN + 1)
+        lines.append(ProcessLine(version_lines(read, found[:VERSIONS_SHOWN]), len(found) > VERSIONS_SHOWN))
+    return sorted(lines, key=lambda line: line.newest.definition.name or line.newest.definition.key)
+
+
+def _line(
+    definition: ProcessDefinition, names: Mapping[str, str], approval: Approval | None, count: Mapping[str, int]
+) -> VersionLine:
+    return VersionLine(
+        definition,
+        author_of(definition, names),
+        approved_by=names.get(approval.approved_by, approval.approved_by) if approval is not None else "",
+        draft_id=approval.draft_id if approval is not None else None,
+        running=count.get(InstanceState.ACTIVE, 0),
+        paused=count.get(InstanceState.SUSPENDED, 0),
+        ended=count.get(InstanceState.COMPLETED, 0) + count.get(InstanceState.CANCELLED, 0),
+        stuck=count.get("incidents", 0),
+    )
+
+
+def _version_page(
+    read: Reading,
+    definition: ProcessDefinition,
+    *,
+    state: InstanceState | None,
+    runs_after: str | None,
+    versions_after: int | None,
+) -> VersionPage:
+    newest = read.deployments.latest(definition.key)
+    bundle = read.deployments.bundle(definition.id)
+    process, contents = bundle.process, {name: file.content for name, file in bundle.files.items()}
+    steps = steps_of(read.deployments.xml(definition.id), definition.key)
+    runs = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
+    versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_OF_PAGE + 1, after=versions_after)
+    line = version_lines(read, [definition])[0]
+    return VersionPage(
+        line=line,
+        newest=newest,
+        back=_way_back(read, definition, newest),
+        steps=[StepLine(step, _form_of(process, step)) for step in steps],
+        standing=standing_plans(read, definition.id),
+        forms=list(_form_lines(read, definition, process)),
+        decisions=told_decisions([process], contents),
+        files=list(contents),
+        warnings=told_all(read.deployments.warnings(definition.id), contents),
+        runs=run_lines(read, runs[:RUNS_OF_PAGE]),
+        next_runs=runs[RUNS_OF_PAGE - 1].id if len(runs) > RUNS_OF_PAGE else "",
+        versions=version_lines(read, versions[:VERSIONS_OF_PAGE]),
+        next_versions=versions[VERSIONS_OF_PAGE - 1].id if len(versions) > VERSIONS_OF_PAGE else None,
+        scenarios=[one.name for one in scenarios_of(read.session, line.draft_id)] if line.draft_id else (),
+        has_moved=bool(read.migration_batches.find(definition.id, limit=1)),
+        coming=read.drafts.find(states=COMING, process_id=definition.key),
+    )
+
+
+def _way_back(read: Reading, definition: ProcessDefinition, newest: ProcessDefinition) -> ProcessDefinition | None:
+    if definition.id != newest.id:
+        return definition if definition.bundle_hash != newest.bundle_hash else None
+    earlier = read.deployments.find(process_id=definition.key, after=newest.id, limit=1)
+    return earlier[0] if earlier else None
+
+
+def _form_of(process: Process, step: Step) -> str:
+    element = process.elements.get(step.element_id)
+    return (element.user_task.form_id if element and element.user_task else None) or ""
+
+
+def _form_lines(read: Reading, definition: ProcessDefinition, process: Process) -> Iterable[FormLine]:
+    used: dict[str, list[str]] = {}
+    for element in process.elements.values():
+        if element.user_task is not None and element.user_task.form_id:
+            used.setdefault(element.user_task.form_id, []).append(element.name or element.id)
+    for form_id in sorted(used):
+        yield FormLine(form_id, used[form_id], form_fields(read.deployments.form(definition.id, form_id)))
+
+
+def _state(text: str) -> InstanceState | None:
+    if not text:
+        return None
+    if text not in set(InstanceState):
+        abort(404)
+    return InstanceState(text)

@@ -1,0 +1,56 @@
+"""What the page of a position shows: who is in it, what others have done there, and its forms."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import render_template, request
+from flask_login import current_user
+
+from web.core.composition import Reading, directory
+from web.staffing.allowed import POLICY, may_staff
+from web.staffing.by_others import done_by_others
+from web.staffing.forms import position_forms
+from web.staffing.paging import AT_ONCE, part_of
+from web.staffing.terms import as_terms
+from web.task_forms import BoundForm
+from web.text.formatting import bangkok_date
+from workflows.organization.models import Unit
+from workflows.organization.roles import role_of, split_group
+from workflows.organization.staff import count_terms, terms_in
+
+LONGEST_PERSON: Final = 64
+
+
+def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | None = None) -> str:
+    """Return the page of a position; `bound` is the form that was refused, by its act."""
+    forms, bound = position_forms(read, position), bound or {}
+    today = {"start": bangkok_date(read.now).isoformat()}
+    part = part_of("page", count_terms(read.session, position))
+    terms = as_terms(read, terms_in(read.session, position, read.now, limit=AT_ONCE, skip=part.skip))
+    may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
+    return render_template(
+        "staffing/position.html",
+        position=position,
+        title=directory().group_title(read.session, position),
+        terms=terms,
+        part=part,
+        sole=role_of(split_group(position)[0]).sole,
+        done=done,
+        done_part=done_part,
+        may_appoint=may_appoint,
+        may_order=may_staff(read, position, delegating=True),
+        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
+        may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
+        appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
+        ordering=bound.get("order") or forms["order"].open(today),
+        ending=bound.get("end") or forms["end"].open({}),
+        failed=next(iter(bound), ""),
+        which=request.form.get("which", ""),
+    )
+
+
+def _chosen(read: Reading) -> dict[str, object]:
+    """Return who is to be appointed, where a link names somebody of the register."""
+    person = request.args.get("appoint", "")[:LONGEST_PERSON]
+    return {"person": person} if person in directory().names_of(read.session, [person]) else {}

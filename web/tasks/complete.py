@@ -1,0 +1,193 @@
+"""Finishing a task: its form is checked and sent; what is refused or comes too late keeps all that was typed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+
+import structlog
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine import (
+    NotAuthorized,
+    StateConflict,
+    TaskList,
+    TaskNotActive,
+    TaskNotFound,
+    TaskState,
+    UnitOfWork,
+)
+from web.core.composition import Reading, composition, reading, unit_of_work
+from web.core.confirm_effects import MARK, NotShown, told_effects, transact_shown
+from web.core.errors import status_of
+from web.core.request_limits import takes_long_form
+from web.core.route_guards import signed_in
+from web.core.visibility import task_filter, visible_task
+from web.task_forms import BoundForm
+from web.tasks import drafts
+from web.tasks.confirmation import confirmation
+from web.tasks.enclosures import chosen_edition
+from web.tasks.holders import NAMED
+from web.tasks.kept import UNSENT, told_end
+from web.tasks.page import (
+    TaskPageView,
+    build_page,
+    describe_typed,
+    read_form,
+)
+from web.tasks.refusals import UNFIT, mark_refusal
+from web.tasks.views import blueprint
+from web.tasks.way_back import back_sent
+from web.text import labels
+from workflows.effects import Effects
+from workflows.errors import DomainError
+from workflows.plans.showing import ShownChanged, ensure_shown, read_shown, shown_by
+
+log = structlog.get_logger("web.tasks")
+
+
+@blueprint.post("/tasks/<task_id>/complete")
+@takes_long_form
+@signed_in
+def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
+    """Finish a task and go on to the next one of the list."""
+    typed = request.form.to_dict(flat=False)
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        decides = shown_by(read.session, task)
+        form = read_form(read, task)
+        bound = form.submit(composition().panels.variables(read, task), typed) if form else None
+    if bound and bound.errors:
+        return _lost(task_id, typed) if task.ended_at else (_not_finished(task_id, bound), 422)
+    if "effects_leave" in request.form:
+        return _not_finished(task_id, bound)
+    values = dict(bound.values) if bound else {}
+    outcome = str(bound.outcome.value) if bound and bound.outcome else None
+    comment, sends = values.get("comment"), chosen_edition(bound)
+    said, words = comment if isinstance(comment, str) else None, bound.words if bound else None
+
+    def finish(uow: UnitOfWork) -> bool:
+        if decides or sends is not None:
+            with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
+                seen = read_shown(request.form.get("shown", ""))
+                ensure_shown(uow.session, uow.tasks.hold(task_id), seen, sends=sends)
+        uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
+        if MARK in request.form and form:  # it may be taken back: then what was typed is there again
+            kept, version = form.keep_declared(typed), drafts.sent_version(request.form)
+            by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
+            drafts.save_draft(uow.session, task_id, kept, **by)
+        else:
+            drafts.drop_draft(uow.session, task_id)
+        return bool(uow.happened)  # nothing does where the same form has come before
+
+    try:
+        is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
+    except NotShown as unseen:
+        return _not_finished(task_id, bound, effects=unseen.effects)
+    except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
+        log.info("complete_lost", task_id=task_id, code=conflict.code)
+        told = _lost(task_id, typed)
+        if isinstance(conflict, NotAuthorized):
+            log.warning("access_denied", endpoint=request.endpoint, code=conflict.code, task_id=task_id)
+        return told
+    except (DomainError, *UNFIT) as refused:
+        log.info("complete_refused", task_id=task_id, code=refused.code)
+        lines, is_told = mark_refusal(refused, bound), isinstance(refused, ShownChanged)
+        return _not_finished(task_id, bound, in_the_way=lines, tells_change=is_told), status_of(refused)
+    with reading() as read:
+        read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
+        following = _to_next(read)
+        chosen = labels.outcome_word({"outcome": outcome, "words": words}) if is_new else None
+        flash(confirmation(read, task, decides, chosen), "done")
+        return following
+
+
+def _not_finished(
+    task_id: str,
+    bound: BoundForm | None,
+    *,
+    effects: Effects | None = None,
+    in_the_way: Sequence[str] = (),
+    tells_change: bool = False,
+) -> str:
+    """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
+    version = drafts.sent_version(request.form)
+    if bound and bound.typed:
+        version = _keep(task_id, bound.typed, version)
+    with reading() as read:
+        page = build_page(read, current_user, visible_task(read, current_user, task_id), back=back_sent(), bound=bound)
+        page.draft_version, page.in_the_way = version, in_the_way
+        page.looked_at = "" if tells_change else request.form.get("shown", "")
+        page.effects = told_effects(read, effects) if effects is not None else None
+        return _render_whole(read, page)
+
+
+def _keep(task_id: str, typed: drafts.Typed, version: int) -> int:
+    """Keep what the holder of a task has sent; returns the version that the page knows from now on."""
+    # What another window has saved since is not written over unseen: the next save of this page shows both.
+    with suppress(drafts.StaleDraft, drafts.DraftTooLarge, NotAuthorized, StateConflict), unit_of_work() as uow:
+        task = uow.tasks.hold(task_id)
+        if task.assignee == current_user.person_id:
+            uow.tasks.check("save_draft", task)
+            by = {"person_id": current_user.person_id, "version": version, "force": False, "now": uow.now}
+            return drafts.save_draft(uow.session, task_id, typed, **by).version
+    return version
+
+
+def _render_whole(read: Reading, page: TaskPageView) -> str:
+    return render_template("tasks/task.html", page=page, task=page.task, draft=None, now=read.now)
+
+
+def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
+    """Tell who was faster, and keep what the slower one typed."""
+    with unit_of_work() as uow:
+        task = visible_task(uow, current_user, task_id)
+        if task.state is TaskState.CREATED:
+            raise NotAuthorized  # nobody was faster: this person may not do it, or has not taken it
+        form = read_form(uow, task)
+        kept = form.keep_declared(typed) if form else {}
+        present = drafts.find_draft(uow.session, task_id)
+        is_offered = task.is_offered_to(current_user.person_id, current_user.actor.groups)
+        if not is_offered and present and present.person_id != current_user.person_id:
+            raise NotAuthorized  # one who only looks on does not write over what another has typed
+        if kept:
+            drafts.save_draft(
+                uow.session,
+                task_id,
+                {**kept, **UNSENT} if task.ended_at else kept,
+                person_id=current_user.person_id,
+                version=drafts.sent_version(request.form),
+                force=True,
+                now=uow.now,
+            )
+    with reading() as read:
+        page = build_page(read, current_user, task, back={})
+        if task.ended_at is not None:
+            page.conflict = told_end(read, task, current_user.person_id)
+        elif task.assignee and task.assignee != current_user.person_id:
+            page.conflict = _("%(name)s has this task now.", name=page.holder)
+        else:
+            page.conflict = page.refused or _("This task has changed meanwhile.")
+        if form and task.ended_at is None:
+            page.kept = describe_typed(form, composition().panels.variables(read, task), kept)
+        return _render_whole(read, page), 409
+
+
+def _to_next(read: Reading) -> AnyResponse:
+    """Open the next task of the list from which the finished one was opened."""
+    page = read.inbox.page(TaskList.MINE, task_filter(current_user), limit=1)
+    back = back_sent()
+    if not page.items:
+        return redirect(url_for("tasks.inbox"), code=303)
+    if back.get("pane"):
+        return redirect(url_for("tasks.inbox", task=page.items[0].id), code=303)
+    return redirect(url_for("tasks.show", task_id=page.items[0].id), code=303)
+
+
+def _once(task_id: str) -> str | None:
+    """Return the key under which this very submission is carried out once, however often it arrives."""
+    once = request.form.get("once", "")[:64]
+    return f"complete:{task_id}:{current_user.person_id}:{once}" if once else None
