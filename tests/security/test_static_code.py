@@ -45,7 +45,7 @@ ALLOWED = {
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
     ("web/cycles/words.py", "raw markup"): "an empty one, where there is no icon",
     (
-        "web/deadlines/cells.py",
+        "web/deadlines/words.py",
         "raw markup",
     ): "cells of the heat map: every value goes through Markup.format, which escapes",
     ("web/frontend/build.py", "starts programs"): "node and npm, without a shell, while developing",

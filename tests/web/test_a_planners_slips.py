@@ -19,7 +19,7 @@ from tests.web.test_acts_that_others_feel import LAMPHUN, PLANNER, begin, filled
 from tests.web.test_date_limits import parts
 from tests.web.test_plan_files import A_PDF, fetch, files_of, send
 from tests.web.test_shown_editions import to_the_draft
-from web.deadlines.spreadsheets import Sheet, as_file
+from web.core.spreadsheet_writer import Sheet, as_file
 
 GOVERNOR = f"governor@{LAMPHUN}"
 

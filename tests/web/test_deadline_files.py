@@ -14,7 +14,7 @@ from openpyxl import load_workbook
 
 from tests.support.product import Product
 from tests.support.web import Browser
-from web.deadlines.spreadsheets import Sheet, Value, as_file
+from web.core.spreadsheet_writer import Sheet, Value, as_file
 
 EVIL = ['=HYPERLINK("http://x")', "+1", "-1+2", "@SUM(A1)", "\t=1", "＝1+1", "ปกติ", 'a"b,\nc', "\x00\x07x"]
 

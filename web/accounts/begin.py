@@ -8,11 +8,11 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.accounts import links, open_session, service, throttle
+from web.accounts.forms import own_words, problems_of, same_as_before
 from web.accounts.identities import may_use_password
 from web.accounts.links import Standing
 from web.accounts.models import Account, OneTimeLink
 from web.accounts.names import names_of, spoken
-from web.accounts.new_password import own_words, problems_of, same_as_before
 from web.accounts.open_session import Entrance
 from web.accounts.passwords import MAX_LENGTH, MIN_LENGTH, hash_password, is_password
 from web.accounts.reauthentication import wait_words

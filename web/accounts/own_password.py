@@ -9,8 +9,8 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.accounts import open_session, reauthentication, service, sessions
+from web.accounts.forms import own_words, problems_of, same_as_before
 from web.accounts.link_mail import has_mail
-from web.accounts.new_password import own_words, problems_of, same_as_before
 from web.accounts.passwords import MAX_LENGTH, MIN_LENGTH, hash_password
 from web.accounts.security_log import note
 from web.core.composition import composition, reading, transact

@@ -19,9 +19,9 @@ from web.accounts.names import find_account
 from web.accounts.open_session import Entrance
 from web.accounts.passwords import hash_password, is_outdated, is_password
 from web.accounts.security_log import note, warn
-from web.accounts.session_end_words import WHY, position_over, why_here
 from web.accounts.sessions import OpenSession, Stage
 from web.accounts.throttle import Bucket, minutes_of
+from web.accounts.words import WHY, position_over, why_here
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.cpu_slots import computing
 from web.core.encryption import SealBroken, present_sealer

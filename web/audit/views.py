@@ -21,7 +21,7 @@ from web.audit.results import Found, Register
 from web.core.composition import Reading, reading
 from web.core.page_forms import add_error
 from web.core.route_guards import requires_role
-from web.deadlines.spreadsheets import Sheet, as_file
+from web.core.spreadsheet_writer import Sheet, as_file
 from web.text.formatting import bangkok_date, clock_time
 from workflows.organization.authority import AUDITOR
 

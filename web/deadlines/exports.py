@@ -1,4 +1,4 @@
-"""What the deadline pages show, as files for spreadsheets: the same filters, the same rows, no pages."""
+"""The Excel and CSV files of the deadline pages, with their columns: the same filters, the same rows, no pages."""
 
 from __future__ import annotations
 
@@ -11,10 +11,10 @@ from flask_babel import gettext as _
 from web.core.composition import Reading, composition, reading
 from web.core.panels import Subject
 from web.core.route_guards import signed_in
+from web.core.spreadsheet_writer import Sheet, Value, as_file
 from web.deadlines.calendar import month_asked
 from web.deadlines.filters import Asked, days_off_of, own_extent
 from web.deadlines.list_rows import lines_of
-from web.deadlines.spreadsheets import Sheet, Value, as_file
 from web.deadlines.views import blueprint, place_title
 from web.text import labels
 from web.text.formatting import bangkok_date, month_name

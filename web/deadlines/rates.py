@@ -6,10 +6,10 @@ from flask import render_template, request
 
 from web.core.composition import reading
 from web.core.route_guards import signed_in
-from web.deadlines.cells import RateWords
 from web.deadlines.filters import Asked, days_off_of, own_extent
 from web.deadlines.list_rows import lines_of
 from web.deadlines.views import blueprint, choices, place_name, place_title
+from web.deadlines.words import RateWords
 from web.text.areas import cluster_name, region_name
 from web.text.labels import COUNTED_CAUSES
 from workflows.deadlines import Lateness, Rate, Wish, months_until, on_time_rates, sums_by_cause, worklist

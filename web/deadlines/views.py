@@ -13,9 +13,9 @@ from flask_babel import gettext as _
 from web.core.composition import reading
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
-from web.deadlines.cells import BoardWords
 from web.deadlines.filters import Asked, days_off_of, may_act, own_extent
 from web.deadlines.list_rows import lines_of
+from web.deadlines.words import BoardWords
 from web.text.areas import cluster_name, is_within, region_name
 from workflows.deadlines import DeadlineBoard, Extent, Place, Row, Wish, deadline_board, worklist
 from workflows.organization.roles import UnitKind

@@ -6,7 +6,7 @@ import pytest
 from flask import Flask
 from flask_babel import Babel
 
-from web.accounts.new_password import problems_of
+from web.accounts.forms import problems_of
 
 OWN = frozenset({"กานดา", "kanda"})
 

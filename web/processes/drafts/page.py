@@ -20,9 +20,9 @@ from web.core.approvals import may_approve
 from web.core.composition import Reading, directory, reading
 from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
+from web.processes.drafts.forms import proposal_form
 from web.processes.drafts.impact import Touched, touched_by
 from web.processes.drafts.presence import editors_of
-from web.processes.drafts.proposal_form import proposal_form
 from web.processes.drafts.words import EVENTS, STATES
 from web.processes.text.decision_tables import told_decisions
 from web.processes.text.diagrams import diagrams_in

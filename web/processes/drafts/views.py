@@ -30,9 +30,9 @@ from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.drafts.comments import CommentsOpen, require_answers
+from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.drafts.page import draft_page, list_page
-from web.processes.drafts.proposal_form import proposal_form, said_in
 from web.processes.drafts.uploads import read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from web.processes.drafts.words import refusal_words

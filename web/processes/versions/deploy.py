@@ -16,7 +16,7 @@ from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.drafts.approvers import second_people
-from web.processes.drafts.proposal_form import proposal_form, said_in
+from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.uploads import Upload, read_upload
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all

@@ -1,4 +1,7 @@
-"""Tables as files for spreadsheets: CSV with its byte order mark, and XLSX with real dates; text never is a formula."""
+"""Writes any table as a file: CSV with its byte order mark, XLSX with real dates; text never is a formula.
+
+Which columns a file has is said in the `exports.py` of its room.
+"""
 
 from __future__ import annotations
 
