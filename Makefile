@@ -89,8 +89,8 @@ fuzz: setup ## 20,000 damaged diagrams through reader, gate and layout, and as m
 	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/validation/test_fuzz.py tests/unit/workflows/test_list_fuzz.py -n 2 -q --timeout=0
 
 .PHONY: zones
-zones: setup system ## the whole suite under three time zones
-	for zone in UTC Asia/Bangkok America/New_York; do echo "TZ=$$zone"; TZ=$$zone $(BIN)/python -m pytest -n 2 --dist loadscope --no-loadscope-reorder -q || exit 1; done
+zones: setup system ## the whole suite, with all cases and rounds of its short forms, under three time zones
+	for zone in UTC Asia/Bangkok America/New_York; do echo "TZ=$$zone"; TZ=$$zone TESTS_IN_FULL=1 $(BIN)/python -m pytest -n 2 --dist loadscope --no-loadscope-reorder -q || exit 1; done
 
 .PHONY: scale
 scale: setup ## several machines on this one: web processes behind nginx, workers, PostgreSQL behind pgbouncer

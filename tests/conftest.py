@@ -5,6 +5,8 @@ from __future__ import annotations
 import gc
 import os
 import shutil
+import subprocess
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import TYPE_CHECKING
@@ -16,6 +18,8 @@ from engine import open_database, upgrade
 from tests.support.compiled_once import share_what_is_compiled
 from tests.support.no_installation import know_no_installation
 from tests.support.quick_storage import UNSYNCED, keep_temporary_files_in_memory
+from tests.support.turns import IN_FULL
+from tests.support.warm_starts import Starter, starter
 from web.accounts import passwords
 from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
@@ -81,6 +85,21 @@ def cheap_hashes() -> Iterator[None]:
         patch.setattr(passwords, "_HASHER", hasher)
         patch.setattr(passwords, "_NOBODY", hasher.hash("nobody has this password"))
         yield
+
+
+@pytest.fixture(scope="session")
+def warm_starter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Starter]:
+    """A process that has imported the product."""
+    with starter(tmp_path_factory.mktemp("starter")) as waiting:
+        yield waiting
+
+
+@pytest.fixture
+def warm_starts(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let the commands that a test starts as processes begin with the product imported: two seconds less for each."""
+    if sys.platform == "linux" and not IN_FULL:
+        start = request.getfixturevalue("warm_starter").start
+        monkeypatch.setattr(subprocess.Popen, "_execute_child", lambda *given: start(*given))  # noqa: PLW0108 - to be bound
 
 
 @pytest.fixture(scope="session")

@@ -36,7 +36,8 @@ from workflows.organization.capacities import holders_of
 from workflows.organization.models import Person
 from workflows.organization.successions import succeed
 
-pytestmark = pytest.mark.timeout(1_200)  # on a machine that is busy; alone it takes a minute
+# On a machine that is busy; alone it takes a minute.
+pytestmark = [pytest.mark.timeout(1_200), pytest.mark.usefixtures("warm_starts")]
 GOVERNOR = "governor@TH-52"
 NEXT_PASSWORD = "กาดกองต้า ลำปาง 2570"
 PLANNER, WRITER = "นางสาวแผน ดีงาม", "นายร่าง เขียนเก่ง"

@@ -46,7 +46,7 @@ def test_people_are_invited_and_come(staffed: Staffed, phone: Page) -> None:
     complaints, findings, wide = Complaints(phone), {}, {}
 
     def look(name: str) -> None:
-        phone.wait_for_load_state("networkidle")
+        phone.wait_for_load_state()
         findings[name], wide[name] = violations(phone), overflow(phone)
 
     with served(staffed.app) as address:

@@ -23,7 +23,7 @@ def test_one_comes_in_with_the_account_of_the_office_and_goes_out_of_both(
     complaints, findings, wide = Complaints(phone), {}, {}
 
     def look(name: str) -> None:
-        phone.wait_for_load_state("networkidle")
+        phone.wait_for_load_state()
         findings[name], wide[name] = violations(phone), overflow(phone)
 
     with open_provider() as provider, served(staffed.app) as address:

@@ -33,7 +33,7 @@ def test_the_second_step_is_set_up_printed_and_used(office: Office, address: str
     complaints, findings, wide = Complaints(phone), {}, {}
 
     def look(name: str) -> None:
-        phone.wait_for_load_state("networkidle")
+        phone.wait_for_load_state()
         findings[name], wide[name] = violations(phone), overflow(phone)
 
     phone.goto(f"{address}/processes")

@@ -22,6 +22,7 @@ from tests.support.bpmn import process
 from tests.support.browser import served
 from tests.support.clock import ManualClock
 from tests.support.poison import ATTACKS, Poison
+from tests.support.turns import rounds
 from tests.support.web import Browser as Client
 from tests.upgrades import planning
 from tests.upgrades.build import RELEASES
@@ -40,7 +41,7 @@ SCENES = 66  # dates were re-issued, hearings held, remarks answered
 CYCLE = fy2570.CYCLE
 PLANNER = "province_strategy@TH-52"
 BY_ORDER = "demo-th52-deputy"  # a person who acts for the governor: the number of the order stands beside the name
-MORE_PAGES = 6  # found by links, beside those that are named
+MORE_PAGES = rounds(2, 6)  # found by links, beside those that are named
 PLAN = f"/plans/{CYCLE}/TH-52"
 TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
 NAMED = {
@@ -252,7 +253,7 @@ def _look(page: Page, address: str, seen: Seen) -> None:
         diagram.scroll_into_view_if_needed()
         expect(diagram).to_have_attribute("data-state", re.compile("ready|failed"))  # one has no drawing
     page.keyboard.press("Tab")
-    for box in page.locator("main a:visible").all()[:3]:
+    for box in page.locator("main a:visible").all()[: rounds(1, 3)]:
         box.hover(force=True)
     told = page.evaluate(LOOK)
     seen.done += [f"{address}: {kind}: {told[kind]}" for kind in ("hits", "refused", "live", "links") if told[kind]]

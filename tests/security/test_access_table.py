@@ -8,7 +8,8 @@ import pytest
 from flask import Flask
 from werkzeug.test import TestResponse
 
-from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identities
+from tests.support.identities import ANONYMOUS, ELSEWHERE, NO_POSITION, Identity, identities
+from tests.support.turns import in_turn
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
 from web.core.access_terms import EVERYBODY, SEES, Answer, Line, Route, Thing
@@ -16,6 +17,7 @@ from web.core.route_guards import Kind, access_of
 from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
+ALWAYS = {"far-province_strategy", "far-governor", "far-cluster_office", "far-regional_subcommittee"}
 _ASKED = re.compile(r"[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
 _TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
@@ -62,6 +64,15 @@ def role_now(who: Identity) -> str:
     return "" if who.standing == NO_POSITION else who.role
 
 
+def asking(route: Route) -> list[Identity]:
+    """Return somebody of each standing, and all who act by order or write plans far away; the others take turns."""
+    alike: dict[str, list[Identity]] = {}
+    for who in identities():
+        is_one_of_many = who.standing in {ANONYMOUS, NO_POSITION, ELSEWHERE} and who.name not in ALWAYS
+        alike.setdefault(who.standing if is_one_of_many else who.name, []).append(who)
+    return [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
+
+
 def ask(walls: Walls, route: Route, line: Line, who: Identity) -> TestResponse | None:
     """Send a line's request as somebody; None where they have no such object."""
     address = address_of(walls, who, rule_of(walls.product.app, route), line.thing)
@@ -103,7 +114,7 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
     foreign: list[tuple[Identity, Thing, object]] = []
     refused: set[str] = set()  # roles: a declaration refuses them whatever they ask for, wherever they are
     for line in route.lines:
-        for who in identities():
+        for who in asking(route):
             if is_kept_out(walls, route, who) and role_now(who) in refused:
                 if line.answer(who.standing) is not Answer.FORBIDDEN:
                     wrong.append(f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in")

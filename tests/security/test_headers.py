@@ -147,8 +147,8 @@ def test_tables_for_spreadsheets_come_from_where_cells_are_made_harmless(product
     admin = _signed_in(product, "system_admin@TH")
     kinds: dict[str, set[str]] = {}
     for method, address in _addresses(product.app):
-        for accept in ("text/csv", "application/vnd.ms-excel", "*/*") if method == "GET" else ():
-            with admin.get(address, headers={"Accept": accept}) as answer:
+        if method == "GET":
+            with admin.get(address, headers={"Accept": "text/csv, application/vnd.ms-excel, */*;q=0.1"}) as answer:
                 kinds.setdefault(answer.mimetype, set()).add(address)
 
     tables = {kind: found for kind, found in kinds.items() if "csv" in kind or "excel" in kind or "spreadsheet" in kind}

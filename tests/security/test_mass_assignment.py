@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from functools import cache
 from types import SimpleNamespace
 from typing import Any, Final
 
@@ -12,6 +13,7 @@ from werkzeug.datastructures import MultiDict
 
 from engine import Actor
 from tests.security.test_forgery import WRITES, able, addressed, name_of
+from tests.support.turns import in_turn
 from tests.support.wall_requests import form_of
 from tests.support.walls import LAMPANG, Walls
 from web.core.access_terms import Route
@@ -51,6 +53,7 @@ def _new_people_are_called_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(appointments, "secrets", SimpleNamespace(token_hex=lambda size: "f" * 2 * size))
 
 
+@cache
 def poisons() -> list[dict[str, str]]:
     """Return entries that nobody's form asks: names of variables, of Python, of columns, in every way of writing them.
 
@@ -60,6 +63,7 @@ def poisons() -> list[dict[str, str]]:
     return [*written, {f"v:{key}": EVIL for key in keys_of_all_steps()}]
 
 
+@cache
 def keys_of_all_steps() -> set[str]:
     """Return the fields of every form of every step of the shipped processes."""
     found: set[str] = set()
@@ -142,7 +146,7 @@ def test_json_and_other_bodies_count_as_an_empty_form(walls: Walls, route: Route
     body = json.dumps({**typed, **dict.fromkeys(POISON, True), "csrf_token": header["X-CSRFToken"]})
 
     _status, empty = after(walls, who.name, address, {}, headers=header)
-    for kind in ("application/json", ("text/plain", "application/xml")[WRITES.index(route) % 2]):
+    for kind in ("application/json", *in_turn(("text/plain", "application/xml"), route.endpoint, every=2)):
         answer = walls.send_raw(who.name, address, body, content_type=kind, headers=header)
         found = unchanged(walls)
         walls.restore()

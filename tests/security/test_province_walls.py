@@ -70,7 +70,8 @@ def _read(answer: TestResponse) -> str:
 
 def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: Walls) -> None:
     plant(walls, "TH-52")
-    behind = {unit: [who for who, hidden in HIDDEN.items() if unit in hidden] for unit in ("TH-81", "TH-57", "TH-51")}
+    # From far to near; each looks again when all has happened that they must learn nothing of.
+    behind = {"TH-81": REGION, "TH-57": CLUSTER, "TH-51": (*PROVINCE, *NONE)}
     pages = {who: crawl(walls, who) for who in HIDDEN}
     assert sum(len(found) for found in pages.values()) > 100, "too little was looked at"
     assert CANARIES["TH-52"] in "".join(pages["home-province_strategy"].values()), "what is their own is not found"
@@ -81,7 +82,7 @@ def test_what_happens_beyond_a_wall_changes_no_page_before_it(walls: Walls) -> N
         for who in people:
             again = crawl(walls, who)
             changed = [address for address, page in again.items() if page != pages[who].get(address)]
-            assert (changed, len(again)) == ([], len(pages[who])), f"{who} learns something of {unit}"
+            assert (changed, len(again)) == ([], len(pages[who])), f"{who} learns something of {HIDDEN[who]}"
 
     pages |= {who: crawl(walls, who) for who in (*CLUSTER, *REGION)}  # some of it is theirs
     for who, hidden in HIDDEN.items():

@@ -35,10 +35,11 @@ class Size:
     units: int
     rounds: int
     people: int = 8
+    ahead: float = 4.0  # seconds in which the timers are made, before they fall due
 
 
 FULL = Size(timers=500, timer_rounds=10, claims=300, units=76, rounds=20)
-SHORT = Size(timers=40, timer_rounds=1, claims=12, units=12, rounds=1)
+SHORT = Size(timers=40, timer_rounds=1, claims=12, units=12, rounds=1, ahead=1.5)
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
@@ -98,7 +99,7 @@ class Rivals:
         engine = open_engine(self.site.url)
         engine.deploy(alarm())
         for number in range(self.size.timer_rounds):
-            at = SystemClock().now() + dt.timedelta(seconds=4)
+            at = SystemClock().now() + dt.timedelta(seconds=self.size.ahead)
             with engine.unit_of_work() as uow:
                 for one in range(self.size.timers):
                     uow.instances.start("soak_alarm", {"at": at}, f"alarm:{number}:{one}")

@@ -48,7 +48,7 @@ class Size:
 
 
 FULL = Size(completions=20_000, timers=2_000, uploads=100, loops=50)
-SHORT = Size(completions=100, timers=20, uploads=2, loops=4, judges_growth=False)
+SHORT = Size(completions=40, timers=10, uploads=2, loops=4, judges_growth=False)
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import lru_cache
 from typing import Any, ClassVar
 
@@ -18,8 +17,8 @@ from engine.execution import model_cache
 from engine.interpreter.process import ProcessModel
 from engine.validation import gate
 
-_builders: dict[tuple[object, ...], Callable[..., tuple[str, str]]] = {}
-_compile_builder = Rule._compile_builder
+_rules: dict[tuple[object, ...], tuple[Any, ...]] = {}
+_compile = Rule.compile
 
 
 class _Memory(BytecodeCache):
@@ -38,12 +37,23 @@ class _Memory(BytecodeCache):
         self._kept[bucket.key] = bucket.bytecode_to_string()
 
 
-def _known_builder(rule: Any, append_unknown: bool = True) -> Callable[..., tuple[str, str]]:
-    """Return what makes an address; it takes its converters from the rule that asks it."""
-    key = (rule.rule, repr(rule.defaults), tuple(rule._trace), append_unknown)
-    if key not in _builders:
-        _builders[key] = _compile_builder(rule, append_unknown)
-    return _builders[key]
+def _known_parts(rule: Any) -> None:
+    """Let a rule take over what its like has been parsed into; a converter asks its map nothing later."""
+    key = (rule.rule, repr(rule.defaults), rule.subdomain, rule.merge_slashes, *rule.map.converters.items())
+    if (like := _rules.get(key)) is None:
+        _compile(rule)
+        _rules[key] = (
+            rule._parts,
+            rule._trace,
+            rule._converters,
+            set(rule.arguments),
+            rule._build.__func__,
+            rule._build_unknown.__func__,
+        )
+        return
+    rule._parts, rule._trace, rule._converters, arguments, build, build_unknown = like
+    rule.arguments = set(arguments)
+    rule._build, rule._build_unknown = build.__get__(rule), build_unknown.__get__(rule)
 
 
 class _Statements:
@@ -80,4 +90,4 @@ def share_what_is_compiled() -> None:
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)
     model_cache.build = _known_model
     Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": _Memory()}
-    Rule._compile_builder = _known_builder  # type: ignore[method-assign]
+    Rule.compile = _known_parts  # type: ignore[method-assign]

@@ -10,7 +10,6 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Final
 
-from flask.testing import FlaskClient
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
@@ -20,6 +19,7 @@ from engine import SYSTEM, Actor, RepairAct, RepairPlan, RepairStep, Task, sqlit
 from tests.support.bpmn import process
 from tests.support.identities import FAR, HOME, NO_POSITION, identities, office_of, person_of
 from tests.support.product import Product
+from tests.support.web import token_of
 from web.accounts import service
 from web.accounts.models import WebSession
 from web.core.cookies import NAME, SECURE_NAME
@@ -131,14 +131,14 @@ class Walls:
     def sign_in(self, who: str) -> None:
         """Sign somebody in, and keep the cookie and the form token of their pages."""
         client = self.product.app.test_client()
-        self.old_tokens[who] = _token(client)
+        self.old_tokens[who] = token_of(client)
         if who != "anonymous":
             form = {"person": f"wall-{who}", "csrf_token": self.old_tokens[who]}
             answer = client.post("/demo/switch", data=form)
             assert answer.status_code == 303, (who, answer.status_code)
         else:
             client = self.product.app.test_client()
-        self.tokens[who] = _token(client)
+        self.tokens[who] = token_of(client)
         cookie = client.get_cookie(NAME)
         assert cookie is not None
         self.cookies[who] = cookie.value
@@ -375,8 +375,3 @@ def _sign_in(world: Walls) -> None:
             world.account = account.id
             if identity.name.startswith("disabled-"):
                 service.disable_account(uow.session, account, now=uow.now)
-
-
-def _token(client: FlaskClient) -> str:
-    page = client.get("/sign-in").text
-    return page.split('name="csrf-token" content="')[1].split('"')[0]

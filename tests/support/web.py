@@ -249,6 +249,12 @@ class Office:
         self.engine.deploy({"plan.bpmn": drawn, **forms})
 
 
+def token_of(client: FlaskClient) -> str:
+    """Return the form token of a client; asked for as if from elsewhere, the page does not list the people of the demo."""
+    page = client.get("/sign-in", environ_overrides={"REMOTE_ADDR": "192.0.2.1"}).text
+    return page.split('name="csrf-token" content="')[1].split('"')[0]
+
+
 @dataclass
 class Browser:
     """A Flask client that sends the form token along, as a page does."""
@@ -261,9 +267,7 @@ class Browser:
 
     def post(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:
         """Send a form."""
-        page = self.client.get("/sign-in").text
-        token = page.split('name="csrf-token" content="')[1].split('"')[0]
-        return self.client.post(path, data={**(data or {}), "csrf_token": token}, **options)
+        return self.client.post(path, data={**(data or {}), "csrf_token": token_of(self.client)}, **options)
 
     def confirm(self, path: str, data: dict[str, Any] | None = None, **options: Any) -> TestResponse:
         """Send a form, and once more what its page then asks: what becomes of others is seen."""
@@ -283,7 +287,7 @@ class Browser:
 
         With `single_administrator` they are in force at once, else they wait for a second person.
         """
-        token = self.client.get("/sign-in").text.split('name="csrf-token" content="')[1].split('"')[0]
+        token = token_of(self.client)
         parts = MultiDict(
             [("v:note", note), ("v:version_tag", version_tag), ("v:grounds", grounds), ("csrf_token", token)]
         )

@@ -12,9 +12,13 @@ import psycopg
 import pytest
 from sqlalchemy import make_url
 
+from tests.support.turns import IN_FULL
 from tests.upgrades.build import RELEASES
 
 VERSIONS = sorted(folder.name for folder in RELEASES.iterdir())
+LONG_STORIES = [("sqlite", one) for one in VERSIONS] + [
+    ("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])
+]
 
 
 @dataclass(frozen=True)
@@ -54,3 +58,10 @@ def release(request: pytest.FixtureRequest) -> Path:
 def released(request: pytest.FixtureRequest, release: Path) -> Released:
     """A released version on one kind of database."""
     return Released(release, str(request.param), request)
+
+
+@pytest.fixture(params=LONG_STORIES, ids="-".join)
+def long_released(request: pytest.FixtureRequest) -> Released:
+    """The same for what takes long; in short, PostgreSQL has only the first release, whose way up passes all others."""
+    kind, version = request.param
+    return Released(RELEASES / version, kind, request)

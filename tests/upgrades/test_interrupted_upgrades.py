@@ -26,6 +26,7 @@ from tests.support.driver import Driver
 from tests.upgrades.conftest import Released
 from tests.upgrades.story import Stage
 
+pytestmark = pytest.mark.usefixtures("warm_starts")
 ROOT = Path(__file__).resolve().parents[2]
 KILLS = 3
 # Upgrades a database and kills itself, as a machine that loses its power does, before the n-th statement.
@@ -101,14 +102,14 @@ def test_a_set_up_that_is_killed_leaves_nothing_and_is_started_again(empty_url: 
     database.dispose()
 
 
-def test_an_upgrade_that_is_killed_leaves_the_release_and_is_started_again(released: Released) -> None:
-    told = released.manifest["waits"]
-    old = released.manifest["revision"]
-    counted = open_database(released.load("waits"))  # what an upgrade writes depends on what is there
+def test_an_upgrade_that_is_killed_leaves_the_release_and_is_started_again(long_released: Released) -> None:
+    told = long_released.manifest["waits"]
+    old = long_released.manifest["revision"]
+    counted = open_database(long_released.load("waits"))  # what an upgrade writes depends on what is there
     statements = _count_statements(counted)
     whole = _shape(str(counted.url.render_as_string(hide_password=False)))
     counted.dispose()
-    url = released.load("waits")
+    url = long_released.load("waits")
     before = _shape(url)
 
     for number in range(1, KILLS + 1) if old != head_revision() else ():

@@ -89,22 +89,22 @@ def test_every_wait_stands_where_it_stood_and_everything_runs_to_its_end(release
         stage.close()
 
 
-def test_a_planning_year_goes_on_from_its_middle_to_its_end(released: Released) -> None:
-    told = released.manifest["planning"]
-    url = released.load("planning")
+def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Released) -> None:
+    told = long_released.manifest["planning"]
+    url = long_released.load("planning")
     _upgrade(url)
     assert planning.standing(url) == told["stands"]
 
     assert planning.go_on(url, told["played"]) == told["ends"]
 
 
-def test_a_database_goes_down_to_its_release_and_up_again(released: Released) -> None:
-    told = released.manifest["waits"]
-    url = released.load("waits")
+def test_a_database_goes_down_to_its_release_and_up_again(long_released: Released) -> None:
+    told = long_released.manifest["waits"]
+    url = long_released.load("waits")
     _upgrade(url)
 
-    _downgrade(url, released.manifest["revision"])
-    assert _revision(url) == released.manifest["revision"]
+    _downgrade(url, long_released.manifest["revision"])
+    assert _revision(url) == long_released.manifest["revision"]
     _upgrade(url)
 
     stage, runs = Stage(url, told["moment"]), dict(told["runs"])
@@ -117,17 +117,17 @@ def test_a_database_goes_down_to_its_release_and_up_again(released: Released) ->
         stage.close()
 
 
-def test_whatever_people_have_written_survives_the_way_up_and_down(released: Released) -> None:
-    url = released.load("planning")
+def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
+    url = long_released.load("planning")
     tables = filling.fill(url, "old")
     before = filling.rows(url, tables)
 
     _upgrade(url)
     filling.fill(url, "new", _LATER_WORDS)
-    _downgrade(url, released.manifest["revision"])
+    _downgrade(url, long_released.manifest["revision"])
 
     after = filling.rows(url, tables)
-    given_up = _GIVEN_UP.get(released.folder.name, set())
+    given_up = _GIVEN_UP.get(long_released.folder.name, set())
     assert {name for name in before if before[name] - after[name]} == given_up
     assert {name for name in before if not after[name] - before[name]} == given_up
     written = {word for found in after.values() for row in found for word in re.findall(r"'(\w+)'", row)}

@@ -21,6 +21,7 @@ from tests.integration.engine.versions import (
 )
 from tests.support.driver import Driver
 from tests.support.soundness import look
+from tests.support.turns import rounds
 
 Seen = Mapping[str, list[tuple[object, ...]]]
 
@@ -55,8 +56,8 @@ def test_after_a_migration_a_run_is_what_a_run_of_the_new_version_is(driver: Dri
             driver.deploy(old_version(state, key))
             driver.deploy(new_version(state, key, change))
         other = driver.url.startswith("postgresql")  # has each of both the other way round
-        if other and (number + list(STATES).index(name)) % 4:
-            continue  # the rules are the same there: a quarter, another for each state, tries the statements
+        if (number + list(STATES).index(name)) % (rounds(8, 4) if other else rounds(2, 1)):
+            continue  # another part for each state; the rules are the same on PostgreSQL, where less tries the statements
         suspended, restarts = (number % 2 == 1) is not other, (number // 2 % 2 == 1) is not other
         where = f"{change}, {choice}, {suspended=}, {restarts=}"
         run, twin = (bring(driver, state, key, version, f"{where} {version}") for version in (1, 2))

@@ -38,6 +38,7 @@ from engine import (
 from tests.integration.engine.office import processes
 from tests.support.clock import ManualClock
 from tests.support.soundness import look
+from tests.support.turns import rounds
 from web.cli.bench.throwaway_postgres import Postgres
 
 Door = Callable[[], Any]  # a context manager that yields the url of a database with all tables
@@ -299,7 +300,7 @@ def test_rows_state_and_history_agree_whatever_comes(sqlite_template: Path) -> N
             shutil.copyfile(sqlite_template, f"{folder}/test.db")
             yield f"sqlite:///{folder}/test.db"
 
-    _hold(door, examples=20, steps=30)
+    _hold(door, examples=rounds(8, 20), steps=30)
 
 
 def test_rows_state_and_history_agree_on_postgresql_too(postgres: Postgres) -> None:

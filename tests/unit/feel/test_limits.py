@@ -17,6 +17,7 @@ from engine.errors import InvalidVariables
 from engine.feel import FeelError, FeelSyntaxError, LimitReached, compile_expression, compile_unary_tests, environment
 from engine.feel.builtins import BUILTINS
 from engine.feel.limits import MAX_TEXT
+from tests.support.turns import rounds
 from tests.unit.feel.evaluation import BANGKOK, NOW, evaluate, over
 
 DEEP = [
@@ -184,7 +185,7 @@ VARIABLES: dict[str, Any] = {
 }
 
 
-@settings(max_examples=400)
+@settings(max_examples=rounds(100, 400))
 @given(st.lists(PIECES, max_size=14).map("".join) | st.text(max_size=30))
 @example('for i in @"0001-01-01"..@"9999-12-31" return i - @"P1D"')
 @example('-@"-P999999999D"')

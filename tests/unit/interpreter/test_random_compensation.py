@@ -13,6 +13,7 @@ from hypothesis import strategies as st
 
 from engine.interpreter.contract import ElementEntered, ElementLeft
 from tests.support.bpmn import Builder, process
+from tests.support.turns import rounds
 from tests.unit.interpreter.driver import Driver
 
 Record = tuple[str, list[Any]]  # of a task: what undoes it; of a sub-process: what is inside
@@ -178,7 +179,7 @@ def place(records: list[Record], key: str, record: Record) -> None:
         records.append(record)
 
 
-@settings(max_examples=120, deadline=None, suppress_health_check=list(HealthCheck))
+@settings(max_examples=rounds(50, 120), deadline=None, suppress_health_check=list(HealthCheck))
 @given(st.randoms(use_true_random=True), st.integers(1, 14), st.booleans())
 def test_the_last_that_was_completed_is_undone_first(random: Random, size: int, transaction: bool) -> None:
     model = UndoneModel(random, size, transaction=transaction)
@@ -206,7 +207,7 @@ def test_the_last_that_was_completed_is_undone_first(random: Random, size: int, 
         assert run.complete("after").ended
 
 
-@settings(max_examples=120, deadline=None, suppress_health_check=list(HealthCheck))
+@settings(max_examples=rounds(50, 120), deadline=None, suppress_health_check=list(HealthCheck))
 @given(st.randoms(use_true_random=True), st.integers(1, 14))
 def test_a_transaction_that_is_called_off_midway_undoes_all_that_was_completed_in_it(random: Random, size: int) -> None:
     model = UndoneModel(random, size, transaction=True)

@@ -28,6 +28,7 @@ from engine.interpreter.contract import (
 from engine.interpreter.process import LoadedProcess
 from engine.interpreter.spiffworkflow import AT_A_JOIN, LIVE
 from engine.ports import BpmnError
+from tests.support.turns import rounds
 from tests.unit.interpreter.driver import Driver
 from tests.unit.interpreter.random_events import CODES, EventModel
 
@@ -35,7 +36,7 @@ SCOPES = ("sub", "esp")
 
 
 @settings(
-    max_examples=300,
+    max_examples=rounds(100, 300),
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.large_base_example],
 )

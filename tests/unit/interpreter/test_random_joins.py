@@ -18,6 +18,7 @@ from engine.interpreter.contract import StepFailed
 from engine.interpreter.elements.inclusive_gateway import InclusiveJoin
 from engine.interpreter.spiffworkflow import AT_A_JOIN
 from tests.support.bpmn import Builder, process
+from tests.support.turns import rounds
 from tests.unit.interpreter.driver import Driver
 
 _GO_ON = InclusiveJoin.go_on
@@ -103,7 +104,7 @@ def _standing(instance: Any) -> tuple[dict[str, set[str]], list[tuple[str, bool]
 
 
 @settings(
-    max_examples=500,
+    max_examples=rounds(200, 500),
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.large_base_example],
 )

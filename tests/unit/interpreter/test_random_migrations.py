@@ -17,13 +17,14 @@ from engine.migration.plan import TimeChoice
 from engine.migration.state import Route, migrate
 from tests.support.bpmn import Builder
 from tests.support.bpmn_outline import Node
+from tests.support.turns import rounds
 from tests.unit.interpreter.drawing import draw
 from tests.unit.interpreter.driver import NOW
 from tests.unit.interpreter.random_blocks import Model
 from tests.unit.interpreter.stored_run import CONTEXT, Run, answer
 
 BOUNDED = settings(
-    max_examples=150,
+    max_examples=rounds(50, 150),
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.large_base_example],
 )

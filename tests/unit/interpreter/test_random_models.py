@@ -9,6 +9,7 @@ from typing import Any
 from hypothesis import HealthCheck, given, note, settings
 from hypothesis import strategies as st
 
+from tests.support.turns import rounds
 from tests.unit.interpreter.choosing import Choosing
 from tests.unit.interpreter.drawing import Drawing, draw
 from tests.unit.interpreter.driver import Driver
@@ -19,7 +20,7 @@ from tests.unit.interpreter.reference import Reference, Wait
 RANDOM = st.randoms(use_true_random=True)  # by seed: drawn value by value the models would be small and alike
 SIZE = st.integers(1, 45)
 BOUNDED = settings(
-    max_examples=300,
+    max_examples=rounds(100, 300),
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.large_base_example],
 )

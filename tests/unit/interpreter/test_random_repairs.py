@@ -12,13 +12,14 @@ from engine.interpreter.contract import StepFailed
 from engine.interpreter.process import LoadedProcess, build
 from engine.repair.plan import RepairAct, RepairStep
 from engine.repair.process import Refused, RepairedProcess, Times
+from tests.support.turns import rounds
 from tests.unit.interpreter.drawing import draw
 from tests.unit.interpreter.random_blocks import Model
 from tests.unit.interpreter.stored_run import CONTEXT, Run, answer
 
 
 @settings(
-    max_examples=150,
+    max_examples=rounds(50, 150),
     deadline=None,
     suppress_health_check=[HealthCheck.too_slow, HealthCheck.data_too_large, HealthCheck.large_base_example],
 )

@@ -22,7 +22,8 @@ from tests.support.packed import contents, contents_of_sdist, install, sdist, wh
 from web.core.config.file import without_installation
 from workflows.install import open_engine
 
-pytestmark = pytest.mark.timeout(900)  # the first one waits for a build and an installation, on a machine that is busy
+# The first one waits for a build and an installation, on a machine that is busy.
+pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
 PATIENCE = 120.0
 OURS = (sys.executable, "-m", "web.cli")
 

@@ -4,9 +4,12 @@ from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from web.cli.bench.served import Browser
 from web.cli.bench.sign_ins import office, sign_in_at_once
 
+pytestmark = pytest.mark.usefixtures("warm_starts")
 GUESSES = 20
 
 
