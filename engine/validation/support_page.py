@@ -119,7 +119,10 @@ def _lines() -> Iterator[str]:
     yield "Attributes with just this value: " + ", ".join(
         f"`{name}` ({' or '.join(sorted(filter(None, values))) or 'empty'})" for name, values in HARMLESS_VALUES.items()
     )
-    yield "\nAny other element or attribute of the standard or of `zeebe:` is refused; other engines' extensions too.\n"
+    yield (
+        "\nAny other element or attribute of the standard or of `zeebe:` is refused. "
+        "For other engines' extensions see [other tools](other-tools.md).\n"
+    )
     yield "## All rules\n"
     yield "Each finding also says its remedy, in the editor and by `saanphaen validate`.\n"
     yield from _table(
