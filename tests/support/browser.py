@@ -19,6 +19,7 @@ from werkzeug.serving import make_server
 
 from engine import SYSTEM
 from tests.support.system_packages import find_chromium
+from tests.support.turns import has_turn
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -173,11 +174,16 @@ def overflow(page: Page) -> int:
 
 
 def flaws(page: Page) -> list[str]:
-    """Return what is wrong with a page in the windows of a phone and of a desk: what axe finds, and sideways scrolling."""
+    """Return what is wrong with a page in the windows of a phone and of a desk: what axe finds, and sideways scrolling.
+
+    In short, axe looks at each page in the window that it was opened in, and at one of four in the other too.
+    """
     opened, found = page.viewport_size, []
+    in_both = has_turn(page.title(), every=4) or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
     for size, (width, height) in SIZES.items():
         page.set_viewport_size({"width": width, "height": height})
-        found += [f"{size}: {told}" for told in violations(page)]
+        if in_both or page.viewport_size == opened:
+            found += [f"{size}: {told}" for told in violations(page)]
         if (wider := overflow(page)) > 0:
             found.append(f"{size}: {wider} pixels wider than the window")
     if opened is not None:

@@ -20,3 +20,8 @@ def in_turn(cases: Iterable[_Case], name: str, *, every: int) -> list[_Case]:
     """Return one of `every` cases: always the same for a name, and others for other names."""
     listed = list(cases)
     return listed if IN_FULL else listed[zlib.crc32(name.encode()) % min(every, len(listed)) :: every]
+
+
+def has_turn(name: str, *, every: int) -> bool:
+    """Say yes to one of `every` names, always the same ones."""
+    return 0 in in_turn(range(every), name, every=every)
