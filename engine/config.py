@@ -40,6 +40,7 @@ class EngineConfig:
     retry_longest: dt.timedelta = dt.timedelta(hours=1)
     lock_duration: dt.timedelta = dt.timedelta(minutes=5)  # lease of external work
     unserved_after: dt.timedelta | None = dt.timedelta(minutes=1)  # external work without a taker is an incident then
+    lapsed_leases: int | None = 5  # external work whose lease ran out so often is an incident; None offers it for ever
     message_time_to_live: dt.timedelta = dt.timedelta(days=1)  # of a message whose sender does not say
     command_memory: dt.timedelta = dt.timedelta(days=30)  # how long a repeated idempotency key is recognised
     inline_jobs: int = 1_000  # immediate jobs that the caller of a command runs itself; the worker takes the rest
@@ -63,5 +64,7 @@ class EngineConfig:
         wrong = [name for name in _POSITIVE if getattr(self, name) <= 0]
         if self.unserved_after is not None and self.unserved_after <= dt.timedelta():
             wrong.append("unserved_after")
+        if self.lapsed_leases is not None and self.lapsed_leases <= 0:
+            wrong.append("lapsed_leases")
         if wrong:
             raise ValueError(f"Expected positive settings, but {', '.join(wrong)} are not.")

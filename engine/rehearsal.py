@@ -74,7 +74,9 @@ class Rehearsal:
         self._answers = dict(answers or {})
         self._automatic = automatic
         self._run: Instance | None = None
-        config = replace(config or EngineConfig(), unserved_after=None)  # who rehearses is the worker, in good time
+        config = replace(
+            config or EngineConfig(), unserved_after=None, lapsed_leases=None
+        )  # who rehearses is the worker
         self.engine = ProcessEngine.open(url, clock=self._clock, ports=ports, config=config)
         try:
             for called in beside:

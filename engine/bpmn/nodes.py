@@ -24,7 +24,7 @@ from engine.bpmn.model import (
     MultiInstance,
     StandardLoop,
 )
-from engine.bpmn.parse_context import Attributes, ParseContext, expression
+from engine.bpmn.parse_context import Attributes, ParseContext, expression, is_marked
 from engine.bpmn.roots import Roots, find_event, find_message, read_event, read_formal_expression
 from engine.bpmn.settings import Settings, read_extensions, read_own_attributes
 from engine.bpmn.vocabulary import namespace
@@ -69,6 +69,13 @@ class _Parts:
     completion: Expression | None = None  # of an ad-hoc sub-process
 
 
+def _is_worked_out(name: str, context: ParseContext) -> bool:
+    """Tell whether a task's name is an expression; with only our settings in a file, one that can be translated."""
+    if context.of_camunda_8:
+        return not context.for_camunda_8 and bool(expression(name).written)
+    return is_juel(name) or is_marked(name)
+
+
 def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, context: ParseContext) -> Node:
     """Read one flow node. The id is empty when the file gives none; that is reported."""
     attributes = Attributes(xml, context)
@@ -88,7 +95,7 @@ def read_node(xml: etree._Element, kind: ElementKind, scope: str, roots: Roots, 
     operation = attributes.reference("operationRef") if has_operation else None
     interrupting = "cancelActivity" if is_boundary else "isInterrupting"
     name = attributes.name("name")
-    if name and is_juel(name) and not context.of_camunda_8:
+    if name and _is_worked_out(name, context):
         settings.user_task["name"] = expression(name)
     if worked_out := settings.properties.get("saanphaen:taskName"):
         settings.user_task["name"] = expression(worked_out)

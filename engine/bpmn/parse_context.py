@@ -36,7 +36,9 @@ class ParseContext:
         self.process = ""  # id of the process that is being read
         self.feel_everywhere = False  # the file declares FEEL as its expression language
         self.items_are_names = False  # in that dialect a loop names variables where the standard refers to data
-        self.of_camunda_8 = False  # the file is in that dialect, which asks for more than others do
+        self.of_camunda_8 = False  # the file is in that dialect alone, which asks for more than others do
+        self.for_camunda_8 = False  # it says so itself
+        self.has_own_settings = False  # it has settings of this engine (zeebe:), maybe beside those of another
 
     def report(self, rule: Rule, xml: etree._Element, element_id: str | None, **facts: object) -> None:
         """Note a contradiction at an XML element."""
@@ -191,6 +193,12 @@ def expression(text: str) -> Expression:
         except Untranslatable:  # the gate asks again, to tell why
             return Expression(text, is_feel=False)
     return Expression(text, is_feel=False)
+
+
+def is_marked(text: str) -> bool:
+    """Tell whether a text of another engine is FEEL: it begins with `=`, and is no ornament such as `== a ==`."""
+    stripped = text.strip()
+    return stripped.startswith("=") and stripped[1:2] not in ("", "=")
 
 
 def text_of(xml: etree._Element) -> str:

@@ -45,7 +45,6 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     """
     root = parse(data, file, limits)
     context = ParseContext(file, limits)
-    context.of_camunda_8 = _is_of_camunda_8(root)
     translate(root, context)
     attributes = Attributes(root, context)
     attributes.element_id = attributes.text("id")
@@ -88,13 +87,6 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
         forms=dict(context.forms),
         problems=tuple(context.problems),
     )
-
-
-def _is_of_camunda_8(root: etree._Element) -> bool:
-    """Tell whether a file is made for Camunda 8: it says so, or uses its names. A declared prefix says nothing."""
-    if root.get(v.EXECUTION_PLATFORM) == "Camunda Cloud":
-        return True
-    return bool(root.xpath("boolean(//zeebe:* | //@zeebe:*)", namespaces={"zeebe": v.ZEEBE}))
 
 
 def _report_duplicates(root: etree._Element, context: ParseContext) -> None:

@@ -11,7 +11,7 @@ from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Data
 from engine.bpmn.juel import is_juel
 from engine.bpmn.model import EventDefinition, EventKind, Expression, Message, Timer, TimerKind
-from engine.bpmn.parse_context import Attributes, ParseContext, expression, text_of
+from engine.bpmn.parse_context import Attributes, ParseContext, expression, is_marked, text_of
 from engine.bpmn.unmarked_conditions import is_comparison, is_wording, is_worked_out, unmarked_to_feel
 from engine.bpmn.vocabulary import zeebe
 from engine.bpmn.xpath import xpath_to_feel
@@ -208,7 +208,7 @@ def read_formal_expression(
             translated = unmarked_to_feel(text)
         if translated is not None:
             return Expression(translated, is_feel=True, written=text)
-    if text and language is not None and _is_foreign(language):
+    if text and language is not None and _is_foreign(language) and not is_marked(text):
         return Expression(text, is_feel=False, language=language)
     if found.is_feel or not is_condition:
         return found

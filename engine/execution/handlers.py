@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import logging
 from collections.abc import AsyncIterable, Awaitable, Coroutine, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
@@ -15,10 +14,11 @@ from engine import codec
 from engine.errors import InvalidVariables
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
+from engine.logs import EventLog
 from engine.ports import BpmnError, HandlerContext
 from engine.store.errors import what_is_missing
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 
 class HandlerCalls:

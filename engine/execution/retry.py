@@ -32,6 +32,7 @@ HOPELESS: Final = frozenset(
     }
 )
 _GROWTH: Final = 4
+_STEPS: Final = 12  # of growth; many more would be longer than any timedelta
 _jitter = random.SystemRandom()
 
 
@@ -48,6 +49,6 @@ def decide(config: EngineConfig, *, retries: int, code: str, now: dt.datetime, a
     left = 0 if code in HOPELESS else max(0, retries - 1)
     if left == 0:
         return RetryDecision(0, None)
-    pause = min(config.retry_base * _GROWTH**attempt, config.retry_longest)
+    pause = min(config.retry_base * _GROWTH ** min(attempt, _STEPS), config.retry_longest)
     # Up to a quarter longer, so that jobs that failed together do not come back together.
     return RetryDecision(left, now + pause * (1 + _jitter.random() / 4))

@@ -8,7 +8,6 @@ a timer's) is done again with a budget of nothing, so that it is kept, and all t
 
 from __future__ import annotations
 
-import logging
 from collections.abc import Callable, Container, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final
@@ -24,6 +23,7 @@ from engine.execution.transaction import Run, Transaction
 from engine.execution.working_days import lent_functions
 from engine.interpreter.contract import ProcessState, StateChange, StepContext, StepFailed
 from engine.interpreter.process import LoadedProcess
+from engine.logs import EventLog
 from engine.store import InstanceRow, StatePartRow, TaskRow
 from engine.store.prepared import Prepared
 from engine.store.task import OPEN as OPEN_TASK
@@ -48,7 +48,7 @@ __all__ = [
     "visible_variables",
 ]
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 _P: Final = StatePartRow.__table__.c
 _T: Final = TaskRow.__table__.c

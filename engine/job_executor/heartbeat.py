@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import logging
 import threading
 from collections.abc import Callable
 from typing import Final
@@ -12,9 +11,10 @@ from apscheduler.schedulers.background import BackgroundScheduler
 from apscheduler.triggers.interval import IntervalTrigger
 from typing_extensions import override
 
+from engine.logs import EventLog
 from engine.store.forks import MindsForks, follow_forks
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 _JOB: Final = "heartbeat"
 _SHORTEST: Final = dt.timedelta(milliseconds=20)

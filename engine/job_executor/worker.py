@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import logging
 import threading
 import time
 from collections.abc import Callable
@@ -11,9 +10,10 @@ from typing import Final
 
 from engine.errors import DatabaseUnavailable
 from engine.job_executor.heartbeat import Heartbeat
+from engine.logs import EventLog
 from engine.process_engine import ProcessEngine
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 _TIDY_EVERY: Final = dt.timedelta(hours=1)
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import logging
 from collections.abc import Collection, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
@@ -13,6 +12,7 @@ from sqlalchemy.exc import DBAPIError
 from engine import codec
 from engine.errors import ConcurrentUpdate, EngineError, InstanceNotFound, NotFound, StateConflict
 from engine.execution.transaction import Transaction
+from engine.logs import EventLog
 from engine.migration.plan import MigrationItem, MigrationPlan, Obstacle, ObstacleCode, TimeChoice
 from engine.migration.service import Migrations
 from engine.ports import Actor
@@ -28,7 +28,7 @@ from engine.views import MigrationBatch
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 _B: Final = MigrationBatchRow.__table__.c
 _M: Final = MigrationItemRow.__table__.c
@@ -193,7 +193,7 @@ class MigrationBatches:
             if not isinstance(error, EngineError):
                 log.warning("migration_failed", extra={"instance": run}, exc_info=error)
             code = error.code if isinstance(error, EngineError) else type(error).__name__
-            return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=code),)
+            return MigrationState.STAYS, (Obstacle(ObstacleCode.CANNOT_TELL, message=f"It has failed: {code}."),)
 
     def _row(self, batch_id: int) -> Row[Any]:
         row = self._tx.connection.execute(select(MigrationBatchRow.__table__).where(_B.id == batch_id)).first()

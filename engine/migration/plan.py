@@ -9,6 +9,7 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 
 from engine import codec
+from engine.migration.advice import ADVICE
 from engine.states import MigrationState
 
 
@@ -82,7 +83,11 @@ class Obstacle:
     code: ObstacleCode
     element_id: str = ""
     to: str = ""
-    message: str = ""
+    message: str = ""  # what is known of this case; it always ends with what to do
+
+    def __post_init__(self) -> None:
+        if not self.message.endswith(advice := ADVICE[self.code]):
+            object.__setattr__(self, "message", f"{self.message} {advice}".lstrip())
 
 
 @dataclass(frozen=True, slots=True)
@@ -131,6 +136,19 @@ class TimeMove:
     choice: TimeChoice
     before: dt.datetime | None
     after: dt.datetime | None
+    at_once: bool = False  # that moment is over: the timer fires, or the task is overdue, as soon as it is done
+
+    @classmethod
+    def seen_at(
+        cls,
+        now: dt.datetime,
+        element_id: str,
+        choice: TimeChoice,
+        before: dt.datetime | None,
+        after: dt.datetime | None,
+    ) -> TimeMove:
+        """Return one that is done at this moment."""
+        return cls(element_id, choice, before, after, at_once=after is not None and after <= now)
 
 
 @dataclass(frozen=True, slots=True)
@@ -143,6 +161,11 @@ class MigrationVerdict:
     steps: tuple[tuple[str, str], ...] = ()  # where it stands, and where it will
     times: tuple[TimeMove, ...] = ()
     passed_over: tuple[str, ...] = ()  # steps that the new version puts before that place and that were never done
+
+    @property
+    def fires_at_once(self) -> tuple[str, ...]:
+        """The timers and tasks whose time is over as soon as it has gone: the next `run_due` acts on them."""
+        return tuple(dict.fromkeys(time.element_id for time in self.times if time.at_once))
 
     @property
     def moves(self) -> bool:

@@ -210,7 +210,7 @@ class _RowPreview:
         self, element_id: str, choice: TimeChoice, before: dt.datetime | None, after: dt.datetime | None
     ) -> None:
         if before is not None or after is not None:
-            self._times.append(TimeMove(element_id, choice, before, after))
+            self._times.append(TimeMove.seen_at(self._tx.now, element_id, choice, before, after))
 
 
 def _said_otherwise(row: Columns, wait: Wait, was: Element, now: Element) -> dict[str, object]:

@@ -1,8 +1,8 @@
 """The second half of a migration: what the new version waits for where the tokens stand now.
 
-A time that runs follows the choice that was made for it. What a diagram says as before stays as it is, also where
-people have changed it since; what it says otherwise is worked out anew. Events beside a step that are new begin to be
-waited for; those that have happened before do not happen again.
+A time that runs follows the choice that was made for it; an unchanged one needs none.
+What a diagram says as before stays as it is, also where people have changed it since; what it says otherwise is worked
+out anew. Events beside a step that are new begin to be waited for; those that have happened before do not happen again.
 """
 
 from __future__ import annotations
@@ -126,6 +126,8 @@ class WaitUpdate:
         choice: TimeChoice | None = TimeChoice.KEEP
         if spec.element.id not in self._route.follows:
             choice = self._choice(spec.element)
+        if choice is TimeChoice.REBASE and token.firing and self._is_as_before(spec.element):
+            choice = TimeChoice.KEEP  # counted from its beginning, it is where it is
         if choice is TimeChoice.KEEP:
             if _repeats(was) != _repeats(spec.definition):
                 self._refuse(ObstacleCode.NOTHING_TO_KEEP, spec.element)
@@ -206,11 +208,24 @@ class WaitUpdate:
     # -- times --------------------------------------------------------------------------------------------------------
 
     def _choice(self, element: Element) -> TimeChoice | None:
-        """Return what becomes of a time; None, and an obstacle, when nobody has decided it."""
+        """Return what becomes of a time: unchanged it is kept; None, and an obstacle, when nobody has decided it."""
         choice = self._route.choices.get(element.id)
+        if choice is None and self._is_as_before(element):
+            return TimeChoice.KEEP
         if choice is None:
             self._refuse(ObstacleCode.TIME_UNDECIDED, element)
         return choice
+
+    def _is_as_before(self, element: Element) -> bool:
+        was = self._route.source.process.elements.get(self._route.origins.get(element.id, ""))
+        return was is not None and _time_of(was) == _time_of(element)
+
+
+def _time_of(step: Element) -> list[object]:
+    """Return what a diagram says of the time of a step."""
+    if step.user_task is not None:
+        return [step.user_task.due_date, step.user_task.follow_up_date]
+    return [*(event.timer for event in step.events if event.timer is not None), step.properties]
 
 
 def _repeats(definition: EventDefinition) -> bool:

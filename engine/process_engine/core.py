@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import logging
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
@@ -17,6 +16,7 @@ from engine.clock import SystemClock
 from engine.config import EngineConfig
 from engine.errors import ConcurrentUpdate, DatabaseUnavailable, ExpressionError
 from engine.execution.model_cache import ModelCache
+from engine.logs import EventLog
 from engine.ports import SYSTEM, Actor, Clock, Ports
 from engine.process_engine.duties import Duties, Moments
 from engine.process_engine.verbs import Verbs, as_actor
@@ -30,7 +30,7 @@ from engine.unit_of_work import Database, UnitOfWork, open_unit
 if TYPE_CHECKING:
     from sqlalchemy import Engine
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 T = TypeVar("T")
 _BATCH: Final = 100

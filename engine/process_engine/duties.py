@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import datetime as dt
-import logging
 from collections.abc import Callable, Sequence
 
 from sqlalchemy.orm import Session
 
 from engine.drafts.proposals import earliest_approved
+from engine.logs import EventLog
 from engine.migration.batches import earliest_asked
 from engine.ports import AsksWhen, Duty
 from engine.unit_of_work import UnitOfWork
 
-log = logging.getLogger(__name__)
+log = EventLog(__name__)
 
 Moments = list[dt.datetime | None]
 Moment = dt.datetime | None

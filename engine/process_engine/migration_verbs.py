@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from engine.arguments import checks_arguments
 from engine.migration.plan import MigrationPlan, MigrationVerdict
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
 from engine.views import Instance
 
 
+@checks_arguments
 class MigrationVerbs(Units):
     """Running instances go over to another version of their process."""
 

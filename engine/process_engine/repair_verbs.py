@@ -5,12 +5,14 @@ from __future__ import annotations
 from abc import abstractmethod
 from contextlib import AbstractContextManager
 
+from engine.arguments import checks_arguments
 from engine.ports import SYSTEM, Actor
 from engine.process_engine.units import Units
 from engine.repair.plan import RepairPlan, RepairRefused, RepairVerdict
 from engine.unit_of_work import UnitOfWork
 
 
+@checks_arguments
 class RepairVerbs(Units):
     """An administrator puts running instances right."""
 

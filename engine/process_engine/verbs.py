@@ -8,6 +8,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import BinaryIO, Final
 
+from engine.arguments import checks_arguments
 from engine.audit.anchor_series import AnchorSeries
 from engine.audit.anchors import SignedAnchor
 from engine.audit.keys import SigningKey
@@ -35,6 +36,7 @@ _ANCHORS_AT_ONCE: Final = 20
 _SUFFIXES: Final = (".bpmn", ".form", ".dmn", ".json")
 
 
+@checks_arguments
 class Verbs(MigrationVerbs, RepairVerbs):
     """What a caller may do with the engine in one line."""
 

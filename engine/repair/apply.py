@@ -193,7 +193,7 @@ def _times(process: RepairedProcess, after: OpenRows) -> Iterator[TimeMove]:
     due = {row["wait_id"]: row["due_at"] for row in (*after.jobs, *after.tasks) if row["wait_id"] is not None}
     for wait, choice, earlier in process.instance.decided:
         if wait.id in due and not earlier.decided_at:
-            yield TimeMove(wait.element_id, choice, earlier.due_at, due[wait.id])
+            yield TimeMove.seen_at(process.instance.context.now, wait.element_id, choice, earlier.due_at, due[wait.id])
 
 
 def _details(

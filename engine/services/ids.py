@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from engine.arguments import expect
 from engine.errors import NotFound
 
 _LARGEST = 2**63 - 1
@@ -12,7 +13,9 @@ def number(text: str | int, missing: type[NotFound]) -> int:
 
     Raises:
         NotFound: Of the class `missing`.
+        InvalidArgument: It is neither a text nor a number.
     """
+    expect("id", text, (str, int))
     if isinstance(text, int):
         return text
     if text.isascii() and text.isdigit() and int(text) <= _LARGEST:

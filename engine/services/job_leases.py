@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping
+from types import NoneType
 from typing import Any, Final
 
 from sqlalchemy import and_, bindparam, or_, select, update
 
+from engine.arguments import expect
 from engine.errors import InvalidArgument, JobNotFound, JobNotLocked
 from engine.execution import stepper
 from engine.execution.external_work import as_they_are
@@ -17,7 +19,9 @@ from engine.execution.stepper import StepFailed
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check
 from engine.services.checked_variables import checked_variables
+from engine.services.ids import number
 from engine.services.job_failures import Failure, fail_job
+from engine.services.lapsed_leases import still_offered
 from engine.services.pagination import bounded
 from engine.services.unclaimed_jobs import UnclaimedJobs
 from engine.states import JobKind, JobState
@@ -65,8 +69,13 @@ class JobLeases:
             raise InvalidArgument("Expected the name of the worker, but got none.")
         until = self._until(lock)
         count = bounded(self._tx, limit)
-        rows = self._tx.connection.execute(_FREE, {"work": work, "now": self._tx.now, "count": count}).mappings().all()
-        found = UnclaimedJobs(self._tx).taken(rows, leaves_more=len(rows) == count)
+        wanted = {"work": work, "now": self._tx.now, "count": count}
+        while True:  # an empty answer tells a worker that nothing is left
+            rows = self._tx.connection.execute(_FREE, wanted).mappings().all()
+            offered, given_up = still_offered(self._tx, rows)
+            if offered or not given_up:
+                break
+        found = UnclaimedJobs(self._tx).taken(offered, leaves_more=len(rows) == count)
         if found:
             ids = [row["id"] for row in found]
             self._tx.connection.execute(_LEASE, {"jobs": ids, "worker": worker, "until": until})
@@ -160,9 +169,8 @@ class JobLeases:
             fail_job(self._tx, run, job, Failure.of(failure), retries=0)
         return self._saved(run, job_id)
 
-    def _until(self, lock: object) -> dt.datetime:
-        if lock is not None and not isinstance(lock, dt.timedelta):
-            raise InvalidArgument(f"Expected `lock` as a timedelta, but got {type(lock).__name__}.")
+    def _until(self, lock: dt.timedelta | None) -> dt.datetime:
+        expect("lock", lock, (dt.timedelta, NoneType))
         return self._tx.now + (self._tx.config.lock_duration if lock is None else lock)
 
     def _lock_mine(self, job_id: int, worker: str, act: str) -> tuple[Run, dict[str, Any]]:
@@ -183,7 +191,7 @@ class JobLeases:
         return job_view(self._row(job_id))
 
     def _row(self, job_id: int) -> dict[str, Any]:
-        row = JOB_BY_ID.row(self._tx.connection, {"key": job_id})
+        row = JOB_BY_ID.row(self._tx.connection, {"key": number(job_id, JobNotFound)})
         if row is None:
             raise JobNotFound(job_id=job_id)
         return dict(row)

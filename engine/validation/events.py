@@ -11,7 +11,7 @@ from engine.bpmn.vocabulary import EVENTS
 from engine.validation.catalogue import refused, scopes
 from engine.validation.catalogue import settings as c
 from engine.validation.report import Report
-from engine.validation.timers import check_timers
+from engine.validation.timers import check_same_day, check_timers
 from engine.validation.whitelist import Position, position_of
 
 _THROWING: Final = frozenset({Position.THROW, Position.END})
@@ -43,6 +43,7 @@ def check_events(process: Process, report: Report) -> None:
             continue
         position = position_of(element, process)
         check_timers(element, report)
+        check_same_day(element, process, report)
         if len(element.events) > 1:
             _check_several(element, position, report)
         if element.id in begins and not waits_too(element, process):

@@ -7,7 +7,7 @@ import re
 from collections.abc import Mapping, Sequence
 from typing import Final
 
-from engine.bpmn.model import Element, EventKind, Expression, TimerKind
+from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
 from engine.interpreter.intervals import has_zone, parts_of, read_moment
 from engine.validation.catalogue import settings as c
@@ -22,6 +22,8 @@ _DURATION: Final = re.compile(
 _CRON: Final = re.compile(r"@[a-z]+|[A-Za-z\d*/,?#-]+(?:\s+[A-Za-z\d*/,?#-]+){4,6}", re.ASCII)
 _SOME_DAY: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 _REPEATS: Final = re.compile(r"R(\d{0,9})", re.ASCII)
+_DAY: Final = re.compile(r'(?:@"|date\(\s*")?(\d{4}-\d\d-\d\d)(?:"\s*\)?)?', re.ASCII)
+_WITH_TIME: Final = re.compile(r"now\(|date and time\(|\dT\d")
 _LONGEST: Final = 200  # characters
 _DAYS: Final = (366.0, 31.0, 7.0, 1.0, 1 / 24, 1 / 1440, 1 / 86400)
 _MOST_DAYS: Final = 366 * 1000  # beyond a thousand years no calendar can add it up
@@ -124,6 +126,28 @@ def check_timers(element: Element, report: Report) -> None:
         if timer.until is not None:
             _check_text(TimerKind.DATE, timer.until, element, report)
         _check_text(timer.kind, timer.value, element, report)
+
+
+def check_same_day(element: Element, process: Process, report: Report) -> None:
+    """Report a timer that may fire in the night before its task is due, though both name one day."""
+    host = process.elements.get(element.attached_to or "")
+    due = None if host is None or host.user_task is None else host.user_task.due_date
+    if host is None or due is None or element.properties.get("saanphaen:at") == "due":
+        return
+    for timer in (definition.timer for definition in element.events):
+        if timer is not None and timer.kind is TimerKind.DATE and _is_same_day(timer.value, due):
+            report(c.TIMER_BEFORE_DUE, element, host=host.id, value=timer.value.written or timer.value.text.strip())
+
+
+def _is_same_day(timer: Expression, due: Expression) -> bool:
+    """Tell whether a timer names the day of a due date without a time, or both are one expression that may."""
+    text, due_text = timer.text.strip(), due.text.strip()
+    if day := _DAY.fullmatch(text):
+        return day[1] in due_text and (not due.is_feel or _DAY.fullmatch(due_text) is not None)
+    if timer.is_feel and due.is_feel:
+        return text.split() == due_text.split() and not _WITH_TIME.search(text)
+    day = _DAY.fullmatch(due_text)
+    return day is not None and text.startswith(f"{day[1]}T00:00")
 
 
 def _check_text(kind: TimerKind, value: Expression, element: Element, report: Report) -> None:

@@ -266,6 +266,7 @@ CASES: list[tuple[str, str | None, bytes]] = [
     ("timer_missing", "x", catch("<bpmn:timerEventDefinition/>")),
     ("timer_syntax", "x", catch(timer("timeDuration", "5 days"))),
     ("timer_without_zone", "x", catch(timer("timeDate", "2026-10-01T09:00:00"))),
+    ("timer_before_due", "b", mid('<bpmn:userTask id="x">' + ext('<zeebe:taskSchedule dueDate="2027-03-29"/>') + "</bpmn:userTask>" + boundary(timer("timeDate", "2027-03-29T00:00:00+07:00"), "b", host="x") + line("b", "e"))),
     ("timer_cron", "x", starting(timer("timeCycle", "0 9 * * MON-FRI"))),
     ("feel_function", "x_e", bpmn_file(S + '<bpmn:exclusiveGateway id="x"/>' + E + line("s", "x") + flow("x", "e", "= cuont(plans) = 0"))),
     ("feel_syntax", "x_e", bpmn_file(S + '<bpmn:exclusiveGateway id="x"/>' + E + line("s", "x") + flow("x", "e", "= (1 +"))),

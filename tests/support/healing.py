@@ -168,7 +168,7 @@ ANSWERS: dict[str, Sequence[Any]] = {
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
-    "buddhist_year": ["2027-01-01T00:00:00+07:00"],
+    "buddhist_year": ["2027-01-01T00:00:00+07:00"], "timer_before_due": ["2027-03-30T00:00:00+07:00"],
     **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language", "result_gone"), ("=true",)),
     "vendor_expression": ["a"], "expression_translated": ["a"], "mapping_target": ["a"],
     "retries": ["๓ ครั้ง"], "priority": [" ๕๐"], "result_variable_missing": ["r"], "decision_missing": [None, ["result", "r"]],

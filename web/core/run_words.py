@@ -92,6 +92,7 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "handler_unfit": _l("The program that does this step gives no answer that can be used. Its makers must mend it."),
     "no_worker": _l("No program has taken the work of this step. Try again, or have the program for it started."),
     "job_failed": _l("The work of another system has failed, as often as it was tried."),
+    "lease_lapsed": _l("A program has taken the work of this step several times, and never answered."),
     "item_limit": _l("A step should be done more often than is allowed."),
     "step_limit": _l("The process turns in a circle without waiting for anybody."),
     "call_depth": _l("Sub-plans call each other too deeply."),

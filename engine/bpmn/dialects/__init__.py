@@ -13,7 +13,7 @@ from lxml import etree
 from engine.bpmn import rules
 from engine.bpmn.dialects import camunda_8, java_family, jbpm, spiffworkflow, standard
 from engine.bpmn.parse_context import ParseContext
-from engine.bpmn.vocabulary import BPMN, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
+from engine.bpmn.vocabulary import BPMN, EXECUTION_PLATFORM, NODE_KINDS, PROCESS, ZEEBE, bpmn, namespace
 
 _DIALECTS: Final = {
     **dict.fromkeys(camunda_8.SPACES, camunda_8.translate),
@@ -21,6 +21,7 @@ _DIALECTS: Final = {
     **dict.fromkeys(jbpm.SPACES, jbpm.translate),
     **dict.fromkeys(spiffworkflow.SPACES, spiffworkflow.translate),
 }
+_USES_ZEEBE: Final = "boolean(//zeebe:* | //@zeebe:*)"  # a declared prefix says nothing
 _WITH_NAMES: Final = frozenset({java_family.translate, spiffworkflow.translate})
 
 
@@ -29,6 +30,11 @@ def translate(root: etree._Element, context: ParseContext) -> None:
     elements = list(root.iter(f"{{{BPMN}}}*"))
     spaces = _spaces_of(root, elements)
     dialects = dict.fromkeys(_DIALECTS[space] for space in spaces if space in _DIALECTS)
+    is_foreign = bool(dialects.keys() - {camunda_8.translate})
+    context.for_camunda_8 = root.get(EXECUTION_PLATFORM) == "Camunda Cloud"
+    context.has_own_settings = context.for_camunda_8 or bool(root.xpath(_USES_ZEEBE, namespaces={"zeebe": ZEEBE}))
+    # A setting of ours, added to a file of another engine, changes nothing of how the rest of it is read.
+    context.of_camunda_8 = context.for_camunda_8 or (context.has_own_settings and not is_foreign)
     context.items_are_names = bool(dialects.keys() & _WITH_NAMES)
     for xml in elements if dialects else ():
         for dialect in dialects:
@@ -36,7 +42,7 @@ def translate(root: etree._Element, context: ParseContext) -> None:
     resources = {str(xml.get("id")): str(xml.get("name") or "") for xml in root.iterchildren(bpmn("resource"))}
     for xml in elements:
         standard.translate(xml, context, resources)
-    if dialects and ZEEBE not in spaces:
+    if is_foreign and not context.for_camunda_8:
         _assume_executable(root, context)
 
 

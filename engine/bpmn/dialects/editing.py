@@ -8,8 +8,8 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import rules
-from engine.bpmn.juel import is_juel, quoted
-from engine.bpmn.parse_context import ParseContext, expression, text_of
+from engine.bpmn.juel import is_juel, quoted, to_feel
+from engine.bpmn.parse_context import ParseContext, expression, is_marked, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, namespace, reference, zeebe
 
 _ONE_OF: Final[Mapping[str, tuple[str, ...]]] = {
@@ -77,7 +77,7 @@ class Foreign:
 
         Of two other ways to say it, one that is there with another value is a contradiction.
         """
-        own = self._own_instead_of(setting) if self.context.of_camunda_8 else None
+        own = self._own_instead_of(setting) if self.context.has_own_settings else None
         if own is not None and any(attributes.values()):
             self.says_otherwise(next(name for name, value in attributes.items() if value), own)
             return etree.Element(zeebe(setting))  # which nobody reads
@@ -161,8 +161,22 @@ def declare(foreign: Foreign, kind: str, key: str, **said: str) -> etree._Elemen
 
 
 def as_source(text: str) -> str:
-    """Return a text that is meant as it stands, or as `${…}`, so that the reader takes it for nothing else."""
-    return f"={quoted(text)}" if text.strip().startswith("=") else text
+    """Return a text as the reader takes it: FEEL after `=`, or `${…}`, or meant as it stands."""
+    return f"={quoted(text)}" if text.strip().startswith("=") and not is_marked(text) else text
+
+
+def is_worked_out(text: str) -> bool:
+    """Tell whether a text is an expression, in FEEL or in `${…}`."""
+    return is_marked(text) or is_juel(text)
+
+
+def as_feel(text: str) -> str:
+    """Return the FEEL of a text that is worked out.
+
+    Raises:
+        Untranslatable: It is `${…}` that has no equal.
+    """
+    return text.strip()[1:].strip() if is_marked(text) else to_feel(text)
 
 
 def as_variable(name: str) -> str:

@@ -12,8 +12,8 @@ from typing import Any, Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, drop
-from engine.bpmn.juel import Untranslatable, is_juel, to_feel
+from engine.bpmn.dialects.editing import Foreign, as_feel, drop, is_worked_out
+from engine.bpmn.juel import Untranslatable
 from engine.bpmn.vocabulary import PROCESS, local
 
 _TYPES: Final[Mapping[str, dict[str, Any]]] = {
@@ -127,9 +127,9 @@ def _add_value(component: dict[str, Any], field: etree._Element) -> None:
     )
     if not value:
         return
-    if is_juel(str(value)):
+    if is_worked_out(str(value)):
         try:
-            component["saanphaen"] = {"source": f"={to_feel(str(value))}"}
+            component["saanphaen"] = {"source": f"={as_feel(str(value))}"}
         except Untranslatable as error:
             raise NotAForm from error
     elif component["type"] == "number":

@@ -14,7 +14,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.dialects.duplicate_settings import give_way, keep_one
-from engine.bpmn.dialects.editing import Foreign, as_source, drop, holds_only, is_text
+from engine.bpmn.dialects.editing import Foreign, as_feel, as_source, drop, holds_only, is_text, is_worked_out
 from engine.bpmn.dialects.forms import take_form
 from engine.bpmn.dialects.java_decisions import BINDINGS, take_decision, take_decision_task
 from engine.bpmn.dialects.java_events import (
@@ -28,8 +28,8 @@ from engine.bpmn.dialects.java_events import (
 from engine.bpmn.dialects.java_loops import NAME, take_loop
 from engine.bpmn.dialects.parameters import take_parameters
 from engine.bpmn.dialects.quartz import take_cron
-from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.parse_context import ParseContext, text_of
+from engine.bpmn.juel import Untranslatable, quoted
+from engine.bpmn.parse_context import ParseContext, is_marked, text_of
 from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, PROCESS, bpmn, local, reference, saanphaen, zeebe
 
 SPACES: Final = frozenset(
@@ -87,7 +87,7 @@ def translate(xml: etree._Element, context: ParseContext) -> None:
     foreign = Foreign(xml, SPACES, context)
     if foreign.doubled:
         keep_one(xml, foreign.doubled, context)
-    if context.of_camunda_8:
+    if context.has_own_settings:
         give_way(foreign)
     for name in foreign.names():
         if name in WITHOUT_EFFECT or foreign.peek(name) == NOTHING_WHEN.get(name):
@@ -168,10 +168,10 @@ def _around(foreign: Foreign) -> Foreign:
 def _value(foreign: Foreign) -> None:
     """A service task that only works out a value is a script task, without a variable for it one that does nothing."""
     expression = foreign.peek("expression") or ""
-    if not is_juel(expression):
+    if not is_worked_out(expression):
         return
     try:
-        to_feel(expression)
+        as_feel(expression)
     except Untranslatable:
         for name in ("resultVariable", "resultVariableName"):
             foreign.take(name)  # the expression is refused
@@ -191,17 +191,17 @@ def _script(foreign: Foreign) -> None:
     xml = foreign.xml
     script = xml.find(bpmn("script"))
     language = (xml.get("scriptFormat") or "").lower()
-    known = any(name in language for name in ("feel", "juel"))
+    text = "" if script is None else text_of(script)
+    known = any(name in language for name in ("feel", "juel")) or is_marked(text)
     if language and not known:
         foreign.take("resultVariable")  # the script is refused by its language
     if script is None or not known or not is_text(script):
         return
-    text = text_of(script)
-    expression = text if is_juel(text) else f"={text.removeprefix('=')}"
-    if "feel" not in language and not is_juel(text):
+    expression = text if is_worked_out(text) else f"={text.removeprefix('=')}"
+    if "feel" not in language and not is_worked_out(text):
         return
     drop(script)
-    del xml.attrib["scriptFormat"]
+    xml.attrib.pop("scriptFormat", None)
     result = foreign.take("resultVariable")
     foreign.put("script", expression=expression, resultVariable=result)
 
@@ -287,7 +287,7 @@ def _data_object(foreign: Foreign) -> None:
     text = text_of(value)
     kind = reference(foreign.xml.get("itemSubjectRef"))
     plain = (kind in _NUMBERS and _NUMBER.fullmatch(text)) or (kind == "boolean" and text in ("true", "false"))
-    foreign.xml.set(saanphaen("firstValue"), f"={text if plain else quoted(text)}")
+    foreign.xml.set(saanphaen("firstValue"), text if is_marked(text) else f"={text if plain else quoted(text)}")
     drop(value)
 
 

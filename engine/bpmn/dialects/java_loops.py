@@ -7,8 +7,8 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, drop, holds_only
-from engine.bpmn.juel import is_juel, quoted
+from engine.bpmn.dialects.editing import Foreign, as_variable, drop, holds_only, is_worked_out
+from engine.bpmn.juel import quoted
 from engine.bpmn.vocabulary import local
 
 NAME: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
@@ -18,10 +18,10 @@ NAME: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 def take_loop(foreign: Foreign, activity: Foreign) -> None:
     """Take over what a multi-instance goes, and the names that each run of its activity sees."""
     collection = foreign.peek("collection")
-    if collection is None or not (is_juel(collection) or NAME.fullmatch(collection.strip())):
+    if collection is None or not (is_worked_out(collection) or NAME.fullmatch(collection.strip())):
         return
     foreign.take("collection")
-    source = collection if is_juel(collection) else f"={collection.strip()}"
+    source = as_variable(collection)
     foreign.put("loopCharacteristics", inputCollection=source, inputElement=foreign.take("elementVariable"))
     index = foreign.take("elementIndexVariable")
     if index:

@@ -6,9 +6,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, as_source, drop, is_text
+from engine.bpmn.dialects.editing import Foreign, as_feel, as_source, drop, is_text
 from engine.bpmn.juel import Untranslatable, is_juel, quoted, to_feel
-from engine.bpmn.parse_context import text_of
+from engine.bpmn.parse_context import is_marked, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen
 
 _DIRECTIONS: Final = frozenset({"inputParameter", "outputParameter"})
@@ -76,4 +76,6 @@ def _text(xml: etree._Element) -> str:
     if not is_text(xml, "name", "key"):
         raise Untranslatable("it is not a simple value or condition")
     text = text_of(xml)
+    if is_marked(text):
+        return f"({as_feel(text)})"
     return to_feel(text) if is_juel(text) else quoted(text)

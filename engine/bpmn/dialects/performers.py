@@ -9,7 +9,7 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_formal, only_expression
-from engine.bpmn.parse_context import text_of
+from engine.bpmn.parse_context import is_marked, text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
 _PART: Final = re.compile(r"\s*(?:(user|group)\s*\(\s*([^()]*?)\s*\)|([^(),]+?))\s*(?:,|$)")
@@ -25,7 +25,7 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
     """
     for xml in list(foreign.xml.iterchildren(*_PERFORMERS)):
         name = only_expression(xml) or _resource(xml, resources)
-        if name and "(" not in name.replace("${", "").replace("#{", ""):
+        if name and ("(" not in name or is_marked(name)):
             foreign.put("assignmentDefinition", assignee=name)
             drop(xml)
     users: list[str] = []

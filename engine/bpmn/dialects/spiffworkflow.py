@@ -10,9 +10,9 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_text
+from engine.bpmn.dialects.editing import Foreign, as_feel, drop, holds_only, is_text
 from engine.bpmn.juel import quoted
-from engine.bpmn.parse_context import ParseContext, text_of
+from engine.bpmn.parse_context import ParseContext, is_marked, text_of
 from engine.bpmn.vocabulary import local, saanphaen
 
 SPACES: Final = frozenset(
@@ -93,8 +93,10 @@ def _operator(xml: etree._Element, foreign: Foreign) -> None:
 
 
 def _value(text: str) -> str | None:
-    """Return a plain value of Python, or the name of a variable, as FEEL; None for anything else."""
+    """Return a plain value of Python, the name of a variable, or FEEL, as FEEL; None for anything else."""
     stripped = text.strip()
+    if is_marked(stripped):
+        return as_feel(stripped)
     found = _QUOTED.fullmatch(stripped)
     if found is not None:
         return quoted(found[1] or found[2] or "")

@@ -15,7 +15,7 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, is_text
 from engine.bpmn.dialects.performers import take_people
-from engine.bpmn.parse_context import ParseContext, text_of
+from engine.bpmn.parse_context import ParseContext, is_marked, text_of
 from engine.bpmn.vocabulary import bpmn, local, saanphaen, zeebe
 
 USER_TASK: Final = bpmn("userTask")
@@ -58,10 +58,12 @@ def _script(xml: etree._Element, context: ParseContext) -> None:
     """Let a script in FEEL make a context, whose entries are variables: the standard names none for its result."""
     script = xml.find(bpmn("script"))
     language = _LANGUAGES[str(xml.tag)]
-    if script is None or not is_text(script) or not _FEEL.fullmatch((xml.get(language) or "").strip()):
+    if script is None or not is_text(script):
+        return
+    if not _FEEL.fullmatch((xml.get(language) or "").strip()) and not is_marked(text_of(script)):
         return
     if next(xml.iterdescendants(*_SETTINGS), None) is None:
         made = Foreign(xml, (), context).put("script", expression=f"={text_of(script).removeprefix('=')}")
         made.set(saanphaen("resultAs"), "variables")
         drop(script)
-        del xml.attrib[language]
+        xml.attrib.pop(language, None)

@@ -114,6 +114,13 @@ TIMER_WITHOUT_ZONE = Rule(
     _WARNING,
     clause="10.5.5",
 )
+TIMER_BEFORE_DUE = Rule(
+    "timer_before_due",
+    "The timer and the due date of {host} both say `{value}`: on a date without a time the timer fires when the day "
+    "begins, but the task is due when it ends.",
+    'Let the timer come with the due date (saanphaen:at="due"), or name the time of day in both.',
+    _WARNING,
+)
 TIMER_CRON = Rule(
     "timer_cron",
     "Expected cron of six fields (second, minute, hour, day, month, day of week), but the timer says `{value}`.",

@@ -27,10 +27,11 @@ Seen = Mapping[str, list[tuple[object, ...]]]
 
 
 def decided(driver: Driver, plan: MigrationPlan, run: Instance, choice: TimeChoice) -> MigrationPlan:
-    """Decide all times that a dry run asks for."""
+    """Decide all times that run, also the unchanged ones, for which a dry run does not ask."""
     asked = driver.engine.try_migration(plan, run.id).obstacles
     assert {str(obstacle.code) for obstacle in asked} <= {"time_undecided"}, asked
-    return plan.edited(times={obstacle.to: choice for obstacle in asked})
+    plan = plan.edited(times={obstacle.to: choice for obstacle in asked})
+    return plan.edited(times={time.element_id: choice for time in driver.engine.try_migration(plan, run.id).times})
 
 
 def with_moments_of(found: Seen, old: Seen) -> Seen:

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 
 import pytest
 
+from engine import Obstacle, ObstacleCode
 from tests.integration.engine.migrating import codes, plan
 from tests.support.bpmn import Builder, process
 from tests.support.driver import Driver
@@ -101,3 +103,33 @@ def test_a_repeated_timer_keeps_its_rhythm_or_begins_anew(memory_driver: Driver)
     driver.pass_time(days=1)
     assert (len(driver.open(run)), len(driver.open(other))) == (3, 3)
     look(driver.engine)
+
+
+def test_unchanged_times_are_kept_and_one_that_is_over_is_told(memory_driver: Driver) -> None:
+    def drawn(days: int) -> Builder:
+        built = process("p").start().user_task("a", due="P20D").end()
+        built.boundary("a", "nag", interrupting=False, cycle="R3/P2D").end("e2")
+        return built.boundary("a", "late", timer=f"P{days}D").end("e3")
+
+    driver = memory_driver
+    moving = plan(driver, drawn(10), drawn(4))
+    run = driver.start("p", version=1)
+    driver.pass_time(days=5)
+
+    (asked,) = driver.engine.try_migration(moving, run.id).obstacles
+    assert (asked.to, asked.message) == (
+        "late",
+        "Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
+    )
+    assert driver.engine.try_migration(moving.edited(times={"late": "restart"}), run.id).fires_at_once == ()
+    verdict = driver.engine.migrate(moving.edited(times={"late": "rebase", "nag": "rebase"}), run.id)
+    assert {time.element_id for time in verdict.times if time.before == time.after} == {"a", "nag"}
+    assert verdict.fires_at_once == ("late",)
+    driver.engine.run_due()
+    assert driver.state(run) == "completed"
+
+
+def test_every_obstacle_says_what_to_do_once() -> None:
+    assert all(Obstacle(code).message for code in ObstacleCode)
+    told = Obstacle(ObstacleCode.SUSPENDED, message="Since Monday.")
+    assert replace(told).message == "Since Monday. The run is suspended; `resume` it first."

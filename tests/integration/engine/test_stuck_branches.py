@@ -203,8 +203,9 @@ def test_the_log_has_a_traceback_only_of_what_nobody_expected(driver: Driver, ca
     driver.complete("a")
     driver.start("q")
 
-    assert {bool(one.exc_info) for one in caplog.records if one.getMessage() == "handler_failed"} == {True}
-    failed = [record for record in caplog.records if record.getMessage() == "job_failed"]
+    assert {bool(one.exc_info) for one in caplog.records if vars(one).get("event") == "handler_failed"} == {True}
+    failed = [record for record in caplog.records if vars(record).get("event") == "job_failed"]
+    assert failed[-1].getMessage().endswith(" instances=[2] code=handler_error element_id=acts")
     assert {(vars(record)["code"], vars(record)["element_id"]) for record in failed} == {
         ("expression_error", "which"),
         ("handler_error", "acts"),

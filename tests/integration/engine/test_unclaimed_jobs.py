@@ -183,3 +183,26 @@ def test_a_handler_that_cannot_answer_is_an_incident_of_its_step_and_the_act_sta
 
     assert (told(driver), driver.variables(run)) == ([("mail", code)], {"signed": True})
     assert words in driver.engine.incidents()[0].message
+
+
+def test_work_whose_worker_dies_each_time_is_an_incident_that_says_so(driver: Driver) -> None:
+    driver.deploy(MAIL)
+    run = driver.start("p")
+    for _ in range(5):
+        (job,) = driver.engine.fetch_jobs("send-mail", worker="w1")
+        assert (job.retries, told(driver)) == (3, [])
+        driver.pass_time(minutes=5)
+    other = driver.start("p")
+
+    (behind,) = driver.engine.fetch_jobs("send-mail")
+
+    (incident,) = driver.engine.incidents()
+    assert (behind.instance_id, incident.instance_id, incident.code) == (other.id, run.id, "lease_lapsed")
+    assert "5 time(s), last with the worker 'w1'" in incident.message
+    assert [line.kind for line in driver.engine.history(run.id)].count("job_failed") == 5
+    driver.engine.finish_job(behind.id)
+    driver.engine.retry_incident(incident.id)
+    driver.engine.fetch_jobs("send-mail")
+    driver.pass_time(minutes=5)
+    driver.engine.finish_job(driver.engine.fetch_jobs("send-mail")[0].id)  # a retry counts anew
+    assert driver.open(run) == ["after"]

@@ -117,6 +117,11 @@ def test_an_expression_begins_what_it_names() -> None:
     assert run.waits == ["after"]
 
 
+def test_an_expression_that_names_nothing_leaves_the_choice_to_people() -> None:
+    run = Driver(_ad_hoc(active="= chosen"), {"chosen": []})
+    assert (run.waits, run.choices[0][2]) == ([], ("a", "b", "c"))
+
+
 @pytest.mark.parametrize("chosen", [["d"], ["nothing"], "a", None, [1]])
 def test_an_expression_that_names_something_else_fails_the_step(chosen: object) -> None:
     builder = process("p").start().user_task("before")

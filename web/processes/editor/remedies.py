@@ -199,6 +199,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "timer_syntax": _TIME,
     "timer_without_zone": _TIME,
     "timer_cron": _TIME,
+    "timer_before_due": _TIME,
     **dict.fromkeys(
         (
             "feel_syntax", "feel_function", "expression_expected", "expression_empty", "vendor_expression",

@@ -18,6 +18,7 @@ from engine import (
     MigrationState,
     NotAuthorized,
     NotFound,
+    ObstacleCode,
     ProcessDefinition,
     StateConflict,
 )
@@ -146,7 +147,7 @@ def _reasons(item: MigrationItem, old: Mapping[str, str], new: Mapping[str, str]
     if item.state is MigrationState.STAYS and not item.obstacles:
         yield str(_("It has moved on since."))
     for obstacle in item.obstacles:
-        if obstacle.message == NotAuthorized.code:
+        if obstacle.code is ObstacleCode.CANNOT_TELL and NotAuthorized.code in obstacle.message:
             yield str(_("Whoever asked for it may not move plans any more."))
         else:
             yield reason(obstacle, old, new)

@@ -14,7 +14,6 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import (
-    Element,
     Instance,
     InstanceNotFound,
     InstanceState,
@@ -176,21 +175,7 @@ def _plan(
         for name, value in sent.items()
         if name.startswith(_TIME) and name.removeprefix(_TIME) in new.elements and value in set(TimeChoice)
     }
-    plan = read.migrations.propose(source.id, target.id).edited(places)
-    same = (
-        place
-        for step, place in plan.elements.items()
-        if (said := _time_of(old.elements[step])) and said == _time_of(new.elements[place])
-    )
-    return plan.edited(times=dict.fromkeys(same, TimeChoice.KEEP) | times)
-
-
-def _time_of(step: Element) -> list[object]:
-    """Return what a diagram says of the time of a step; nothing where none can run there."""
-    if step.user_task is not None:
-        return [step.user_task.due_date, step.user_task.follow_up_date]
-    timers: list[object] = [event.timer for event in step.events if event.timer is not None]
-    return [*timers, step.properties] if timers else []
+    return read.migrations.propose(source.id, target.id).edited(places, times)
 
 
 def _sent(sent: MultiDict[str, str]) -> list[tuple[str, str]]:

@@ -54,6 +54,7 @@ _OF_TIMES: Final = frozenset(
         ObstacleCode.DATE_WAS_SET,
     }
 )
+_AT_ONCE: Final = _l("%(time)s. That is over: what follows when the time is up happens at once.")
 CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
     TimeChoice.KEEP: _l("Keep the date"),
     TimeChoice.REBASE: _l("New term, counted from when it began"),
@@ -73,4 +74,8 @@ def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -
 
 def told_times(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
     """Return what becomes of each time, one sentence each."""
-    return [time_words(new.get(time.element_id, time.element_id), time.before, time.after) for time in times]
+    told = []
+    for time in times:
+        words = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
+        told.append(str(_AT_ONCE) % {"time": words} if time.at_once else words)
+    return told

@@ -1,0 +1,59 @@
+"""What each obstacle of a migration or a repair means to a program's author, and what can be done about it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+_PLACE: Final = "pick another place with `plan.edited(elements=…)`."
+_LATER: Final = "migrate when the run has left this step."
+
+ADVICE: Final[Mapping[str, str]] = {
+    "unknown_element": f"The plan names an element that its version does not have; {_PLACE}",
+    "kind_changed": f"The two elements are of different kinds; {_PLACE}",
+    "scope_changed": f"The two elements lie in different sub-processes; {_PLACE}",
+    "repetition_changed": f"The two elements repeat differently; {_PLACE}",
+    "events_changed": f"The two elements wait for different kinds of events; {_PLACE}",
+    "host_changed": f"The two boundary events belong to different steps; {_PLACE}",
+    "doubled": f"Two elements would go to one; {_PLACE}",
+    "not_running": "The run has ended; leave it out.",
+    "other_version": "The run is not on the version that the plan leaves; make a plan from its own.",
+    "not_at_rest": "The run is in the middle of a step; call `run_due`, mend its incidents, and try again.",
+    "no_place": "The plan has no place for this step; pick one with `plan.edited(elements=…)`.",
+    "no_such_state": f"No run of the diagram can stand so; pick other places, or {_LATER}",
+    "cannot_tell": "Whether the run can stand there was not found out; try again when it has moved on.",
+    "join_changed": f"Tokens wait at a join on ways that the new version does not have; {_LATER}",
+    "inputs_changed": f"The step has begun with other inputs; {_LATER}",
+    "items_changed": f"The step would repeat over other items; {_LATER}",
+    "work_changed": f"The work that is offered to workers would be other work; {_LATER}",
+    "call_changed": f"Another process or version would be called; migrate the called run first, or {_LATER}",
+    "choices_changed": f"Other things can be chosen in the ad-hoc sub-process; {_LATER}",
+    "complex_gateway": "Tokens wait at a complex gateway; try again when they have left it.",
+    "undoing": "Something is being undone; try again when that is over.",
+    "undo_changed": "What is done would be undone otherwise; keep its undoing in the new version.",
+    "decided_there": "Only those who decide at this step lead past it or write its result; let them decide.",
+    "expression_failed": "The diagram needs other data than the run has; give it with `set_variables`.",
+    "time_undecided": "Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
+    "nothing_to_keep": "This time is new, or of another sort; choose `restart` or `rebase`.",
+    "has_fired": "This timer has fired before; choose `restart`, or in a migration `keep`.",
+    "beginning_unknown": "When this time began is not known; choose `restart`.",
+    "date_was_set": "Somebody has set or paused this due date; choose `keep`.",
+    "moved_on": "The run is not where it was seen; read its tokens anew.",
+    "suspended": "The run is suspended; `resume` it first.",
+    "not_a_place": "No token can be set there; pick a step.",
+    "never_there": "The run has never been there; move to it instead of repeating it.",
+    "other_scope": "The place lies in another sub-process; move the sub-process as a whole.",
+    "in_a_body": "This is one of several runs of a step; move the step as a whole.",
+    "in_a_race": "This is one of several events of which the first counts; move their gateway.",
+    "transaction": "What the transaction has done would not be undone; let it end, or be cancelled, first.",
+    "event_handler": "An event sub-process begins by its event only; send that.",
+    "last_one": "Nothing would be left of the run; skip the step, or cancel the run.",
+    "dead_join": "A join would wait for ever; move its other tokens in the same plan.",
+    "cannot_skip": "Nothing here can be counted as done; move the token instead.",
+    "no_scope": "There are no variables of their own; set those of the process.",
+    "nothing_to_retry": "Nothing can be tried again; resolve the incident instead.",
+    "not_alone": "Ending a run goes with no other step; make it a plan of its own.",
+    "no_basis": "A decision is left out only by a law or rule; name it as `basis`.",
+    "is_called": "Another run has called this one; end that.",
+}
+"""By `ObstacleCode`."""
