@@ -42,7 +42,7 @@ def still_offered(tx: Transaction, jobs: Sequence[Columns]) -> tuple[list[Column
         counted = codec.dumps({**payload, "lapsed": 0 if is_last else count}).decode()  # a retry counts anew
         tx.connection.execute(_COUNT, {"key": job["id"], "counted": counted})
         failure = Failure(LEASE_LAPSED, _words(job, count))
-        fail_job(tx, run, job, failure, retries=0 if is_last else job["retries"], back_off=dt.timedelta())
+        fail_job(tx, run, dict(job), failure, retries=0 if is_last else job["retries"], back_off=dt.timedelta())
         if is_last:
             given_up += 1
         else:

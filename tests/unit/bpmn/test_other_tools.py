@@ -108,10 +108,12 @@ def test_flowable_and_activiti_are_taken_over_whole():
     assert ("leave", "assumed_executable") in told(FLOWABLE, "warning")
 
 
-def test_who_declares_this_dialect_says_what_is_executable():
+def test_only_a_file_that_is_marked_for_camunda_8_must_say_what_is_executable():
     both = FLOWABLE.replace(b"<definitions ", b'<definitions xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" ')
 
-    assert ("leave", "assumed_executable") not in told(both, "warning")
+    mark = b'<definitions xmlns:m="http://camunda.org/schema/modeler/1.0" m:executionPlatform="Camunda Cloud" '
+    assert ("leave", "assumed_executable") in told(both, "warning")
+    assert ("leave", "assumed_executable") not in told(both.replace(b"<definitions ", mark), "warning")
 
 
 def test_java_listeners_scripts_and_forms_are_refused_as_such():
