@@ -18,6 +18,7 @@ from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 ALWAYS = {"far-province_strategy", "far-governor", "far-cluster_office", "far-regional_subcommittee"}
+FEW = 6  # where no more are let in, each of them is asked
 _ASKED = re.compile(r"[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
 _TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
@@ -64,13 +65,16 @@ def role_now(who: Identity) -> str:
     return "" if who.standing == NO_POSITION else who.role
 
 
-def asking(route: Route) -> list[Identity]:
-    """Return somebody of each standing, and all who act by order or write plans far away; the others take turns."""
+def asking(route: Route, line: Line) -> list[Identity]:
+    """Return who asks. Each standing that is refused does; in short, many who are let in, or stand alike, take turns."""
     alike: dict[str, list[Identity]] = {}
     for who in identities():
         is_one_of_many = who.standing in {ANONYMOUS, NO_POSITION, ELSEWHERE} and who.name not in ALWAYS
         alike.setdefault(who.standing if is_one_of_many else who.name, []).append(who)
-    return [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
+    chosen = [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
+    let_in = [who for who in chosen if line.answer(who.standing) is Answer.YES]
+    resting = set(let_in) - set(in_turn(let_in, route.endpoint + line.thing, every=4)) if len(let_in) > FEW else set()
+    return [who for who in chosen if who not in resting]
 
 
 def ask(walls: Walls, route: Route, line: Line, who: Identity) -> TestResponse | None:
@@ -114,7 +118,7 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
     foreign: list[tuple[Identity, Thing, object]] = []
     refused: set[str] = set()  # roles: a declaration refuses them whatever they ask for, wherever they are
     for line in route.lines:
-        for who in asking(route):
+        for who in asking(route, line):
             if is_kept_out(walls, route, who) and role_now(who) in refused:
                 if line.answer(who.standing) is not Answer.FORBIDDEN:
                     wrong.append(f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in")

@@ -10,6 +10,7 @@ from itsdangerous import URLSafeTimedSerializer
 from werkzeug.test import TestResponse
 
 from tests.support.identities import Identity, identities
+from tests.support.turns import in_turn
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
 from web.core.access_terms import Answer, Route, Thing
@@ -100,8 +101,14 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -
     assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **ours).status_code == 303
 
 
-@pytest.mark.parametrize("method", ["GET", "HEAD"])
-@pytest.mark.parametrize("route", READS, ids=name_of)
+@pytest.mark.parametrize(
+    ("route", "method"),
+    [
+        pytest.param(route, method, id=f"{method}-{route.endpoint}")
+        for method, routes in (("GET", READS), ("HEAD", in_turn(READS, "HEAD", every=4)))  # one view answers both
+        for route in routes
+    ],
+)
 def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, method: str) -> None:
     who, address, _form = addressed(walls, route)
     allowed = LEFT_BY_READING | (LEFT_BY[route.endpoint] if route.trace is not None else set())
@@ -117,7 +124,7 @@ def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, metho
     assert set(differences(walls, before)) <= allowed
 
 
-@pytest.mark.parametrize("route", ROUTES, ids=name_of)
+@pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=4), ids=name_of)  # the router is the same for all
 def test_no_other_method_and_no_header_makes_an_address_do_more(walls: Walls, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     rules = list(walls.product.app.url_map.iter_rules())

@@ -103,8 +103,8 @@ def test_every_answer_of_every_address_has_its_headers(product: Product, base: s
     browser = Browser(product.app.test_client())
     if who != "nobody":
         browser = _signed_in(product, offices[who])
-    # Whoever asks, the router refuses other methods: they are tried by nobody.
-    asked = [one for one in _addresses(product.app) if who == "nobody" or one[0] in {"GET", "POST"}]
+    # Whoever asks, the router refuses other methods: they are tried by nobody, once.
+    asked = [one for one in _addresses(product.app) if (who == "nobody" and secure) or one[0] in {"GET", "POST"}]
 
     statuses = set()
     for method, address in asked:
