@@ -283,6 +283,8 @@ def test_an_expression_that_cannot_be_clicked_together_is_left_alone(
     )
     assert empty.status_code == 422
     assert admin.get(f"{draft}/condition?step={choice}&condition=gone").location.endswith(f"step={choice}")
+    gone = _send(admin, office, f"{draft}/condition", step=choice, condition="gone", **written)
+    assert "notice-late" in admin.get(gone.location).text.partition("<h1")[0]
 
 
 def test_parts_messages_and_deadlines_at_a_step_are_added_without_drawing(

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from flask import redirect, request, url_for
+from flask import flash, redirect, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
@@ -12,7 +12,7 @@ from engine import (
 from web.core.composition import reading
 from web.core.route_guards import requires_role
 from web.processes.blueprint import ADMINISTRATOR, blueprint
-from web.processes.editor.steps.acts import Act, Sent, keep_change
+from web.processes.editor.steps.acts import REFUSALS, Act, Sent, keep_change
 from web.processes.editor.steps.page import open_page
 
 
@@ -39,6 +39,7 @@ def save_condition(draft_id: int) -> Response | tuple[str, int]:
         line = page.line(sent.get("step", ""))
         form = page.condition(line, place)
         if form is None:
+            flash(str(REFUSALS["unknown"]), "late")
             return _to_step(draft_id, page.file, line.step.id)
         bound = form.submit(request.form.to_dict(flat=False))
         if bound.errors:
