@@ -4,10 +4,13 @@ from __future__ import annotations
 
 import pytest
 
-from engine import DiagramSteps, validate
+from engine import DiagramSteps, Element, Process, validate
+from tests.support.bpmn import process as drawn
 from tests.support.bpmn_xml import bpmn_file, flow, line
+from tests.support.web import DECIDE_FILE
+from web.processes.text import step_order
 from web.processes.text.first_answers import first_answer
-from web.processes.text.known_values import KnownValue
+from web.processes.text.known_values import KnownValue, KnownValues
 from web.processes.text.step_order import StepOrder, steps_before
 from workflows.definitions import ORDER, bundle
 
@@ -36,3 +39,23 @@ def test_all_steps_at_once_find_before_them_what_each_finds_alone(name: str) -> 
         for step in process.elements:
             found = {one for place, one in enumerate(order.steps) if order.before(step) >> place & 1}
             assert found == set(steps_before(process, step)) - {step}
+
+
+def test_a_late_gateway_knows_the_first_result_without_walking_back_to_it(monkeypatch: pytest.MonkeyPatch) -> None:
+    long = drawn("long").start().script("sum", "=1", "total")
+    for number in range(300):
+        long.exclusive(f"g{number}")
+    files = {**long.user_task("decide", form="decide").exclusive("last").end().file(), DECIDE_FILE[0]: DECIDE_FILE[1]}
+    known = KnownValues(validate(files).definitions[0].processes, files)
+    known.at("g299")
+    walked, ahead = list[str](), step_order._ahead
+
+    def counted(process: Process, element: Element) -> list[str]:
+        walked.append(element.id)
+        return ahead(process, element)
+
+    monkeypatch.setattr(step_order, "_ahead", counted)
+
+    assert [value.name for value in known.at("last")][:3] == ["comment", "outcome", "total"]
+    assert len(walked) <= 100
+    assert "outcome" not in {value.name for value in known.at("g299")}

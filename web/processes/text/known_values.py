@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
+from itertools import islice
 from typing import Final, TypedDict
 
 from flask_babel import gettext as _
@@ -15,7 +16,7 @@ from engine import ONE_WORD, Element, ElementKind, EventKind, Process, form_ids
 from web.core.composition import Reading
 from web.processes.text.choices import WORK, Choice
 from web.processes.text.decisions import decisions_in
-from web.processes.text.step_order import StepOrder, steps_before
+from web.processes.text.step_order import StepOrder, steps_before, walk_back
 from web.processes.text.work_results import RESULTS
 from web.task_forms import parse_form
 from web.task_forms.numbers import unit_in
@@ -26,6 +27,8 @@ from workflows.plans.states import CycleKind, Level
 
 ANY: Final = "any"
 _MOST_PLACES: Final = 300
+_NEAREST: Final = 100
+"""So many steps are walked back, since the nearest name a value; what lies further back is looked up."""
 _CHOOSING: Final = frozenset(
     {ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY}
 )
@@ -118,7 +121,10 @@ class KnownValues:
         process = self._process_of.get(element_id)
         if process is None:
             return self.everywhere()
-        given = (value for name in steps_before(process, element_id) for value in self._given(process.elements[name]))
+        near = list(islice(walk_back(process, element_id), _NEAREST))
+        given = [value for name in near for value in self._given(process.elements[name])]
+        if len(near) == _NEAREST:
+            given += self._sources_of(process).before(element_id, but=near)
         own = process.elements[element_id]
         return _merged([*given, *(self._results(own) if own.multi_instance else ()), *_beginning()])
 
@@ -128,9 +134,7 @@ class KnownValues:
         if process is None:
             given = (self._given(process.elements[name]) for name, process in self._process_of.items())
             return _merged(value for values in given for value in values)
-        if process.id not in self._sources:
-            self._sources[process.id] = _Sources(process, self._given)
-        return self._sources[process.id].before(element_id)
+        return _merged(self._sources_of(process).before(element_id))
 
     def asked_at(self, element_id: str | None) -> tuple[KnownValue, ...]:
         """Return what a step asks for, by the names that its form gives it; all values where it asks for nothing."""
@@ -174,6 +178,11 @@ class KnownValues:
             for name in ("", *tasks[:_MOST_PLACES])
         }
         return {"values": [_told(value) for value in numbers], "places": places, "before": before}
+
+    def _sources_of(self, process: Process) -> _Sources:
+        if process.id not in self._sources:
+            self._sources[process.id] = _Sources(process, self._given)
+        return self._sources[process.id]
 
     def _given(self, element: Element) -> tuple[KnownValue, ...]:
         if element.id not in self._gives:
@@ -265,13 +274,13 @@ class _Sources:
                 self._steps[alike] = self._steps.get(alike, 0) | 1 << place
                 self._given[alike, place] = (-place, number, value)
 
-    def before(self, step: str) -> tuple[KnownValue, ...]:
+    def before(self, step: str, *, but: Iterable[str] = ()) -> list[KnownValue]:
         """Return what earlier steps give, the latest first; of those that give the same the first and last say all."""
-        earlier, found = self._order.before(step), list[tuple[int, int, KnownValue]]()
+        earlier, found = self._order.before(step, but=but), list[tuple[int, int, KnownValue]]()
         for alike, steps in self._steps.items():
             if own := steps & earlier:
                 found += [self._given[alike, one.bit_length() - 1] for one in (own, own & -own)]
-        return _merged(value for _place, _number, value in sorted(found, key=lambda one: one[:2]))
+        return [value for _place, _number, value in sorted(found, key=lambda one: one[:2])]
 
 
 def known_in(read: Reading, draft_id: int) -> KnownValues:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import deque
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 
 from engine import Element, Process
 
@@ -29,9 +29,9 @@ class StepOrder:
                     found |= whole[one] | self._before[one]
                 self._before[name], changed = found, changed or found != was
 
-    def before(self, step: str) -> int:
+    def before(self, step: str, *, but: Iterable[str] = ()) -> int:
         """Return the other steps that may be done when a run comes to one."""
-        return self._before[step] & ~self._bits[step]
+        return self._before[step] & ~sum(self._bits[one] for one in {step, *but})
 
 
 def _in_order(ahead: dict[str, list[str]]) -> list[str]:
@@ -54,17 +54,21 @@ def _in_order(ahead: dict[str, list[str]]) -> list[str]:
 
 def steps_before(process: Process, element_id: str) -> Sequence[str]:
     """Return the steps that may be done when a run has come through a step, the nearest first, with what is in them."""
-    found: dict[str, None] = {}
-    waiting = deque([element_id])
+    return tuple(walk_back(process, element_id))
+
+
+def walk_back(process: Process, element_id: str) -> Iterator[str]:
+    """Yield the same steps one by one, for whoever needs only the nearest."""
+    found, waiting = set[str](), deque([element_id])
     while waiting:
         name = waiting.popleft()
         if name in found:
             continue
-        found[name] = None
-        if name != element_id:
-            found |= dict.fromkeys(_inside(process, name))
+        for one in (name, *(_inside(process, name) if name != element_id else ())):
+            if one not in found:
+                found.add(one)
+                yield one
         waiting.extend(_ahead(process, process.elements[name]))
-    return tuple(found)
 
 
 def _ahead(process: Process, element: Element) -> list[str]:
