@@ -14,7 +14,7 @@ from engine.drafts.rows import DraftRows, view
 from engine.drafts.service import Drafts
 from engine.errors import DeploymentRejected, InvalidArgument, StateConflict
 from engine.execution.transaction import Transaction
-from engine.problems import Severity
+from engine.problems import Problem, Severity
 from engine.services.authority import approves_alone, check
 from engine.services.deployments import Deployments
 from engine.services.idempotency import Commands
@@ -117,7 +117,7 @@ class Proposals:
                     "Expected an earlier version, but this one is in force.", definition_id=definition_id
                 )
             files = self._deployments.files(definition_id)
-            self._expect_proposable(files)
+            self._expect_passing(self._deployments.check_proposed(files, goes_back=True), lambda _name: False)
             draft = self._drafts.create(files, title=title, base_id=definition_id)
             return self._hand_over(draft.id, draft.revision, note)
 
@@ -248,14 +248,13 @@ class Proposals:
     def _expect_proposable(self, files: Mapping[str, bytes], grounds: str = "") -> str:
         """Return the grounds where the files need any."""
         named = grounds.strip()
-        return named if self._expect_passing(files, lambda _name: bool(named)) else ""
+        return named if self._expect_passing(self._deployments.check_proposed(files), lambda _name: bool(named)) else ""
 
     def _expect_confirmed(self, draft_id: int, confirmed: Collection[str]) -> list[str]:
         """Return the names of what needs grounds in a draft, all of them confirmed."""
-        return self._expect_passing(self._rows.files(draft_id), lambda name: name in confirmed)
+        return self._expect_passing(self._drafts.problems(draft_id), lambda name: name in confirmed)
 
-    def _expect_passing(self, files: Mapping[str, bytes], has_grounds: Callable[[str], bool]) -> list[str]:
-        found = self._deployments.check_proposed(files)
+    def _expect_passing(self, found: list[Problem], has_grounds: Callable[[str], bool]) -> list[str]:
         refusing = [problem for problem in found if problem.severity is Severity.ERROR]
         names = [problem.facts["name"] for problem in refusing if problem.rule in self._tx.ports.need_grounds]
         if len(names) < len(refusing) or not all(map(has_grounds, names)):

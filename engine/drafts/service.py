@@ -99,7 +99,10 @@ class Drafts:
 
     def problems(self, draft_id: int) -> list[Problem]:
         """Ask the gate about a draft as its approval does: every problem at once, warnings included."""
-        return self._deployments.check_proposed(self.files(draft_id))
+        row, files = self._rows.read(draft_id), self.files(draft_id)
+        is_sent = row.state not in {str(DraftState.EDITING), str(DraftState.DISCARDED)}
+        goes_back = is_sent and row.base_id is not None and files == self._deployments.files(row.base_id)
+        return self._deployments.check_proposed(files, goes_back=goes_back)
 
     def bundles(self, draft_id: int, *, instead: Mapping[str, bytes] | None = None) -> list[Bundle]:
         """Return the processes that a draft would put in force; a diagram that cannot be read is left out.

@@ -102,9 +102,13 @@ class Deployments:
         """Ask the gate about files without deploying them: every problem at once."""
         return list(self._validate(files).problems)
 
-    def check_proposed(self, files: Files) -> list[Problem]:
-        """Ask the gate as approval does: a way that stops refuses, and so do the warnings that the host names."""
-        refusing = OPEN_WAYS.union(self._tx.ports.need_grounds, self._tx.ports.not_approved)
+    def check_proposed(self, files: Files, *, goes_back: bool = False) -> list[Problem]:
+        """Ask the gate as approval does: a way that stops refuses, and so do the warnings that the host names.
+
+        Files that go back to an earlier version cannot be mended: of their warnings only what needs grounds refuses.
+        """
+        ports = self._tx.ports
+        refusing = {*ports.need_grounds, *(() if goes_back else (*OPEN_WAYS, *ports.not_approved))}
         return [
             dataclasses.replace(problem, severity=Severity.ERROR) if problem.rule in refusing else problem
             for problem in self.check(files)

@@ -6,8 +6,9 @@ import datetime as dt
 
 import pytest
 from lxml import html
-from sqlalchemy import select
+from sqlalchemy import select, update
 
+from engine import SYSTEM
 from tests.acceptance.story import LETTER
 from tests.support.bodies import MEETING, Bodies, fields_of
 from tests.support.product import NESDC
@@ -16,7 +17,8 @@ from workflows.calendar import day_of
 from workflows.notifications import MessageKind, page
 from workflows.organization.appointments import appoint
 from workflows.plans import due_dates
-from workflows.plans.models import Observation
+from workflows.plans.errors import NotTheEndingBody
+from workflows.plans.models import Cycle, Observation
 from workflows.plans.queries.remarks import observations
 
 __all__ = ["bodies"]
@@ -161,6 +163,32 @@ def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies
     sent = fields_of(bodies.page(task, address), r"decision=\d+") | {"v:reason": "พิมพ์ผิด", "v:meeting_no": "1" * 41}
 
     assert "40" in text_of(bodies.post(task, address, sent).text, "//*[@data-error-summary]")
+
+
+def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(bodies: Bodies) -> None:
+    for unit in ("TH-50", "TH-52"):
+        bodies.to_review(unit)
+        with pytest.raises(NotTheEndingBody):
+            bodies.do("screen", {}, "reject", plan=unit, comment="ซ้ำซ้อน")
+        bodies.do("screen", {}, "approve", plan=unit)
+    for step in ("regional_review", "policy_resolution"):
+        with pytest.raises(NotTheEndingBody):
+            bodies.body(step, "agree", TH_52={"decision": "reject", "comment": "ซ้ำซ้อน"})
+        bodies.body(step, "agree")
+    with bodies.engine.unit_of_work(SYSTEM) as uow:  # the form of the open task goes on offering it
+        uow.session.execute(update(Cycle).values(ending_body="policy_committee"))
+    said = {"v:outcomes:s0:decision": "approve", f"{ROW}:decision": "reject", f"{ROW}:comment": "ขัดกับแผนชาติ"}
+
+    task = bodies.task("cabinet_resolution")
+    asked = bodies.send(task, MEETING | said)
+    (sure,) = html.fromstring(asked.text).xpath("//input[@name='sure']")
+
+    refused = bodies.post(task, "/complete", fields_of(asked) | {sure.name: sure.get("value")})
+
+    assert refused.status_code == 422
+    assert "ในรอบนี้ เฉพาะ ก.น.บ. เท่านั้น" in text_of(refused.text, "//*[@data-error-summary]")
+    assert fields_of(refused)[f"{ROW}:comment"].strip() == "ขัดกับแผนชาติ"
+    assert "answer_rejection" not in bodies.open("TH-52")
 
 
 def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_answers(bodies: Bodies) -> None:

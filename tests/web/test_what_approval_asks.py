@@ -6,6 +6,7 @@ import datetime as dt
 from collections.abc import Iterator
 
 import pytest
+from lxml import html
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor, DeploymentRejected, DraftState, NotAuthorized, Severity
@@ -52,6 +53,44 @@ def test_what_cannot_do_what_it_says_is_deployed_with_warnings_and_never_propose
 
     assert warned == {"outcome_without_way", "roles_alike"}
     assert {one.rule for one in refused.value.problems if one.severity is Severity.ERROR} == {*warned, "result_gone"}
+
+
+def test_the_way_back_is_open_to_a_version_with_such_faults_and_shows_them(product: Product) -> None:
+    alike = '=if total = true then "nesdc@TH" else if total = false then "nesdc@TH" else "nesdc@TH"'
+    faulty = (
+        process("back")
+        .start()
+        .user_task("decide", groups=alike, form="decide")
+        .user_task("s", form="decide", groups=GOVERNOR)
+    )
+    newer = (
+        process("back").start().script("sum", "=true", "total").user_task("decide", groups=alike, form="decide").end()
+    )
+    old, _new = (
+        product.engine.deploy({**one.file(), DECIDE_FILE[0]: DECIDE_FILE[1]}).definitions[0] for one in (faulty, newer)
+    )
+    admin, second = (product.browser(one, "system_admin@TH") for one in (FIRST, SECOND))
+    with product.engine.reading() as read:
+        found = read.deployments.check_proposed(read.deployments.files(old.id))
+    refusing = {one.rule for one in found if one.severity is Severity.ERROR}
+    assert refusing == {"way_stops", "outcome_without_way", "roles_alike", "result_gone"}
+
+    before = admin.get(f"/processes/{old.id}/put-back").text
+    taken_back = admin.post(f"/processes/{old.id}/put-back", {"reason": "ลองดู"}).location
+    admin.post(f"{taken_back}/withdraw", revision(admin.get(taken_back).text))
+    draft = admin.post(f"/processes/{old.id}/put-back", {"reason": "รุ่นใหม่ช้า"}).location
+    proposed = second.get(draft).text
+    approved = second.post(f"{draft}/approve", revision(proposed))
+
+    assert approved.status_code == 303
+    in_force = second.get(draft).text  # where no result is gone any more
+    for shown, count in ((before, len(found)), (proposed, len(found)), (in_force, len(found) - 1)):
+        (findings,) = html.fromstring(shown).find_class("problem-list")
+        assert (len(findings.find_class("chip-due")), findings.find_class("chip-late")) == (count, [])
+    with product.engine.reading() as read:
+        assert read.deployments.latest("back").bundle_hash == old.bundle_hash
+        edited = read.drafts.problems(int(taken_back.rpartition("/")[2]))
+    assert "way_stops" in {one.rule for one in edited if one.severity is Severity.ERROR}  # a change like any other
 
 
 def test_a_step_of_the_law_goes_only_when_its_change_is_named_and_confirmed(product: Product) -> None:

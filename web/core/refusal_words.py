@@ -7,13 +7,14 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Final
 
-from flask_babel import LazyString
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 
+from engine import EngineError
 from web.core.errors import TEXTS
 from web.core.form_days import told_notice
 from web.core.page_forms import last_administrator_words
+from web.core.refusal_rules import RULES
+from web.text.labels import BODIES, label
 from workflows.errors import DomainError
 from workflows.plans.values import as_day
 
@@ -22,6 +23,7 @@ _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "notice_too_short": ("meeting_date",),
     "calendar_refused": ("calendar",),
     "observation_required": ("observations", "outcomes"),
+    "not_the_ending_body": ("outcomes",),
     "reason_required": _REASON,
     "note_required": _REASON,
     "proof_required": ("answer",),
@@ -33,33 +35,15 @@ _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "cause_refused": ("cause",),
 }
 """By its code, the keys of the fields at which a refusal is mended; the first that a form has."""
-_WORDS: Final[Mapping[str, LazyString]] = {
-    "observation_required": _l(
-        "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
-    ),
-    "input_too_late": _l("The cluster has signed: this input cannot go into this edition. Keep it for the next one."),
-    "reason_required": _l("This outcome needs its reason."),
-    "note_required": _l("This change needs its reason. Write it, and send again."),
-    "calendar_refused": _l("Every step needs its date. Fill in those that are missing."),
-    "proof_required": _l("Say where and how the remark is answered."),
-    "edition_cannot_answer": _l(
-        "This edition was sent back or is older than a remark, so it cannot answer it. "
-        "Send a later edition, or carry the remark on with a reason."
-    ),
-    "observation_closed": _l("Somebody has closed this remark already; their proof stands."),
-    "observation_not_due": _l("This remark is no longer due here. Answer it in the edition in which it is due."),
-    "edition_frozen": _l("This edition has been sent on and does not change any more. Begin a new edition."),
-    "plan_closed": _l("The work on this plan has ended, so nothing in it can be changed."),
-    "not_correctable": _l("Somebody has gone on from this decision, or has corrected it. Look at what stands now."),
-    "request_answered": _l("This request has been answered or taken back. Look at what stands now."),
-    "own_work": _l("Nobody signs what they have written. Hand the task over to somebody else."),
-    "period_refused": _l("The last day must not be before the first. Correct one of them."),
-    "position_taken": _l("Somebody holds this position in that period. Choose other days, or end their term first."),
-    "unknown_person": _l("This person is not in the register. Search for the name again."),
-    "office_exists": _l("The province has an office of this name already. Use that one, or give another name."),
-}
 _CHANGED: Final = frozenset(
-    {"agendas_changed", "enclosure_rule_changed", "list_changed", "role_renamed", "substitutes_changed"}
+    {
+        "agendas_changed",
+        "enclosure_rule_changed",
+        "list_changed",
+        "role_renamed",
+        "changed_meanwhile",
+        "substitutes_changed",
+    }
 )
 """Beside conflicts, what is refused because somebody else has changed what the page showed."""
 
@@ -79,18 +63,28 @@ def fields_of(refused: DomainError) -> tuple[str, ...]:
     return (*([named] if isinstance(named, str) else []), *_FIELDS.get(refused.code, ()))
 
 
-def own_words(refused: DomainError) -> str:
-    """Return the rule that is in the way and what to do; nothing where only a view can say more than "refused"."""
+def own_words(refused: DomainError | EngineError) -> str:
+    """Return the rule that is in the way and what to do; nothing where its status says all."""
     if refused.code == "notice_too_short":
         return told_notice(int(str(refused.facts["days"])), as_day(refused.facts["first"]))
     if refused.code == "administrator_needed":
         return last_administrator_words()
-    return str(_WORDS.get(refused.code, ""))
+    if refused.code == "not_the_ending_body":
+        body = label(BODIES, refused.facts["ending_body"])
+        return str(
+            _(
+                "In this cycle only %(body)s can end a plan by not approving it. "
+                "Send the plan back, or pass it on with your opinion.",
+                body=body,
+            )
+        )
+    return str(RULES.get(refused.code, ""))
 
 
 def refusal_of(error: Exception, status: int) -> Refusal:
     """Return what is told of any refusal."""
-    words, fields = (own_words(error), fields_of(error)) if isinstance(error, DomainError) else ("", ())
+    words = own_words(error) if isinstance(error, DomainError | EngineError) else ""
+    fields = fields_of(error) if isinstance(error, DomainError) else ()
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _CHANGED
     if status == HTTPStatus.NOT_FOUND:
         return Refusal(_("What this is about is no longer there. Look at what stands now."), is_outdated=True)

@@ -31,7 +31,7 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
     if not isinstance(refused, DomainError):
         if isinstance(refused, LimitExceeded):
             return [_("All answers together are too much text for one step. Shorten the longest, and send again.")]
-        return [_("The process cannot go on with these answers. Look them over, or tell the administrator.")]
+        return [own_words(refused)]
     lines = _told(refused, form)
     control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
     if form is None or control is None:

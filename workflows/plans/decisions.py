@@ -12,11 +12,13 @@ from sqlalchemy.orm import Session
 from engine import Actor, attest
 from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
-from workflows.plans.errors import ObservationRequired, ProofRequired, ReasonRequired
+from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
 from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.results import tell_decided
 from workflows.plans.states import (
+    ENDING,
+    NATIONAL,
     NEEDS_REASON,
     Body,
     DocumentState,
@@ -52,15 +54,31 @@ def ensure_complete(outcome: str, said: Mapping[str, object]) -> None:
         raise ObservationRequired
 
 
+def ensure_may_end(cycle: Cycle, body: str) -> None:
+    """Refuse that a national body ends a plan, unless the cycle names it for that.
+
+    Raises:
+        NotTheEndingBody: The cycle names another.
+    """
+    if body in NATIONAL and body != cycle.ending_body:
+        raise NotTheEndingBody(
+            f"Expected {cycle.ending_body} to end a plan, but {body} would; return it, or pass it on with an opinion.",
+            ending_body=cycle.ending_body,
+        )
+
+
 def record(session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime) -> Decision:
     """Record a decision; the edition it was taken on is decided from now on, and its observations are open.
 
     Raises:
+        NotTheEndingBody: A national body would end a plan, and the cycle names another for that.
         ReasonRequired: The outcome asks for a reason and there is none.
         ValueRefused: The outcome is unknown.
     """
     values = mapping(decision)
     outcome = code(Outcome, values.get("outcome"))
+    if about.document is not None and outcome in ENDING:
+        ensure_may_end(about.cycle, about.body)
     comment = text(values, "comment")
     if outcome in NEEDS_REASON and not comment:
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)

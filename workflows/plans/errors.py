@@ -47,6 +47,12 @@ class ReasonRequired(DomainError):
     code = "reason_required"
 
 
+class NotTheEndingBody(DomainError):
+    """Expected the body that may end a plan, but it is another; return the plan, or pass it on with an opinion."""
+
+    code = "not_the_ending_body"
+
+
 class ObservationRequired(DomainError):
     """Expected an observation with an approval "with observations", but there is none."""
 

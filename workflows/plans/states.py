@@ -107,6 +107,8 @@ AGAINST: Final = frozenset(
      Outcome.RECALLED}
 )  # fmt: skip
 """The outcomes that are no consent."""
+ENDING: Final = frozenset({Outcome.REJECT, Outcome.END})
+"""The outcomes with which a plan does not come again unless its unit wants it to."""
 
 SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 FORWARD: Final = frozenset(

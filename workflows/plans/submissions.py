@@ -5,21 +5,22 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Mapping
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
 from workflows.plans.consultations import consulted_in, disposition_of, put_before
 from workflows.plans.cycles import find_cycle
-from workflows.plans.decisions import About, ensure_complete, record
+from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
 from workflows.plans.enclosures import INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
-from workflows.plans.models import Cycle, Document, Edition
+from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.papers import DECIDED, papers_of
 from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last, stays_in_consultation
-from workflows.plans.states import Outcome
+from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
 
@@ -38,6 +39,7 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
         return
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
+    _ending(session, event, outcome)
     ensure_complete(outcome, {**values, "comment": text(values, "comment") or event.comment})
     for row in rows(values.get("outcomes")):
         ensure_complete(code(Outcome, row.get("decision")), row)
@@ -47,6 +49,17 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     _send_on(session, event, now)
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)
+
+
+def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
+    """Refuse that a body ends a plan that may not, whatever its form has offered."""
+    said = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
+    if said.isdisjoint(ENDING) or event.process_id == "planning-cycle":  # which decides on criteria, not on plans
+        return
+    step = session.scalar(select(Step).where(Step.task_id == event.task_id))
+    if step is not None:
+        for group in step.groups.split(","):
+            ensure_may_end(session.get_one(Cycle, step.cycle_id), group.partition("@")[0])
 
 
 def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:

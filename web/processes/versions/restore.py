@@ -15,6 +15,7 @@ from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.changes.versions import changes_between
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
+from web.processes.text.findings import told_all
 from web.processes.trials.scenario_words import undone_lines
 from web.processes.versions.page import show_version
 from workflows.trials.scenarios import take_over_scenarios
@@ -30,6 +31,8 @@ def undone(definition_id: int) -> str:
         definition = read.deployments.get(definition_id)
         newest = read.deployments.latest(definition.key)
         changes = changes_between(read, read.deployments.bundle(newest.id), read.deployments.bundle(definition_id))
+        files = read.deployments.files(definition_id)
+        problems = told_all(read.deployments.check_proposed(files, goes_back=True), files)
         try:
             scenarios = undone_lines(read, definition_id)
         except DeploymentRejected:  # which the button says, too
@@ -40,6 +43,7 @@ def undone(definition_id: int) -> str:
             newest=newest,
             changes=changes,
             scenarios=scenarios,
+            problems=problems,
             second=second_people(read),
         )
 

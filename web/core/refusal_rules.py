@@ -1,0 +1,150 @@
+"""The rule behind each refusal of the domain and the engine, by its code: what is in the way, and what to do."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+RULES: Final[Mapping[str, LazyString]] = {
+    "observation_required": _l(
+        "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
+    ),
+    "input_too_late": _l("The cluster has signed: this input cannot go into this edition. Keep it for the next one."),
+    "reason_required": _l("This outcome needs its reason."),
+    "note_required": _l("This change needs its reason. Write it, and send again."),
+    "calendar_refused": _l("Every step needs its date. Fill in those that are missing."),
+    "proof_required": _l("Say where and how the remark is answered."),
+    "edition_cannot_answer": _l(
+        "This edition was sent back or is older than a remark, so it cannot answer it. "
+        "Send a later edition, or carry the remark on with a reason."
+    ),
+    "observation_closed": _l("Somebody has closed this remark already; their proof stands."),
+    "observation_not_due": _l("This remark is no longer due here. Answer it in the edition in which it is due."),
+    "edition_frozen": _l("This edition has been sent on and does not change any more. Begin a new edition."),
+    "plan_closed": _l("The work on this plan has ended, so nothing in it can be changed."),
+    "not_correctable": _l("Somebody has gone on from this decision, or has corrected it. Look at what stands now."),
+    "request_answered": _l("This request has been answered or taken back. Look at what stands now."),
+    "own_work": _l("Nobody signs what they have written. Hand the task over to somebody else."),
+    "period_refused": _l("The last day must not be before the first. Correct one of them."),
+    "position_taken": _l("Somebody holds this position in that period. Choose other days, or end their term first."),
+    "unknown_person": _l("This person is not in the register. Search for the name again."),
+    "office_exists": _l("The province has an office of this name already. Use that one, or give another name."),
+    "list_unreadable": _l("This file cannot be read as a list. Save it as .xlsx or .csv, and choose it again."),
+    "period_too_long": _l(
+        "A period is at most a hundred years long and ends within the calendar. Enter a shorter one."
+    ),
+    "holiday_refused": _l("A day off needs a name and a day, and stands in the calendar only once. Check both."),
+    "year_unknown": _l("No calendar has this year. Enter a year of the Buddhist era, such as 2570."),
+    "unknown_unit": _l("This unit is not in the register. Choose one from the list."),
+    "office_refused": _l(
+        "Only an open office of a province, with a name, can be used here. Check its name and whether it is closed."
+    ),
+    "unknown_role": _l("This unit has no such position. Choose one from the list."),
+    "unknown_record": _l("This term, order or absence is not in the register. Open the page anew, and choose again."),
+    "order_refused": _l(
+        "An acting order needs its number, and a person who may act in the position and is not in it yet. Check "
+        "number, person and days."
+    ),
+    "absence_refused": _l(
+        "An absence needs days that are not over or entered already, and a substitute who is at work then. Check both."
+    ),
+    "staffing_refused": _l(
+        "Only whoever heads the office, or an administrator, says who holds this position. Ask one of them."
+    ),
+    "substitutes_refused": _l(
+        "Only roles of the same office or the one above it act for a role, each named once. Choose again."
+    ),
+    "unit_refused": _l("A period is counted in working days, calendar days, months or years. Choose one of these."),
+    "ladder_refused": _l(
+        "A ladder needs a name, a reason, and rungs that each tell somebody or do something. Check these."
+    ),
+    "clock_order_refused": _l(
+        "A due date is changed only by an order that has been made and fits how the date stands now. Check the order "
+        "and the new day."
+    ),
+    "role_name_taken": _l("Another role has this name. Give another one."),
+    "file_refused": _l(
+        "Only whole documents of an accepted kind and size are taken, without password or macros. Save it anew as "
+        "PDF, or choose another file."
+    ),
+    "scanner_unavailable": _l(
+        "The virus scanner does not answer, so the file was not taken. Try again later, or tell the administrator."
+    ),
+    "store_full": _l("There is no room for files any more, so this one was not taken. Tell the administrator."),
+    "already_reminded": _l("A reminder is sent once a day, and today's has gone. Remind again tomorrow."),
+    "nobody_to_remind": _l(
+        "Nobody is in this position or above it, so nobody can be reminded. Ask an administrator to fill it."
+    ),
+    "cause_refused": _l(
+        "A cause is given only for a step that is late. Choose one from the list, and describe it if it is another one."
+    ),
+    "cycle_refused": _l(
+        "A cycle is opened once, and takes units that are not in it yet while it is under way. Check its years, its "
+        "units and how it stands."
+    ),
+    "cycle_outdated": _l(
+        "This cycle runs on an earlier version that takes no further units in. Ask an administrator to move it to the"
+        " present one."
+    ),
+    "intake_open": _l(
+        "An intake is opened again only when it is closed and plans are missing. Look at what stands now."
+    ),
+    "value_refused": _l(
+        "An answer is not of the kind that this step takes. Check dates, numbers and the outcome, or tell the "
+        "administrator."
+    ),
+    "enclosures_missing": _l("Files that this step asks for are missing. Add them, then send again."),
+    "named_twice": _l("An edition holds one file of a kind and name. Take the others out."),
+    "still_on_its_way": _l("This message is still on its way. Wait for how it ends before you send it again."),
+    "nothing_enclosed": _l(
+        "The link in this letter is not kept, so it cannot be sent again. Send a new link from the person's account."
+    ),
+    "mute_refused": _l(
+        "Messages about a plan rest for at most three months, and with a reason. Give the plan, the reason and the "
+        "last day."
+    ),
+    "too_many_addresses": _l("Messages go to at most ten addresses. Take one out first."),
+    "date_followed": _l("Something has come of this date already, so it cannot be taken back. Issue it anew instead."),
+    "still_acting": _l(
+        "Only the name of somebody who has left is taken out. End their positions and hand their tasks over first."
+    ),
+    "nothing_to_erase": _l(
+        "Nothing is kept of this person that could still be taken out. Check whether you have chosen the right one."
+    ),
+    "task_not_active": _l("This task is finished or withdrawn already. Look at what stands now."),
+    "task_followed": _l(
+        "A task is taken back only while nothing has come of it. Ask whoever has the next step to send it back."
+    ),
+    "task_already_claimed": _l("Somebody else has taken this task. Ask them to give it back or hand it over."),
+    "instance_not_active": _l("This work has ended or is paused, so it cannot go on. Look at what stands now."),
+    "draft_changed": _l("Somebody has saved this draft since you opened it. Look at what stands now."),
+    "draft_not_editable": _l(
+        "The draft is no longer in the state that this act needs. Look on its page at what can be done now."
+    ),
+    "idempotency_mismatch": _l(
+        "This form was sent before with other entries, and those stand. Open the page anew to change them."
+    ),
+    "decided_by_others": _l("Only those who decide at a step write what comes of it. Ask them to correct it."),
+    "second_person_needed": _l(
+        "This takes effect only when a second person has approved it. Ask for their approval first."
+    ),
+    "invalid_variables": _l("An answer cannot be kept as it is. Check very long numbers and unusual characters."),
+    "invalid_argument": _l(
+        "An entry that this act needs is empty or not in its form. Fill in what is missing, and send again."
+    ),
+    "expression_error": _l(
+        "A condition of the process cannot be worked out with these answers. Look them over, or tell the administrator."
+    ),
+    "deployment_rejected": _l(
+        "The check has found something in this process that must be mended first. Open its draft, and mend it there."
+    ),
+    "unreadable_xml": _l("This file cannot be read as a diagram. Export it again as BPMN 2.0."),
+    "repair_refused": _l(
+        "The plan could not go on after this repair, so nothing was changed. Look at what would happen, and choose "
+        "another."
+    ),
+}
+"""A view that knows more, such as which file or whose term, says that instead."""
