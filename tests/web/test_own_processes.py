@@ -159,6 +159,42 @@ def test_a_role_that_its_unit_cannot_have_is_found(key: str, roles: list[str], w
     assert _found(built.end(), "role_not_there") == wrong
 
 
+@pytest.mark.parametrize(
+    ("key", "roles", "fixed"),
+    [
+        ("provincial-plan", ["governor@TH-52", "nesdc@TH"], ["t0"]),
+        ("consultation", ["=convener", '="governor@TH-52"'], ["t1"]),
+        ("own", [who_of("agency"), "governor@TH-52"], ["t1"]),
+        ("own", [STRATEGY, "governor@TH-52"], []),
+    ],
+)
+def test_a_step_that_one_unit_would_do_for_all_is_found(key: str, roles: list[str], fixed: list[str]) -> None:
+    built = process(key).start()
+    for number, who in enumerate(roles):
+        built.user_task(f"t{number}", groups=who, form="ask")
+
+    problems = validate(built.end().file() | FORMS, rules=install.rules()).problems
+
+    assert [one.element_id for one in problems if one.rule == "unit_fixed"] == fixed
+
+
+def test_a_draft_of_the_plan_says_beforehand_what_the_law_asks_and_that_it_holds_for_all(product: Product) -> None:
+    with product.engine.unit_of_work() as uow:
+        drafts = [
+            uow.drafts.begin_from(uow.deployments.latest(key).id, title=key) for key in ("provincial-plan", "change")
+        ]
+    admin, (plan, own) = _as(product, ADMIN), (f"/processes/drafts/{one.id}" for one in drafts)
+    listed, step = admin.get(f"{plan}/steps").text, admin.get(f"{plan}/step?step=survey").text
+
+    assert {"survey", "committee_resolution", "draft"} & {*re.findall(r'data-required="(\w+)"', listed)} == {
+        "survey",
+        "committee_resolution",
+    }
+    assert 'data-required="survey"' in step
+    assert all("ทุกจังหวัด" in page for page in (listed, step, admin.get(plan).text))
+    assert "data-for-all" not in admin.get(own).text
+
+
 def test_the_editor_reads_the_office_of_a_matter_back() -> None:
     by_answer = read_by_result(f"=if a = true then {who_of('agency')[1:]} else null")
 
@@ -198,7 +234,7 @@ def test_the_shipped_processes_have_neither_finding() -> None:
     assert [
         (one.element_id, one.facts)
         for one in problems
-        if one.rule in {"outcomes_alike", "role_not_there", *NOT_APPROVED}
+        if one.rule in {"outcomes_alike", "role_not_there", "unit_fixed", *NOT_APPROVED}
     ] == []
 
 

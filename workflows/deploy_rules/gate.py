@@ -15,6 +15,7 @@ from workflows.deploy_rules.answer_roles import (
     ROLES_ALIKE,
     answer_findings,
 )
+from workflows.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
 from workflows.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
     FORM_FIELD_TWICE,
@@ -24,7 +25,7 @@ from workflows.deploy_rules.form_rules import (
 )
 from workflows.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
 from workflows.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE, Outcomes
-from workflows.deploy_rules.required_steps import REQUIRED_STEP_AVOIDED, REQUIRED_STEP_GONE
+from workflows.deploy_rules.required_steps import LAW_RULES
 from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import ROLES, split_group
@@ -104,8 +105,8 @@ DOMAIN_RULES: Final = {
         UNKNOWN_HANDLER,
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
-        REQUIRED_STEP_GONE,
-        REQUIRED_STEP_AVOIDED,
+        *LAW_RULES,
+        UNIT_FIXED,
         RESULT_GONE,
         ANSWER_GONE,
         RESULT_SHARED,
@@ -128,6 +129,7 @@ def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tu
     return (
         *known,
         roles_that_are_there,
+        fixed_units,
         outcomes_told_apart,
         results_kept_apart,
         steps_of_nobody,

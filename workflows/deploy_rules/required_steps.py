@@ -7,12 +7,14 @@ The ways of the shipped diagram itself are lawful.
 from __future__ import annotations
 
 import re
-from collections import defaultdict
+from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, Severity, begins_alone, link_targets
 from workflows.definitions import flows_of, required_by
+from workflows.deploy_rules.moved_steps import moved_steps
+from workflows.organization.doers import UNIT, fixed_to_a_unit
 
 if TYPE_CHECKING:
     from sqlalchemy.orm import Session
@@ -27,12 +29,34 @@ REQUIRED_STEP_GONE: Final = Rule(
 )
 REQUIRED_STEP_AVOIDED: Final = Rule(
     "required_step_avoided",
-    "The law asks for `{name}` ({law}), but this version has a way that goes around it.",
+    "The law asks for `{name}` ({law}), but this version has a way from {source} to {target} without it.",
     "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
     Severity.WARNING,
 )
-NEED_GROUNDS: Final = frozenset({REQUIRED_STEP_GONE.code, REQUIRED_STEP_AVOIDED.code})
+REQUIRED_STEP_MOVED: Final = Rule(
+    "required_step_moved",
+    "The law asks for `{name}` ({law}), but this version moves it: plans would pass it by, or come to it out of turn.",
+    "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
+    Severity.WARNING,
+)
+REQUIRED_STEP_UNIT: Final = Rule(
+    "required_step_unit",
+    "The law asks for `{name}` ({law}), but this version changes the unit that does it, for the plans of all units.",
+    "Undo that. If the law has changed, name the change when you propose this; the second person confirms it.",
+    Severity.WARNING,
+)
+STEP_WITH_BASIS_GONE: Final = Rule(
+    "step_with_basis_gone",
+    "`{name}` has a legal basis ({law}), but this version takes it out.",
+    "Undo that, or say in the proposal how the law is kept without it.",
+    Severity.WARNING,
+)
+_AGAINST_THE_LAW: Final = (REQUIRED_STEP_GONE, REQUIRED_STEP_AVOIDED, REQUIRED_STEP_MOVED, REQUIRED_STEP_UNIT)
+LAW_RULES: Final = (*_AGAINST_THE_LAW, STEP_WITH_BASIS_GONE)
+NEED_GROUNDS: Final = frozenset(rule.code for rule in _AGAINST_THE_LAW)
 MARK: Final = "saanphaen:requiredBy"
+_BASIS: Final = "saanphaen:legalBasis"
+_UNIT: Final = re.compile(r'@([\w-]*)"?((?:\s*\+\s*[^\s,\])]+)*)')
 _ROLE: Final = re.compile(r"(\w+)@")
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.INCLUSIVE_GATEWAY})
 
@@ -43,30 +67,54 @@ When = tuple[str, str, frozenset[str]]
 
 
 def required_steps(_session: Session | None, file: str, process: Process, in_force: Process | None) -> list[Problem]:
-    """Return the steps that the law asks for and a new version goes without (engine.ChangeRule)."""
-    laws = laws_of(in_force) if in_force is not None else {}
-    if in_force is None or not laws:
+    """Return the steps that the law asks for, or that rest on one, and a new version goes without (ChangeRule)."""
+    if in_force is None:
         return []
+    laws = laws_of(in_force)
+
+    def finding(rule: Rule, step: str, law: str, facts: Mapping[str, str]) -> Problem:
+        name, at = " ".join((in_force.elements[step].name or step).split()), process.elements.get(step) or process
+        return rule.problem(element_id=at.id, file=file, line=at.line, name=name, law=law, **facts)
+
+    broken = _broken(laws, in_force, process) if laws else {}
+    gone = (one for one in in_force.elements.values() if one.id not in process.elements and one.id not in laws)
+    return [
+        *(finding(rule, step, laws[step], facts) for step, (rule, facts) in broken.items()),
+        *(finding(STEP_WITH_BASIS_GONE, one.id, law, {}) for one in gone if (law := one.properties.get(_BASIS))),
+    ]
+
+
+def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[str, tuple[Rule, dict[str, str]]]:
+    """Return what is wrong with each step that the law asks for; what only follows from a move is said of the moved."""
     old, new, kept = _Ways(in_force), _Ways(process), laws_of(process)
-    reached = new.reached()
-    is_shipped = {(flow.source, flow.target, new.when(flow)[1]) for flow in process.flows.values()} == flows_of(
-        process.id
-    )
-    found = []
-    for step, law in laws.items():
+    cut_off, moved = old.reached() - new.reached(), moved_steps(laws, in_force, process)
+    flows = {(flow.source, flow.target, new.when(flow)[1]) for flow in process.flows.values()}
+    is_shipped = flows == flows_of(process.id)
+
+    def way_around(step: str, apart: Collection[str] = ()) -> Line | None:
+        ways = (_way_around(one, old, new, laws, apart) for one in _with_scopes(step, in_force, process))
+        return (process.id, _an_end(process)) if step in cut_off else next(filter(None, ways), None)
+
+    found: dict[str, tuple[Rule, dict[str, str]]] = {}
+    for step in laws:
         before, now = in_force.elements[step], process.elements.get(step)
         if now is None or step not in kept or _nature(now) != _nature(before):
-            rule = REQUIRED_STEP_GONE
-        elif not is_shipped and (
-            (step not in reached and step in old.reached())
-            or any(_is_avoided(one, old, new, laws) for one in _with_scopes(step, in_force, process))
-        ):
-            rule = REQUIRED_STEP_AVOIDED
-        else:
-            continue
-        name, at = " ".join((before.name or step).split()), now or process
-        found.append(rule.problem(element_id=at.id, file=file, line=at.line, name=name, law=law))
+            found[step] = REQUIRED_STEP_GONE, {}
+        elif _units(now) != _units(before) and (fixed_to_a_unit(now) or not fixed_to_a_unit(before)):
+            found[step] = REQUIRED_STEP_UNIT, {}
+        elif not is_shipped and (way := way_around(step)):
+            causes = (one for one in moved if one != step and not way_around(step, [one]))
+            blamed = next(causes, step if step in moved else None)
+            if blamed is None:
+                found[step] = REQUIRED_STEP_AVOIDED, {"source": way[0], "target": way[1]}
+            else:
+                found.setdefault(blamed, (REQUIRED_STEP_MOVED, {}))
     return found
+
+
+def _an_end(process: Process) -> str:
+    ends = (one for one in process.elements.values() if one.kind is ElementKind.END_EVENT)
+    return next((one.id for one in ends if one.scope == process.id), process.id)
 
 
 def laws_of(process: Process) -> dict[str, str]:
@@ -105,12 +153,21 @@ def _nature(step: Element) -> tuple[object, ...]:
     )
 
 
-def _is_avoided(step: str, old: _Ways, new: _Ways, required: Collection[str]) -> bool:
-    """Tell whether a run can now come without a step to what it came to only through it.
+def _units(step: Element) -> set[str]:
+    """Return at which units the roles of a step are: as they are written out, or by what they are worked out."""
+    task = step.user_task
+    groups = task.candidate_groups.text if task and task.candidate_groups else ""
+    said = {"".join((named + added).split()) for named, added in _UNIT.findall(groups)}
+    return said | {one.source.text for one in step.inputs if one.target == UNIT and one.source.text.strip() != UNIT}
+
+
+def _way_around(step: str, old: _Ways, new: _Ways, laws: Collection[str], apart: Collection[str]) -> Line | None:
+    """Return from where a run can now come without a step to what it came to only through it; `apart` do not count.
 
     Asked is from the beginning, and from every task that leads to the step, so that second rounds count, too. Where a
     gateway of the version in force lets runs pass the step, it may go on doing so under the same conditions.
     """
+    required = set(laws).difference(apart)
     ends = {one.id for one in old.elements if one.kind is ElementKind.END_EVENT}
     marks = {*required, *(end for end in ends if old.process.elements[end].scope == old.process.id)}
     marks &= new.process.elements.keys()
@@ -129,11 +186,11 @@ def _is_avoided(step: str, old: _Ways, new: _Ways, required: Collection[str]) ->
         or (one.work is not None and one.work.type.text in work)
         or (must_pass and one.scope == scope and one.kind is ElementKind.END_EVENT)
     }
-    tasks = {one.id for one in old.elements if one.user_task is not None and one.id not in required}
+    tasks = {one.id for one in old.elements if one.user_task is not None and one.id not in laws}
     beginnings = ({old.process.id} | tasks) & (
         old.leading_to({step}, shut_before) - old.leading_to(guarded, shut_before)
     )
-    return not beginnings.isdisjoint(new.leading_to(guarded_now, new.shut(step, allowed, marks)))
+    return new.shortest(beginnings, guarded_now, new.shut(step, allowed, marks))
 
 
 class _Ways:
@@ -155,6 +212,20 @@ class _Ways:
     def leading_to(self, targets: Iterable[str], shut: Collection[Line]) -> set[str]:
         """Return from where a run can come to one of these without these lines."""
         return _spread(targets, self._behind, lambda near, far: (far, near) not in shut)
+
+    def shortest(self, sources: Collection[str], targets: Iterable[str], shut: Collection[Line]) -> Line | None:
+        """Return both ends of the shortest way from one of some elements to one of others without these lines."""
+        leads_to = {target: target for target in sorted(targets)}
+        waiting = deque(leads_to)
+        while waiting:
+            near = waiting.popleft()
+            if near in sources:
+                return near, leads_to[near]
+            for far in self._behind.get(near, ()):
+                if far not in leads_to and (far, near) not in shut:
+                    leads_to[far] = leads_to[near]
+                    waiting.append(far)
+        return None
 
     def first(self, start: str, marks: Collection[str]) -> set[str]:
         """Return those of some elements to which a run can come first."""

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group, split_group
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -40,6 +40,17 @@ def kinds_of(process: Process) -> dict[str, UnitKind | None]:
     office = next((kind for value, kind in used if value == OFFICE and kind in IN_PROVINCES), None)
     area = UnitKind.PROVINCE if office else next((kind for kind in _AREAS if (UNIT, kind) in used), None)
     return {UNIT: area, OFFICE: None if process.id in PLANNING else office}
+
+
+def runs_for_all_units(process: Process) -> bool:
+    """Tell whether each province, cluster or region has runs of its own, in which its own people work."""
+    return process.id == "consultation" or kinds_of(process)[UNIT] is not None
+
+
+def fixed_to_a_unit(task: Element) -> bool:
+    """Tell whether a task names a position, other than one of the nation, together with its unit."""
+    roles = (split_group(one)[0] for one in _NAMED.findall(_groups(task)))
+    return any(role in ROLES and ROLES[role].level is not UnitKind.NATION for role in roles)
 
 
 def stands_alone(process: Process) -> bool:

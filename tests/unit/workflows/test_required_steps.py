@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from engine import Limits, Process
+from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
 from workflows.definitions import ORDER, bundle
-from workflows.deploy_rules.required_steps import laws_of, required_steps
+from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
 Edit = Callable[[str], str]
 RELEASED = Path(__file__).parents[2] / "fixtures/releases/1a77777/files"
@@ -31,7 +31,11 @@ def found(new: str, old: str) -> dict[str, str]:
     before = process(old)
     steps = {" ".join(str(before.elements[step].name).split()): step for step in laws_of(before)}
     problems = required_steps(None, "a.bpmn", process(new), before)
-    return {steps[one.facts["name"]]: one.rule.removeprefix("required_step_") for one in problems}
+    return {
+        steps[one.facts["name"]]: one.rule.removeprefix("required_step_")
+        for one in problems
+        if one.rule in NEED_GROUNDS
+    }
 
 
 def add(more: str) -> Edit:
@@ -63,7 +67,10 @@ SENDS = '<bpmn:serviceTask id="x"><bpmn:extensionElements><zeebe:taskDefinition 
 CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "a step before": ([lead("draft", "must_consult", "x", TASK + line("x", "must_consult"))], {}),
     "a step on the exception": ([lead("must_consult", COMMITTEE, "x", TASK + line("x", COMMITTEE))], {}),
-    "a step less": ([lead("analysis", "survey", "draft"), without("survey")], {}),
+    "a step less": ([lead("collect", "analysis", "survey"), without("analysis")], {}),
+    "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {"survey": "gone"}),
+    "one committee for all": ([swap('committee@" + unit', 'committee@TH-52"')], {COMMITTEE: "unit", "decide_review": "unit"}),
+    "a worked out unit": ([swap('governor@" + unit', 'governor@" + "TH-52"')], {SIGNATURE: "unit", "sign_unchanged": "unit"}),
     "a way back": ([add(flow("signed", "draft", "=again")), add(flow("signed", COMMITTEE, "=ask"))], {}),
     "a reminder": ([add(f'{TIMER}{TASK}<bpmn:endEvent id="e"/>' + line("t", "x", "e"))], {}),
     "a step beside": (
@@ -94,6 +101,27 @@ def test_a_change_of_the_provincial_plan(change: str) -> None:
         new = edit(new)
 
     assert found(new, old) == expected
+
+
+def test_a_unit_that_was_fixed_may_be_left_to_each_plan_again() -> None:
+    assert found(shipped(), shipped().replace('committee@" + unit', 'committee@TH-52"')) == {}
+
+
+@pytest.mark.parametrize("before", ["consult", "draft", "submit", "announce"])
+def test_only_the_step_that_was_moved_is_blamed(before: str) -> None:
+    steps = DiagramSteps(shipped().encode())
+    steps.move(COMMITTEE, next(one.id for one in process(shipped()).flows.values() if one.target == before))
+
+    assert found(steps.written().decode(), shipped()) == {COMMITTEE: "moved"}
+
+
+def test_a_way_around_is_named_and_a_step_with_a_legal_basis_does_not_go_unremarked() -> None:
+    new = without("announce")(lead("reviewed", "announce", "publish")(add(line("draft", COMMITTEE))(shipped())))
+
+    way, gone = required_steps(None, "a.bpmn", process(new), process(shipped()))
+
+    assert (way.element_id, way.facts["source"], way.facts["target"]) == (CONSULTATION, "draft", COMMITTEE)
+    assert (gone.rule, gone.facts["name"], gone.rule in NEED_GROUNDS) == ("step_with_basis_gone", "ประกาศแผน", False)
 
 
 def test_a_consultation_cannot_end_before_its_meeting() -> None:

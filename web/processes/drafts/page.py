@@ -30,6 +30,7 @@ from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.lanes import lanes_of
 from web.processes.trials.scenario_words import ScenarioLine, scenario_lines
 from web.task_forms import BoundForm
+from workflows.organization.doers import PLANNING
 
 DRAFTS_OF_PAGE: Final = 50
 _WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)
@@ -64,6 +65,12 @@ class DraftPage:
             return None
         newest = (process.newest for process in self.touched if process.newest is not None)
         return next((found for found in newest if found.key == self.base.key and found.id > self.base.id), None)
+
+    @property
+    def is_for_all(self) -> bool:
+        """Tell whether it changes a process by which every unit makes its plan."""
+        keys = {self.draft.process_id, *(one.newest.key for one in self.touched if one.newest is not None)}
+        return not PLANNING.isdisjoint(keys)
 
     @property
     def has_diagram(self) -> bool:

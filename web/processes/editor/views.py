@@ -45,6 +45,7 @@ from web.processes.text.lanes import Lanes, lanes_of
 from web.processes.versions.exports import answer_file
 from web.text.formatting import date_time
 from web.text.ladders import present_names
+from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
 from workflows.organization.roles import ROLES
 from workflows.trials.scenarios import copy_scenarios
@@ -86,6 +87,7 @@ def edit_draft(draft_id: int) -> str:
             file=file,
             settings=settings,
             pieces=READY,
+            is_for_all=draft.process_id in PLANNING,
             comments=comments_of(read, draft_id),
             base=read.deployments.get(draft.base_id) if draft.base_id else None,
         )

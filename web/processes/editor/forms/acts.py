@@ -74,7 +74,7 @@ ACTS: Final[dict[str, Act]] = {
     "up": Act(_move(-1)),
     "down": Act(_move(1)),
     "take": Act(_take, _l("Taken out. This can be undone.")),
-    "add": Act(_add, _l("Added. Now say what has to be known of it.")),
+    "add": Act(_add, _l("Added. Now say what this field asks.")),
 }
 
 

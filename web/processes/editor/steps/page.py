@@ -25,6 +25,8 @@ from web.processes.text.result_roles import results_in
 from web.processes.text.step_lines import CHOOSING, TAKES_TIME, WAITING, StepLine, places_after, places_for, step_lines
 from web.task_forms import BoundForm, DifferentLine
 from web.text.formatting import date_time
+from workflows.deploy_rules.required_steps import laws_of
+from workflows.organization.doers import PLANNING
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +48,17 @@ class StepsPage:
     def editable(self) -> bool:
         """Tell whether the draft can be changed."""
         return self.draft.state is DraftState.EDITING
+
+    @property
+    def is_for_all(self) -> bool:
+        """Tell whether it changes a process by which every unit makes its plan."""
+        return self.draft.process_id in PLANNING
+
+    def laws(self) -> dict[str, str]:
+        """Return the steps that the law asks for, each with that law: those of the version in force."""
+        key, versions = self.draft.process_id, self.read.deployments
+        in_force = versions.find(process_id=key, limit=1) if key else ()
+        return laws_of(versions.process(in_force[0].id)) if in_force else {}
 
     def line(self, step: str) -> StepLine:
         """Return a step, without an id the first; 404 where there is none."""
@@ -92,7 +105,9 @@ class StepsPage:
         """Return the list."""
         can_undo = self.editable and self.read.drafts.can_undo(self.draft.id)
         strays = lanes_of(bundle.process for bundle in self.read.drafts.bundles(self.draft.id))["strays"]
-        return render_template("processes/steps.html", page=self, strays=strays, can_undo=can_undo, refused=refused)
+        return render_template(
+            "processes/steps.html", page=self, laws=self.laws(), strays=strays, can_undo=can_undo, refused=refused
+        )
 
     def shown(
         self,
@@ -109,6 +124,7 @@ class StepsPage:
             "processes/step.html",
             page=self,
             line=line,
+            law=self.laws().get(line.step.id),
             form=form or opened,
             began=(sent or {}).get(BEGAN) or began_with(inputs_of(opened)),
             lines=lines,
