@@ -29,7 +29,7 @@ def line(postgres_url: str) -> Iterator[MuteLine]:
 @pytest.fixture
 def app(postgres_url: str, line: MuteLine, tmp_path: Path) -> Iterator[Flask]:
     url = make_url(postgres_url).set(port=line.port).render_as_string(hide_password=False)
-    patience = dt.timedelta(seconds=1)
+    patience = dt.timedelta(seconds=2)
     app = make_application(
         Settings(database_url=url, secret_key="k" * 40, data_dir=tmp_path, database_patience=patience)
     )

@@ -137,6 +137,10 @@ def _settle(order: bytes, files: list[int]) -> list[str]:
     for number, file in zip(numbers, aside, strict=True):
         os.dup2(file, number)
         os.close(file)
+    # Those that this process began with remember what kind of file was behind them.
+    sys.stdin = os.fdopen(0, encoding="utf-8", closefd=False)
+    sys.stdout = os.fdopen(1, "w", encoding="utf-8", closefd=False)
+    sys.stderr = os.fdopen(2, "w", buffering=1, encoding="utf-8", errors="backslashreplace", closefd=False)
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(folder)
