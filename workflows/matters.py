@@ -93,6 +93,12 @@ def is_matter(process_id: str, business_key: str | None) -> bool:
     return process_id not in PLANNING and read_key(business_key or "") is not None
 
 
+def is_done_by_several(process: Process, step: str) -> bool:
+    """Tell whether a step is done once for each of a list: then a later answer replaces no earlier one."""
+    element = process.elements.get(step)
+    return element is not None and (element.multi_instance is not None or is_done_by_several(process, element.scope))
+
+
 def read_key(business_key: str) -> tuple[str, str] | None:
     """Return subject and unit of a matter by its business key; None for the key of anything else."""
     subject, between, unit = business_key.rpartition(_BETWEEN)

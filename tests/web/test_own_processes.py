@@ -27,6 +27,7 @@ from workflows.organization.roles import UnitKind
 from workflows.plans.movers import By, Mover
 
 ADMIN, STRATEGY, SUBJECT = "system_admin@TH", "province_strategy@TH-52", "ขอเปลี่ยนพื้นที่โครงการฝาย"
+GOVERNOR = "governor@TH-52"
 BY_ANSWER = '=if large = true then "governor@" + unit else "deputy_governor@" + unit'
 WORDS = {"approve": "เห็นชอบ", "return": "ส่งกลับแก้ไข", "reject": "ไม่เห็นชอบ"}
 
@@ -261,3 +262,39 @@ def test_a_decider_reads_the_request_and_is_given_nobody_elses_reason(product: P
 
     assert re.search(r"data-earlier.*ชื่อโครงการ.*ซ่อมฝาย", page, re.DOTALL)
     assert re.findall(r'<textarea[^>]*name="v:comment"[^>]*>\s*(.*?)</textarea>', page, re.DOTALL) == [""]
+
+
+def test_a_matter_that_goes_round_twice_has_one_number_and_shows_what_holds_now(product: Product) -> None:
+    own = process("twice", "ขอเปลี่ยนงบ").start().user_task("ask", name="ขอ", groups=STRATEGY, form="amount")
+    own.user_task("see", name="พิจารณา", groups=GOVERNOR, form="why").exclusive("x")
+    own.flow_if('=outcome = "return"').to("ask").at("x").otherwise().end()
+    why = _form("why", _outcome("approve", "return"), {"type": "textarea", "key": "comment", "label": "เหตุผล"})
+    product.engine.deploy(own.file() | why | _form("amount", {"type": "number", "key": "sum", "label": "วงเงิน"}))
+    author, governor = _as(product, STRATEGY), _as(product, GOVERNOR)
+    first = author.post("/start", {"process": "twice", "unit": "TH", "v:subject": "ฝายแม่ตุ๋ย"}).location
+    run = product.engine.instances(process_id="twice")[0].id
+
+    def finish(who: Browser, **typed: str) -> str:
+        (task,) = product.engine.tasks(instance_id=run)
+        if who is governor:
+            who.post(f"/tasks/{task.id}/claim")
+        page = who.get(f"/tasks/{task.id}").text
+        sent = {f"v:{name}": value for name, value in typed.items()}
+        assert who.post(f"/tasks/{task.id}/complete", sent).status_code == 303  # the author has never taken it
+        product.engine.run_due()
+        return page
+
+    pages = [
+        finish(author, sum="900000"),
+        finish(governor, outcome="return", comment="ลดวงเงิน"),
+        finish(author, sum="750000"),
+    ]
+    pages.append(finish(governor, outcome="approve"))
+
+    assert all(f"เรื่องที่ {run}<" in page for page in pages)
+    assert re.search("data-earlier.*750,000.*ส่งกลับแก้ไข.*data-past.*900,000", pages[-1], re.DOTALL)
+    assert "900,000" not in pages[-1].partition("data-past")[0]
+    assert re.search(
+        "data-matter-standing.*พิจารณา: เห็นชอบ.*data-done-again.*900,000", author.get(first).text, re.DOTALL
+    )
+    assert author.get(f"/tasks?q=เรื่องที่ {run}").text.count(f"· เรื่องที่ {run}<") == 2

@@ -35,11 +35,13 @@ from web.core.panels import Panels
 from web.processes import start
 from web.processes.blueprint import blueprint
 from web.processes.runs.earlier_answers import earlier_panel
+from web.processes.runs.matter_standing import standing_panel
 
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of the installation's own processes."""
     panels.add_subjects(start.name_matters)
+    panels.add_panel(standing_panel, order=0)
     panels.add_panel(earlier_panel, order=1)
 
 

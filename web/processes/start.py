@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import Process, ProcessDefinition, TaskFilter
+from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.double_submit import key_of
 from web.core.page_forms import choice_field, choices, page_form, schema, text_field
@@ -66,13 +66,22 @@ def start() -> Response | tuple[str, int]:
             return _page(found, area, bound), 422
     matter = Matter(found.definition.key, str(bound.values["subject"]), area, str(bound.values.get("office") or ""))
     once = key_of(current_user.person_id, request.form.get("once"), matter)
-    run = transact(lambda uow: start_matter(uow, matter, once=once))
+
+    def begin(uow: UnitOfWork) -> str:
+        run = start_matter(uow, matter, once=once)
+        for first in uow.tasks.find(TaskFilter(instance_id=run.id, actor=uow.actor), limit=1):
+            if uow.tasks.refusal("claim", first, uow.actor) is None:
+                uow.tasks.claim(first.id)
+        return run.id
+
+    run = transact(begin)
     with reading() as read:
-        own = read.tasks.find(TaskFilter(instance_id=run.id, actor=current_user.actor), limit=1)
+        own = read.tasks.find(TaskFilter(instance_id=run, actor=current_user.actor), limit=1)
+    number = _("matter %(id)s", id=run)
     if own:
-        flash(_("Started. Its first task is yours."), "done")
+        flash(f"{_('Started. Its first task is yours.')} ({number})", "done")
         return redirect(url_for("tasks.show", task_id=own[0].id), code=303)
-    flash(_("Started. Its first task has gone to whoever is responsible."), "done")
+    flash(f"{_('Started. Its first task has gone to whoever is responsible.')} ({number})", "done")
     return redirect(url_for("processes.new_matter"), code=303)
 
 

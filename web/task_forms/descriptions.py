@@ -7,6 +7,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from web.task_forms.bound import BoundForm, Control
+from web.task_forms.numbers import with_commas
 from web.task_forms.schema import FieldType
 from web.text.formatting import long_date
 from workflows.calendar import BUDDHIST_ERA
@@ -23,7 +24,7 @@ class DifferentLine:
     theirs: str
 
 
-def told(bound: BoundForm) -> list[tuple[str, str]]:
+def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
     """Return what a form shows as label and text, for keeping and for comparing; what is empty is left out."""
     lines = []
     rows = {
@@ -36,14 +37,16 @@ def told(bound: BoundForm) -> list[tuple[str, str]]:
         row = rows.get(id(control))
         if row is not None and control.names_its_row and not all(child.field.shown for child in row.children):
             continue  # it names the others
-        if said := said_in(control):
+        if said := said_in(control, recorded=recorded):
             label = control.field.label or control.field.key
             lines.append((f"{row.row_name}: {label}" if row is not None else label, said))
     return lines
 
 
-def said_in(control: Control) -> str:
-    """Return what one field holds, in words."""
+def said_in(control: Control, *, recorded: bool = False) -> str:
+    """Return what one field holds, in words; a number stays as it was typed until it is `recorded`."""
+    if recorded and control.field.type is FieldType.NUMBER:
+        return with_commas(" ".join(_texts(control)))
     texts, chosen = _texts(control), {option.code: option.label for option in control.options}
     words = _day(texts) if control.field.type is FieldType.DATETIME else ""
     return words or " ".join(chosen.get(text, text) for text in texts)

@@ -36,7 +36,15 @@ def answers_of(form: BoundForm) -> Answers | None:
         )
         for control in form.controls
         if control.field.table
-        and (rows := [cells for row in control.children if any(cells := [said_in(cell) for cell in row.children])])
+        and (
+            rows := [
+                cells
+                for row in control.children
+                if any(cells := [said_in(cell, recorded=True) for cell in row.children])
+            ]
+        )
     ]
-    lines = told(replace(form, controls=tuple(control for control in form.controls if not control.field.table)))
+    lines = told(
+        replace(form, controls=tuple(control for control in form.controls if not control.field.table)), recorded=True
+    )
     return Answers(lines, tables) if lines or tables else None

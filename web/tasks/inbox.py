@@ -13,6 +13,7 @@ from web.core.identity import SignedIn
 from web.core.panels import Panels, Subject
 from web.core.people import DayCounter
 from web.core.visibility import task_filter
+from web.tasks.matter_numbers import matter_numbers, subject_cited
 from web.tasks.recorded import told_decided
 from web.text.formatting import Urgency, bangkok_date, end_of_week, urgency
 from workflows.calendar import BANGKOK, late_from
@@ -81,6 +82,7 @@ class Row:
     came: dt.datetime
     holder: str = ""  # with whom it waits
     decided: str = ""  # what a body has recorded in it
+    matter: str = ""  # its number
 
 
 @dataclass(frozen=True, slots=True)
@@ -110,7 +112,7 @@ def read_inbox(
     """Return one page of the inbox."""
     bounds = due_bounds(read.now)
     searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
-    words = _BEFORE_A_NUMBER.sub("", wish.text) if searched else ""
+    words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
     named = named_by(read.session, words) if words else ()
     whole = replace(task_filter(user), text=words, named=named, process_id=wish.process)
     limits = dict.fromkeys(TaskList, PART_LIMIT) if searched else NAMED
@@ -130,6 +132,7 @@ def read_inbox(
     held = holders(page.items) if wish.tab is TaskList.WAITING else {}
     decided = told_decided(read, page.items) if wish.tab is TaskList.DONE else {}
     came = when_they_came(read.session, page.items)
+    matters = matter_numbers(read, page.items)
     rows = [
         Row(
             task,
@@ -138,6 +141,7 @@ def read_inbox(
             came[task.id],
             held.get(task.id, ""),
             decided.get(task.id, ""),
+            matters.get(task.id, ""),
         )
         for task in page.items
     ]

@@ -9,6 +9,7 @@ from functools import lru_cache
 from typing import Final
 
 from flask import get_template_attribute, url_for
+from flask_babel import gettext as _
 
 from engine import TaskList
 from web.tasks.inbox import Row
@@ -44,6 +45,7 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
     def write(row: Row) -> str:
         task, subject = row.task, row.subject
         about = " · ".join(filter(None, (subject.title, subject.unit))) if subject else task.business_key or ""
+        about = f"{about} · {_('matter %(id)s', id=row.matter)}" if row.matter else about
         address = page.replace(_ANY, task.id, 1)
         if which is TaskList.DONE:
             shown = ShownRow(

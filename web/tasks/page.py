@@ -29,6 +29,7 @@ from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
 from web.tasks.holders import holders_of
 from web.tasks.kept import given_in, is_unsent, not_recorded
+from web.tasks.matter_numbers import matter_numbers
 from web.tasks.older_forms import schema_of
 from web.tasks.panels import without_answers_beside
 from web.tasks.recorded import RecordedInTask, recorded_of
@@ -86,6 +87,7 @@ class TaskPageView:
     answers: Answers | None = None  # with what it was finished, for whoever does such work
     recorded: RecordedInTask | None = None  # what a body has decided in it
     withdrawn: str = ""  # why it is no longer needed
+    matter: str = ""  # its number
 
     @property
     def is_done(self) -> bool:
@@ -188,6 +190,7 @@ def build_page(
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
         withdrawn=why_withdrawn(read, task),
+        matter=matter_numbers(read, [task]).get(task.id, ""),
     )
 
 

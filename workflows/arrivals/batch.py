@@ -11,13 +11,15 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, and_, or_, select, update
 
 from engine import SYSTEM, TaskState
+from workflows.arrivals.authors import give_to_author
 from workflows.arrivals.facts import key_of, notice
 from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
 from workflows.arrivals.nobodys import tell_of_nobodys
-from workflows.arrivals.starters import notices_of_matters
+from workflows.arrivals.starters import is_back, notices_of_matters
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
+from workflows.matters import is_matter
 from workflows.notifications import Arrival, Notice, tell
 from workflows.notifications.models import ARRIVED, Notification
 from workflows.notifications.muting import take_back
@@ -71,6 +73,10 @@ class Batch:
         tasks = self._tasks = self._uow.tasks.named([*map(str, self._events), *earlier])
         groups = {group for task in tasks.values() for group in task.candidate_groups}
         positions = Remembered(self._positions, self._uow.session, self._uow.now, groups)
+        if given := [
+            one.id for one in self._returned() if give_to_author(self._uow, one, _candidates_of(one, positions))
+        ]:
+            tasks = self._tasks = {**tasks, **self._uow.tasks.named(given)}
         whose = {number: _people_of(tasks.get(str(number)), positions) for number in self._events}
         notices: list[Notice] = []
         for number, events in self._events.items():
@@ -87,6 +93,18 @@ class Batch:
         tell(self._uow.session, [*notices, *losses, *of_matters], now=self._uow.now)
         unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
         tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
+
+    def _returned(self) -> Iterator[Task]:
+        """Yield the tasks of matters that have opened because something was sent back, and that nobody has yet."""
+        for number, (first, *later) in self._events.items():
+            task = self._tasks.get(str(number))
+            if later or first.kind != Happening.OPENED or task is None or task.state is not TaskState.CREATED:
+                continue
+            how, _reason = self._why.get((first.instance_id, first.at), (Arrival.OPENED, ""))
+            if is_matter(task.process_id, task.business_key) and (
+                how is Arrival.RETURNED or is_back(self._uow, first, task)
+            ):
+                yield task
 
     def _losses(self, positions: Remembered, coming: Sequence[Notice]) -> list[Notice]:
         lost = [

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import HandlerContext, Prepared
+from workflows.arrivals.authors import BACK_TO_AUTHOR
 from workflows.arrivals.models import ArrivalEvent, Happening
 from workflows.matters import is_matter
 from workflows.notifications.kinds import Loss
@@ -96,6 +97,8 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
             kind = None  # the task that goes on with it says so
         case engine.events.TaskCancelled():
             kind, detail = Happening.LOST, _loss(Loss.WITHDRAWN, event.assignee, event.reason)
+        case engine.events.TaskAssigned() if (event.actor, event.reason) == (engine.SYSTEM.id, BACK_TO_AUTHOR):
+            kind = None  # its author is told that it has come back
         case engine.events.TaskAssigned():
             kind, detail = (Happening.TAKEN, "") if event.assignee == event.actor else (kind, event.reason)
         case engine.events.TaskReopened():

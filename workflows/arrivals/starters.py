@@ -26,9 +26,7 @@ def notices_of_matters(
     for event in events:
         task = tasks.get(str(event.task_id))
         has_ended = event.kind == Happening.ENDED
-        if not has_ended and not (
-            task and is_matter(task.process_id, task.business_key) and _is_back(uow, event, task)
-        ):
+        if not has_ended and not (task and is_matter(task.process_id, task.business_key) and is_back(uow, event, task)):
             continue
         part = uow.instances.get(str(event.instance_id))
         run = part if part.parent_id is None else uow.instances.get(part.root_id)
@@ -47,7 +45,7 @@ def notices_of_matters(
             )
 
 
-def _is_back(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
+def is_back(uow: UnitOfWork, event: Row[Any], task: Task) -> bool:
     """Tell whether somebody has chosen to return it, or, by whatever way, its first step begins anew after others."""
     if event.kind != Happening.OPENED:
         return bool(event.kind == Happening.SENT_BACK)

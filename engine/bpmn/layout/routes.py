@@ -14,6 +14,10 @@ _AIR: Final = 15.0  # between a line and the shapes that it passes
 _HEIGHTS: Final = 30  # at which a line may run: those nearest to its ends are tried
 _BEND: Final = 40.0  # what a bend costs, as length
 _ON_ANOTHER: Final = 200.0  # what it costs to run on another line
+_CLEAR: Final = 8.0  # nearer than this, a line seems to run along the edge of a shape
+_NAMED_BELOW: Final = 50.0  # up to this width a shape is an event or a gateway, whose name stands below it
+_NAME: Final = (90.0, 56.0)  # width and height of such a name in three lines
+_GRAZING: Final = 600.0  # what it costs to run along an edge, or through a name
 
 
 def route(
@@ -41,6 +45,9 @@ def route(
     turn = min(_LEAST, room / 2) if room > 0 else _LEAST
     out, back = start[0] + (0.0 if hangs else turn), end[0] - turn
     heights = {start[1], end[1], *(shape.y - _AIR for shape in in_way), *(shape.bottom + _AIR for shape in in_way)}
+    names = [_name_of(shape) for shape in in_way if shape.width <= _NAMED_BELOW and not (hangs and shape == source)]
+    heights |= {name.bottom + _CLEAR for name in names}
+    spared = [*names, *(_widened(shape) for shape in in_way if shape not in (source, target))]
     near = sorted(heights, key=lambda height: (abs(height - start[1]) + abs(height - end[1]), height))
     best: list[Point] | None = None
     least = float("inf")
@@ -51,6 +58,8 @@ def route(
         if any(crosses(one, other, shape) for one, other in pairwise(line) for shape in in_way):
             continue
         cost = _length(line) + _BEND * len(line) + _ON_ANOTHER * _shared(line, others)
+        if cost < least:
+            cost += _GRAZING * sum(crosses(one, other, box) for one, other in pairwise(line) for box in spared)
         if cost < least:
             best, least = line, cost
     return best
@@ -77,6 +86,14 @@ def joined(first: Sequence[Point], second: Sequence[Point]) -> list[Point]:
     end, start = first[-1], second[0]
     corner = [] if end[0] == start[0] or end[1] == start[1] else [(start[0], end[1])]
     return straightened([*first, *corner, *second])
+
+
+def _name_of(shape: Shape) -> Shape:
+    return Shape(shape.middle[0] - _NAME[0] / 2, shape.bottom, *_NAME)
+
+
+def _widened(shape: Shape) -> Shape:
+    return Shape(shape.x - _CLEAR, shape.y - _CLEAR, shape.width + 2 * _CLEAR, shape.height + 2 * _CLEAR)
 
 
 def _length(line: Sequence[Point]) -> float:

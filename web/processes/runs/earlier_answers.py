@@ -19,6 +19,7 @@ from web.processes.text.repairs import done_words
 from web.processes.text.run_data import ToldData, ToldLine, told_data, words_in
 from web.text.labels import history_words
 from workflows.definitions import ORDER
+from workflows.matters import is_done_by_several
 
 MOST_SHOWN: Final = 50
 _DONE, _REPAIRED = "task_completed", "instance_repaired"
@@ -32,6 +33,7 @@ class Earlier:
     who: str
     at: dt.datetime
     data: ToldData
+    mark: str = ""  # that it is of an earlier round
 
 
 def earlier_panel(read: Reading, task: Task) -> Panel | None:
@@ -45,9 +47,13 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
     if not shown:
         return None
     words = words_in(read.deployments.bundle(task.definition_id))
-    names = element_names(read.deployments.process(task.definition_id))
+    process = read.deployments.process(task.definition_id)
+    names = element_names(process)
+    latest = {one.element_id: one for one in entries[::-1] if one.kind == _DONE}
     people = directory().names_then(read.session, sorted({one.actor for one in shown}))
-    steps = []
+    steps: list[Earlier] = []
+    own: list[Earlier] = []
+    past: list[Earlier] = []
     for entry in shown:
         given = entry.details.get("variables")
         if entry.kind == _REPAIRED:
@@ -57,11 +63,19 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
         else:
             title = names.get(entry.element_id or "", "")
             lines = list(told_data(given if isinstance(given, Mapping) else {}, words.asked_at(entry.element_id)).lines)
+        where, mark = steps, ""
+        if entry.kind == _DONE and not is_done_by_several(process, entry.element_id or ""):
+            if latest[entry.element_id] is not entry:
+                where, mark = past, _("replaced since")
+            elif entry.element_id == task.element_id:
+                where, mark = own, _("the round before")
         if lines:
-            steps.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ())))
-    context = {"steps": steps, "is_cut": len(entries) > MOST_SHOWN}
+            where.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
+    context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN}
     title = _("What earlier steps have answered")
-    return Panel("earlier", title, "processes/_panel_earlier.html", context, first=True) if steps else None
+    return (
+        Panel("earlier", title, "processes/_panel_earlier.html", context, first=True) if steps or own or past else None
+    )
 
 
 def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:
