@@ -158,8 +158,9 @@ def test_one_answer_goes_to_the_ticked_or_the_unanswered_and_is_seen_first(
     ("pasted", "expected", "told"),
     [
         ("ลำดับ\tผู้เสนอ\tหน่วยงาน\tภาคส่วน\tความคิดเห็น\n1\tนายดี\tหอการค้า\tเอกชน\tขอฝาย",
-         ["business", "นายดี · หอการค้า", "", "ขอฝาย"],
-         ["The pasted table has no column for “เรื่องหรือส่วนของร่างแผน”: please fill it in."]),
+         ["business", "นายดี · หอการค้า", "", "ขอฝาย"], []),
+        ("ผู้เสนอ\tความเห็น\nนายดี\tขอฝาย", ["", "นายดี", "", "ขอฝาย"],
+         ["The pasted table has no column for “ภาคส่วน”: please fill it in."]),
         ("No.\tประเด็น\tความคิดเห็น/ข้อเสนอแนะต่อร่างแผน\tชื่อ - สกุล\tภาคส่วน\tหมายเหตุ\n1\tน้ำ\tขอฝาย\tนายดี\tอปท.\tด่วน",
          ["local", "นายดี", "น้ำ", "ขอฝาย"], ["Row 1: there is no column for “ด่วน”."]),
         ("ประชาชน\tหน่วยงานในพื้นที่\tเรื่องน้ำ\tข้อเสนอให้สร้างฝาย",
@@ -171,6 +172,31 @@ def test_headings_are_read_as_offices_write_them(pasted: str, expected: list[str
 
     assert table(bound, "opinions") == [expected]
     assert remarks(bound) == told
+
+
+NOTES = (
+    "บันทึกความเห็น\n\nที่\tผู้เสนอ\tภาคส่วน\tความเห็น\tผลการพิจารณา\tเหตุผล\n"
+    "1\tนายดี\tชาวนา\tขอให้ขุดลอกคลอง\tไม่รับ\tเกินกรอบงบประมาณ\n2\tนางมี\tชาวสวน\tขอให้แก้ปัญหาฝุ่น\tรับ\t"
+    "\n3\tนายมา\tประชาชน\tขอให้ขุดลอกคลอง\tรับบางส่วน\tปีถัดไป"
+)
+
+
+def test_what_fits_nowhere_is_told_once_a_column() -> None:
+    assert remarks(minutes({"opinions:pasted": NOTES}))[:3] == [
+        "Rows 1, 2: “ชาวนา”, “ชาวสวน” do not fit “ภาคส่วน”.",
+        "Column “ผลการพิจารณา” has no field here: 3 cells, such as “ไม่รับ”, were left out.",
+        "Column “เหตุผล” has no field here: 2 cells, such as “เกินกรอบงบประมาณ”, were left out.",
+    ]
+
+
+@pytest.mark.parametrize("pasted", [NOTES, "รับ\t\nไม่รับ\tเกินกรอบงบประมาณ\nรับบางส่วน\tปีถัดไป"])
+def test_pasted_answers_find_their_opinions(pasted: str) -> None:
+    texts = ["ขอให้แก้ปัญหาฝุ่น", "ขอให้ขุดลอกคลอง", "ขอให้ขุดลอกคลอง"]
+    known = {"unanswered": [{"id": number, "text": text} for number, text in enumerate(texts)]}
+
+    bound = shipped("answers").submit(known, typed(**{"answers:pasted": pasted}))
+
+    assert table(bound, "answers") == [["accepted", ""], ["declined", "เกินกรอบงบประมาณ"], ["partly", "ปีถัดไป"]]
 
 
 def test_a_paste_is_taken_back_and_what_was_typed_stays() -> None:

@@ -9,6 +9,7 @@ from decimal import Decimal
 import pytest
 
 from engine import SYSTEM
+from tests.support.bodies import fields_of
 from tests.support.bpmn import process
 from tests.support.web import DECIDE_FILE, GOVERNOR, LAMPHUN, PLANNERS, TITLES, Office
 
@@ -189,6 +190,27 @@ def test_a_stale_draft_shows_the_difference_and_loses_nothing(office: Office) ->
     forced = browser.post(f"/tasks/{task.id}/draft?force=1", {"v:title": "หน้าต่างสอง", "draft_version": "1"})
     assert json.loads(forced.headers["HX-Trigger"])["draft-saved"]["version"] == 3
     assert 'value="หน้าต่างสอง"' in browser.get(f"/tasks/{task.id}").text
+
+
+def test_two_windows_are_joined_and_sending_waits_for_a_true_choice(office: Office) -> None:
+    task, browser = f"/tasks/{office.taken().id}", office.browser("somchai")
+    opened = fields_of(browser.get(task))
+    browser.post(f"{task}/draft", {**opened, "v:title": "จากโทรศัพท์"})
+
+    joined = browser.post(f"{task}/draft", {**opened, "v:budget": "12"})
+    unseen = browser.post(f"{task}/complete", {**opened, "v:budget": "12"})
+    assert "data-draft-joined" in joined.text
+    assert (unseen.status_code, *map(fields_of(unseen).get, ("v:title", "v:budget"))) == (409, "จากโทรศัพท์", "12")
+
+    shown = fields_of(unseen)
+    browser.post(f"{task}/draft", {**shown, "v:title": "แก้ในโทรศัพท์"})
+    waits = browser.post(f"{task}/complete", {**shown, "v:title": "แก้ที่โต๊ะ", "v:budget": "13"})
+    again = browser.post(f"{task}/complete", fields_of(waits))
+    assert (waits.status_code, again.status_code) == (409, 409)
+    assert "แก้ในโทรศัพท์" in again.text
+    chosen = browser.post(f"{task}/complete", {**fields_of(again), "draft_keep": "theirs"})
+    for page in (chosen, browser.get(task)):
+        assert [fields_of(page)[name] for name in ("v:title", "v:budget")] == ["แก้ในโทรศัพท์", "13"]
 
 
 def test_a_draft_goes_with_the_task_to_the_colleague(office: Office) -> None:

@@ -324,7 +324,8 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
     auditor = story.browser("auditor@TH").get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
 
     assert "ไม่บังคับ" not in reason_label(signer), "forms and minutes are missing"
-    for page in (signer, screener, auditor):
+    report = story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}")
+    for page in (signer, screener, auditor, report):
         told = words(page, "//main")
         assert "เชิญเมื่อ 4 มีนาคม 2569 ให้ประชุมวันที่ 6 มีนาคม 2569" in told
         assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told

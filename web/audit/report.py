@@ -13,10 +13,13 @@ from web.audit.proof import proof_of
 from web.audit.views import blueprint
 from web.core.composition import directory, reading
 from web.core.route_guards import requires_role
+from web.plans.edition_panel import sent_unresolved
 from web.plans.page import build_view, visible_document
 from workflows.organization.authority import AUDITOR
 from workflows.plans.cycles import plan_key
+from workflows.plans.enclosures import INVITING
 from workflows.plans.models import FileRead
+from workflows.plans.states import Outcome
 
 MOST_READERS: Final = 1_000
 
@@ -35,6 +38,8 @@ def report(cycle: str, unit: str) -> str:
         return render_template(
             "audit/report.html",
             view=view,
+            unresolved=sent_unresolved(view.page),
+            invitations=[one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN],
             compared=compare(read, document, view.page),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,

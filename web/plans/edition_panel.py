@@ -10,7 +10,7 @@ from engine import Task
 from workflows.plans.enclosures import SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView
-from workflows.plans.states import SIGNERS, Body, Outcome
+from workflows.plans.states import SIGNERS, Body, Outcome, Subject
 
 _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
 
@@ -50,6 +50,17 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended,
     )
+
+
+def sent_unresolved(page: PlanPage) -> int | None:
+    """Return the edition that was last handed in, where no resolution of the unit's committee consents to it."""
+    standing = [one for one in page.decisions if one.edition and one.stands and one.subject != Subject.REVIEW]
+    went = [one for one in standing if one.body in SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
+    if not went:
+        return None
+    resolved = [one for one in standing if one.body in _COMMITTEES and one.edition == went[-1].edition]
+    is_resolved = resolved and resolved[-1].consents and resolved[-1].outcome != Outcome.SKIPPED
+    return None if is_resolved else went[-1].edition
 
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:

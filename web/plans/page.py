@@ -17,6 +17,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.former_names import NamesThen
 from web.core.identity import SignedIn
 from web.core.visibility import sight_of
+from web.plans.findings import findings_of
 from web.plans.history import history_of
 from web.plans.rejections import answers_to_rejections
 from web.plans.runs import chosen_run, runs_of
@@ -30,6 +31,7 @@ from workflows.organization.geography import areas_or_nation
 from workflows.plans.answerers import answerers_in
 from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafters_of, get_document
+from workflows.plans.enclosures import DECIDING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
@@ -41,6 +43,7 @@ from workflows.plans.queries.registers import EditionView
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.return_files import sent_to
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, Level, ObservationState
+from workflows.plans.values import number
 from workflows.plans.visibility import sees_plan
 
 ALL = "all"
@@ -69,6 +72,15 @@ class Closing:
     carries: bool = False  # it was to be carried on instead
 
 
+@dataclass(frozen=True, slots=True)
+class LiesWith:
+    """An edition on which somebody of its own unit is about to decide."""
+
+    edition: int
+    step: str
+    whom: str
+
+
 @dataclass(slots=True)
 class PlanView:
     """Everything that the templates of a plan show."""
@@ -89,6 +101,7 @@ class PlanView:
     title_of: Callable[[str], str]
     capacity_of: Callable[[str], str]
     outlook: Outlook | None  # of the whole plan; None before it begins, after its end, and where it is not revised
+    lies_with: LiesWith | None = None  # for those who write the plan
 
     @property
     def open_observations(self) -> list[ObservationView]:
@@ -174,6 +187,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         waits=waits,
         dates=dates,
         tabs=tabs_of(page),
+        lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
         hides_editions=len(page.editions) < len(whole.editions),
         may_draft=may_draft(user, document),
         may_copy=may_draft(user, document) and _has_model(read, document, page),
@@ -221,6 +235,7 @@ def render_page(
         happenings=happenings,
         most=MOST_HAPPENINGS,
         sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
+        findings=findings_of(read, document, view.page) if "data" in codes else None,
         runs=runs,
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,
@@ -259,6 +274,14 @@ def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
     if page.editions:
         return page.editions[0].state != EditionState.DRAFT
     return edition_in_force(read.session, document) is not None
+
+
+def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
+    task = next((one for one in tasks if one.element_id in DECIDING and one.ended_at is None), None)
+    edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
+    if task is None or edition is None:
+        return None
+    return LiesWith(edition, task.name, _holders(read, [task]).get(task.id) or whom(read, task.candidate_groups))
 
 
 def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:

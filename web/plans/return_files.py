@@ -26,12 +26,14 @@ from workflows.plans import return_files
 from workflows.plans.cycles import plan_key
 from workflows.plans.documents import find_document
 from workflows.plans.models import DataReturn
+from workflows.plans.queries.registers import owed_to
+from workflows.plans.reach import Reader, reader_of
 
 returns = Blueprint("returns", __name__)
 
 
 def attached_panel(read: Reading, task: Task) -> Panel | None:
-    """The files of an agency in its own task; in every other task of the plan those that all have sent."""
+    """The files of an agency in its own task; in every other task of the plan all that they have sent."""
     key = task.business_key or ""
     owed = return_files.return_of(read.session, task)
     if owed is not None and task.is_offered_to(current_user.person_id, current_user.actor.groups):
@@ -40,11 +42,17 @@ def attached_panel(read: Reading, task: Task) -> Panel | None:
             return None
         return Panel("attached", str(_("Files sent with the data")), "plans/_attached.html", context, first=True)
     document = find_document(read.session, key) if key else None
-    sent = return_files.sent_to(read.session, document, current_user.actor) if document is not None else []
-    if not sent:
+    if document is None:
         return None
-    title, is_read_now = str(_("Files that the offices have sent")), task.element_id in {"close_collection", "analysis"}
-    return Panel("sent-files", title, "plans/_panel_sent_files.html", {"sent": sent, "key": key}, open=is_read_now)
+    sent = return_files.sent_to(read.session, document, current_user.actor)
+    is_own, senders = reader_of(current_user.actor.capacity, document) is Reader.OWN, {one.unit for one in sent}
+    owed_rows = owed_to(read.session, document) if is_own or senders else ()
+    returned = [row for row in owed_rows if row.returned_at and (is_own or row.unit in senders)]
+    if not returned:
+        return None
+    title, is_read_now = str(_("What the offices have sent")), task.element_id in {"close_collection", "analysis"}
+    shown = {"returned": returned, "sent": sent, "key": key}
+    return Panel("sent-files", title, "plans/_panel_sent_files.html", shown, open=is_read_now)
 
 
 @returns.post("/data/<task_id>/attach")

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import ast
 import io
+import re
 import sys
 from collections.abc import Iterator
 from pathlib import Path
@@ -21,6 +23,7 @@ HERE = Path(__file__).resolve().parents[1]
 MAPPING = HERE / "babel.cfg"
 TRANSLATIONS = HERE / "translations"
 KEYWORDS = {"_": None, "_l": None, "gettext": None, "ngettext": (1, 2), "lazy_gettext": None}
+_CALL_IN_BRACES = re.compile(r"\{[^{}\n]*(?:\b_l?|gettext)\(")
 
 
 def main(arguments: list[str]) -> int:
@@ -90,12 +93,28 @@ def collect() -> Catalog:
     found = extract_from_dir(str(HERE), methods, options, keywords=KEYWORDS, comment_tags=("Translators:",))
     for _file, _line, message, comments, context in found:
         catalogue.add(message, None, auto_comments=comments, context=context)
+    for message in in_f_strings(HERE):
+        catalogue.add(message, None)
     for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # what web.processes.gate_texts says of them
         catalogue.add(rule.message, None)
         catalogue.add(rule.remedy, None)
     for text in TEXTS:  # what the scripts of the editor show
         catalogue.add(text, None)
     return catalogue
+
+
+def in_f_strings(folder: Path) -> Iterator[str | tuple[str, ...]]:
+    """Yield the texts that are translated inside of f-strings, into which Babel does not look on Python 3.11."""
+    for path in sorted(folder.rglob("*.py")):
+        source = path.read_text(encoding="utf-8")
+        if "frontend" in path.relative_to(folder).parts or not _CALL_IN_BRACES.search(source):
+            continue
+        strings = (node for node in ast.walk(ast.parse(source)) if isinstance(node, ast.JoinedStr))
+        for call in (node for string in strings for node in ast.walk(string) if isinstance(node, ast.Call)):
+            if isinstance(call.func, ast.Name) and call.func.id in KEYWORDS:
+                given = call.args[: len(KEYWORDS[call.func.id] or (1,))]
+                if texts := tuple(str(one.value) for one in given if isinstance(one, ast.Constant)):
+                    yield texts if len(texts) > 1 else texts[0]
 
 
 def catalogue_files() -> list[Path]:

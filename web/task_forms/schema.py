@@ -281,7 +281,7 @@ class _Reader:
             fixed_rows=own.get("fixedRows") is True,
             ordered=own.get("ordered") is True,
             keep=tuple(str(name) for name in keep) if isinstance(keep := own.get("keep"), list) else (),
-            pasted=own.get("paste") is True,
+            pasted=own.get("paste", own.get("table") is True and own.get("several")) is True,
             table=own.get("table") is True,
             several=own.get("table") is True and own.get("several") is True,
             checks=read_checks(own.get("checks")),

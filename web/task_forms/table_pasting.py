@@ -32,8 +32,10 @@ class Put:
 
 
 def takes_cells(entry: Field) -> bool:
-    """Tell whether a list is a table of any number of rows, or one with a single choice for each of its own."""
+    """Tell whether a list is a table of any number of rows, or asks one choice, maybe with its reason, of its own."""
     asked = _asked(entry)
+    if asked and asked[-1].key == asked[0].reason_key:
+        asked = asked[:-1]
     return entry.table and (not entry.fixed_rows or (len(asked) == 1 and asked[0].type in _CHOICES))
 
 
@@ -75,14 +77,20 @@ def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> i
 
 def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, first: int) -> Put:
     """Set the choice of each row that a line names; lines that hold nothing but a choice go in order."""
-    (asked,) = _asked(node.field)
+    asked, *why = _asked(node.field)
     naming = [child.key for child in node.field.children if child.shown][-1:]
     names = [" ".join(str(row.base.get(key) or "") for key in naming) for row in node.children]
+    columns: list[Field | None] = []
     if lines and _is_heading(lines[0], node.field.children, written):
+        columns = columns_of(lines[0].cells, node.field.children)
         first, lines = first - lines[0].number, lines[1:]
     said = [[cell for cell in line.cells if cell and written(asked, cell)] for line in lines]
-    rest = [[cell for cell in line.cells if cell and cell not in own] for line, own in zip(lines, said, strict=True)]
-    named = [row_named(cells, names) for cells in rest]
+    because = [_reason_at(line, own, columns, why) for line, own in zip(lines, said, strict=True)]
+    rest = [
+        [cell for place, cell in enumerate(line.cells) if cell and cell not in own and place != at]
+        for line, own, at in zip(lines, said, because, strict=True)
+    ]
+    named = _rows_named(rest, names)
     beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
     in_order = all(row is None for row in named) and all(map(_counts, beside))
     put, taken = Put(), set[int]()
@@ -97,6 +105,8 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
         entry = asked.in_row(node.field, node.children[row].row)
         if len(set(said[index])) == 1:
             now.update(written(entry, said[index][0]))
+            if (at := because[index]) is not None:
+                _add_text(why[0].in_row(node.field, node.children[row].row), line.written[at], now)
             put.count += 1
         else:
             now[entry.name] = [""]  # what stood there is not what was pasted
@@ -107,11 +117,38 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
     return put
 
 
+def _rows_named(lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[int | None]:
+    """Return the row that each line names; rows of the same words are taken one after the other."""
+    found: list[int | None] = []
+    for cells in lines:
+        row = row_named(cells, names)
+        if row is not None and row in found:
+            row = next((at for at, name in enumerate(names) if name == names[row] and at not in found), row)
+        found.append(row)
+    return found
+
+
+def _reason_at(line: Line, chosen: Sequence[str], columns: Sequence[Field | None], why: Sequence[Field]) -> int | None:
+    """Return the place of the cell with the reason: under its heading, or without headings behind the choice."""
+    if not why or not chosen or (columns and why[0] not in columns):
+        return None
+    at = columns.index(why[0]) if columns else line.cells.index(chosen[0]) + 1
+    return at if at < len(line.cells) and line.cells[at] else None
+
+
+def _add_text(entry: Field, text: str, now: Typed) -> None:
+    there = "".join(now.get(entry.name, ())).strip()
+    now[entry.name] = [there if text in there else f"{there}\n{text}".strip()]
+
+
 def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int]) -> Put:
     """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
     parent, put = node.field, Put()
+    headings: Sequence[str] = ()
+    unfit: dict[int, list[tuple[int, str]]] = {}  # by column: row and text
     if lines and _is_heading(lines[0], parent.children, written):
-        columns, lines = columns_of(lines[0].cells, _asked(parent)), lines[1:]
+        headings, lines = lines[0].cells, lines[1:]
+        columns = columns_of(headings, _asked(parent))
         put.remarks += [_no_column(entry) for entry in _asked(parent) if entry.required and entry not in columns]
     else:
         columns = _in_order(lines, _asked(parent), written, first=start[1])
@@ -132,7 +169,10 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
             entry = written(column.in_row(parent, row), cell) if column and cell else {}
             now.update(entry)
             if cell and not entry and not (place == 0 and column is None and _counts(cell)):
-                put.remarks.append(_not_taken(rows.index(row) + 1, cell, column))
+                unfit.setdefault(place, []).append((rows.index(row) + 1, cell))
+    for place, cells in sorted(unfit.items()):
+        heading = "".join(headings[place : place + 1]) or str(place + 1)
+        put.remarks.append(_not_taken(cells, columns[place] if place < len(columns) else None, heading))
     now[f"{parent.name}:row"] = rows
     return put
 
@@ -185,7 +225,22 @@ def _no_column(entry: Field) -> str:
     return str(_("The pasted table has no column for “%(label)s”: please fill it in.", label=entry.label))
 
 
-def _not_taken(number: int, cell: str, column: Field | None) -> str:
+def _not_taken(cells: Sequence[tuple[int, str]], column: Field | None, heading: str) -> str:
+    """Say once of a pasted column which of its cells went nowhere."""
+    (number, cell), *more = cells
+    if more and column is None:
+        facts = {"heading": heading, "count": len(cells), "text": cell}
+        return str(
+            _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **facts)
+        )
+    if more and column is not None:
+        numbers, texts = (
+            ", ".join(str(row) for row, _text in cells),
+            "”, “".join(dict.fromkeys(text for _row, text in cells)),
+        )
+        return str(
+            _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=column.label)
+        )
     if column is None:
         return str(_("Row %(number)s: there is no column for “%(text)s”.", number=number, text=cell))
     return str(_("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=number, text=cell, label=column.label))

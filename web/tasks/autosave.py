@@ -2,23 +2,21 @@
 
 from __future__ import annotations
 
-import datetime as dt
 import json
-from dataclasses import dataclass
 
 from flask import Response, abort, make_response, render_template, request
-from flask_babel import gettext as _
 from flask_login import current_user
 
 from engine import NotAuthorized, Task, TaskNotActive, UnitOfWork
-from web.core.composition import Reading, composition, directory, unit_of_work
+from web.core.composition import composition, unit_of_work
 from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
-from web.task_forms import DifferentLine, differing
 from web.tasks import drafts
 from web.tasks.kept import UNSENT, told_end, went_with_it
-from web.tasks.page import describe_typed, read_form
+from web.tasks.merging import base_of
+from web.tasks.other_window import meet
+from web.tasks.page import read_form
 from web.tasks.views import blueprint
 
 
@@ -40,27 +38,29 @@ def draft(task_id: str) -> Response:
             return make_response("")
         typed = form.keep_declared(request.form.to_dict(flat=False))
         variables = composition().panels.variables(uow, task)
+        person, met = current_user.person_id, None
+        version = drafts.sent_version(request.form)
         try:
-            saved = drafts.save_draft(
-                uow.session,
-                task_id,
-                typed,
-                person_id=current_user.person_id,
-                version=drafts.sent_version(request.form),
-                force=force,
-                now=uow.now,
-            )
-        except drafts.StaleDraft as stale:
-            mine = describe_typed(form, variables, typed)
-            theirs = describe_typed(form, variables, stale.present.typed)
-            difference = _difference(uow, differing(mine, theirs), stale.present)
-            return make_response(render_template("tasks/_draft_state.html", difference=difference, task=task))
+            try:
+                saved = drafts.save_draft(
+                    uow.session, task_id, typed, person_id=person, version=version, force=False, now=uow.now
+                )
+            except drafts.StaleDraft as stale:
+                met = meet(uow, task, form, typed, stale.present, keep="mine" if force else "")
+                if met.lines:
+                    return make_response(render_template("tasks/_draft_state.html", difference=met, task=task))
+                saved = drafts.save_draft(
+                    uow.session, task_id, met.typed, person_id=person, version=version, force=True, now=uow.now
+                )
         except drafts.DraftTooLarge:
             abort(413)
         hidden = form.open(variables, typed).hidden_boxes
         now = uow.now
-    answer = make_response(render_template("tasks/_draft_state.html", draft=saved, now=now, task=task))
-    told = {"form": f"task-form-{task_id}", "version": saved.version, "hidden": hidden}
+    joined = met if met is not None and met.brings_news else None
+    state = {"draft": saved, "joined": joined, "base": base_of(typed)}
+    answer = make_response(render_template("tasks/_draft_state.html", now=now, task=task, **state))
+    # A page that does not show all of the draft keeps its old version: what it sends next is joined again.
+    told = {"form": f"task-form-{task_id}", "version": version if joined else saved.version, "hidden": hidden}
     answer.headers["HX-Trigger"] = json.dumps({"draft-saved": told})
     return answer
 
@@ -79,20 +79,3 @@ def _keep_after_the_end(uow: UnitOfWork, task: Task) -> Response:
     except drafts.DraftTooLarge:
         abort(413)
     return make_response(render_template("tasks/_draft_state.html", ended=told_end(uow, task, me), task=task))
-
-
-@dataclass(frozen=True, slots=True)
-class Difference:
-    """What another window or person has saved meanwhile, against what is typed here."""
-
-    whom: str
-    at: dt.datetime
-    lines: list[DifferentLine]
-
-
-def _difference(read: Reading, lines: list[DifferentLine], present: drafts.Draft) -> Difference:
-    if present.person_id == current_user.person_id:
-        whom = str(_("Another of your windows"))
-    else:
-        whom = directory().names_of(read.session, [present.person_id]).get(present.person_id, "")
-    return Difference(whom, present.updated_at, lines)

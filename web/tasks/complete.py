@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import (
     NotAuthorized,
     StateConflict,
+    Task,
     TaskList,
     TaskNotActive,
     TaskNotFound,
@@ -26,12 +27,14 @@ from web.core.errors import status_of
 from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
 from web.core.visibility import task_filter, visible_task
-from web.task_forms import BoundForm
+from web.task_forms import BoundForm, TaskForm
 from web.tasks import drafts
 from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.holders import NAMED
 from web.tasks.kept import UNSENT, told_end
+from web.tasks.newer_drafts import NewerDraftUntold, ensure_told
+from web.tasks.other_window import Met, meet
 from web.tasks.page import (
     TaskPageView,
     build_page,
@@ -44,7 +47,7 @@ from web.tasks.way_back import back_sent
 from web.text import labels
 from workflows.effects import Effects
 from workflows.errors import DomainError
-from workflows.plans.showing import ShownChanged, ensure_shown, read_shown, shown_by
+from workflows.plans.showing import Shown, ShownChanged, ensure_shown, read_shown, shown_by
 
 log = structlog.get_logger("web.tasks")
 
@@ -60,10 +63,23 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         decides = shown_by(read.session, task)
         form = read_form(read, task)
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
-    if bound and bound.errors:
-        return _lost(task_id, typed) if task.ended_at else (_not_finished(task_id, bound), 422)
-    if "effects_leave" in request.form:
-        return _not_finished(task_id, bound)
+        met = _meanwhile(read, task, form, typed) if form else None
+    version = met.version if met else drafts.sent_version(request.form)
+    is_unseen = "draft_keep" in request.form or bool(met and (met.lines or met.brings_news))
+    if task.ended_at and (is_unseen or (bound and bound.errors)):
+        return _lost(task_id, typed)
+    if form and is_unseen:
+        return _look_first(task_id, form.keep_declared(typed), met)
+    if (bound and bound.errors) or "effects_leave" in request.form:
+        return _not_finished(task_id, bound, version), 422 if bound and bound.errors else 200
+    return _finish(task, form, bound, decides, version)
+
+
+def _finish(
+    task: Task, form: TaskForm | None, bound: BoundForm | None, decides: Sequence[Shown], version: int
+) -> str | tuple[str, int] | AnyResponse:
+    """Finish a task whose form is in order; `version` is that of the draft which its page knows."""
+    task_id, typed = task.id, request.form.to_dict(flat=False)
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
     comment, sends = values.get("comment"), chosen_edition(bound)
@@ -72,13 +88,13 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     def finish(uow: UnitOfWork) -> bool:
         if decides or sends is not None:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
-                seen = read_shown(request.form.get("shown", ""))
-                ensure_shown(uow.session, uow.tasks.hold(task_id), seen, sends=sends)
+                mark = request.form.get("shown", "")
+                ensure_shown(uow.session, uow.tasks.hold(task_id), read_shown(mark), sends=sends)
+                ensure_told(uow, task, decides, mark)
         uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
-            kept, version = form.keep_declared(typed), drafts.sent_version(request.form)
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
-            drafts.save_draft(uow.session, task_id, kept, **by)
+            drafts.save_draft(uow.session, task_id, form.keep_declared(typed), **by)
         else:
             drafts.drop_draft(uow.session, task_id)
         return bool(uow.happened)  # nothing does where the same form has come before
@@ -86,7 +102,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     try:
         is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
     except NotShown as unseen:
-        return _not_finished(task_id, bound, effects=unseen.effects)
+        return _not_finished(task_id, bound, version, effects=unseen.effects)
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
         log.info("complete_lost", task_id=task_id, code=conflict.code)
         told = _lost(task_id, typed)
@@ -95,8 +111,8 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return told
     except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        lines, is_told = mark_refusal(refused, bound), isinstance(refused, ShownChanged)
-        return _not_finished(task_id, bound, in_the_way=lines, tells_change=is_told), status_of(refused)
+        lines, is_told = mark_refusal(refused, bound), isinstance(refused, ShownChanged | NewerDraftUntold)
+        return _not_finished(task_id, bound, version, in_the_way=lines, tells_change=is_told), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
@@ -105,16 +121,50 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return following
 
 
+def _meanwhile(read: Reading, task: Task, form: TaskForm, typed: drafts.Typed) -> Met | None:
+    """Return what is sent, joined with what was saved elsewhere since its page was shown; None where nothing was."""
+    if "draft_base" not in request.form or task.ended_at is not None or task.assignee != current_user.person_id:
+        return None
+    present = drafts.find_draft(read.session, task.id)
+    if present is None or present.version == drafts.sent_version(request.form):
+        return None
+    keep = request.form.get("draft_keep", "")
+    return meet(read, task, form, form.keep_declared(typed), present, keep=keep if keep in {"mine", "theirs"} else "")
+
+
+def _look_first(task_id: str, typed: drafts.Typed, met: Met | None) -> tuple[str, int]:
+    """Show two drafts as one, or this one with the choice that is open: nothing is sent on that was not seen."""
+    version, choice = drafts.sent_version(request.form), met if met and met.lines else None
+    if choice is None:
+        typed = met.typed if met else typed
+        version = _keep(task_id, typed, met.version if met else version)
+    was_sent = "draft_keep" not in request.form
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        form = read_form(read, task)
+        bound = form.open(composition().panels.variables(read, task), typed) if form else None
+        page = build_page(read, current_user, task, back=back_sent(), bound=bound)
+        page.draft_version, page.looked_at = version, request.form.get("shown", "")
+        if choice is not None:
+            page.sent_base = request.form.get("draft_base", "")
+            page.in_the_way = [_("The same fields were changed elsewhere. Choose which answers to keep, then send.")]
+        elif was_sent:
+            page.in_the_way = [
+                _("What was changed elsewhere now stands here beside your own. Look it over, then send.")
+            ]
+        return _render_whole(read, page, choice), 409 if was_sent else 200
+
+
 def _not_finished(
     task_id: str,
     bound: BoundForm | None,
+    version: int,
     *,
     effects: Effects | None = None,
     in_the_way: Sequence[str] = (),
     tells_change: bool = False,
 ) -> str:
     """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
-    version = drafts.sent_version(request.form)
     if bound and bound.typed:
         version = _keep(task_id, bound.typed, version)
     with reading() as read:
@@ -137,8 +187,8 @@ def _keep(task_id: str, typed: drafts.Typed, version: int) -> int:
     return version
 
 
-def _render_whole(read: Reading, page: TaskPageView) -> str:
-    return render_template("tasks/task.html", page=page, task=page.task, draft=None, now=read.now)
+def _render_whole(read: Reading, page: TaskPageView, choice: Met | None = None) -> str:
+    return render_template("tasks/task.html", page=page, task=page.task, draft=None, difference=choice, now=read.now)
 
 
 def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:

@@ -6,20 +6,19 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
-from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
 from web.task_forms import BoundForm
 from web.task_forms.bound import Control
+from web.tasks.newer_drafts import newer_than
 from web.text import labels
 from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
 from workflows.plans.doubles import named_twice, rival_books
 from workflows.plans.enclosures import Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
-from workflows.plans.reach import READS, Stage, reader_of
-from workflows.plans.sendings import left_behind, reason_asked, stays_in_consultation
+from workflows.plans.sendings import reason_asked, stays_in_consultation
 from workflows.plans.states import FileRole
 
 
@@ -139,15 +138,8 @@ def _ahead(roles: Sequence[FileRole]) -> str:
 
 
 def _newer(read: Reading, document: Document, edition: Edition) -> str:
-    """Tell those of its own unit, who alone know of working copies, that a newer draft does not go along."""
-    is_own = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
-    newer = left_behind(read.session, edition) if is_own else None
-    told = _(
-        "There is a newer draft, edition %(newer)s. It has not been sent on: this step is about edition %(number)s.",
-        newer=newer,
-        number=edition.number,
-    )
-    return str(told) if newer is not None else ""
+    newer = newer_than(read, document, edition)
+    return newer.words if newer is not None else ""
 
 
 def _doubles(read: Reading, edition: Edition) -> str:

@@ -30,6 +30,8 @@ from web.tasks.history import read_history
 from web.tasks.holders import holders_of
 from web.tasks.kept import given_in, is_unsent, not_recorded
 from web.tasks.matter_numbers import matter_numbers
+from web.tasks.merging import base_of_form
+from web.tasks.newer_drafts import NewerDraft, newer_beside
 from web.tasks.older_forms import schema_of
 from web.tasks.panels import without_answers_beside
 from web.tasks.recorded import RecordedInTask, recorded_of
@@ -77,6 +79,8 @@ class TaskPageView:
     back_fields: Markup
     shown: tuple[Shown, ...] = ()  # the editions on which it decides
     offered: tuple[Shown, ...] = ()  # those of which it sends one on
+    newer: NewerDraft | None = None  # than the edition on which it decides
+    sent_base: str | None = None  # of the page that was sent, while what another window has saved is not in it
     lacking: Lacking | None = None  # what an edition that it sends on still needs
     can_take_back: bool = False  # what this person has finished
     looked_at: str = ""  # the mark of the page that was sent: it holds until its reader is told of a change
@@ -97,7 +101,13 @@ class TaskPageView:
     @property
     def mark(self) -> str:
         """What the page carries of the editions that it shows, so that these are decided on or sent."""
-        return self.looked_at or write_shown(self.shown or self.offered)
+        told_of = [self.newer.mark] if self.newer else []
+        return self.looked_at or " ".join([write_shown(self.shown or self.offered), *told_of])
+
+    @property
+    def draft_base(self) -> str:
+        """What the page carries of the answers with which it began, so that its own changes are known later."""
+        return base_of_form(self.form) if self.sent_base is None else self.sent_base
 
 
 def read_form(read: Reading, task: Task) -> TaskForm | None:
@@ -150,6 +160,7 @@ def build_page(
     names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
     # Read before the panels: what changes in between is then refused, and does not pass unseen.
     shown = shown_by(read.session, task) if is_open else ()
+    newer = newer_beside(read, task, shown) if is_mine else None
     sends = is_mine and not shown and edition_choice(form) is not None
     offered = offered_of(read.session, task.business_key or "") if sends else ()
     came = when_they_came(read.session, [task])[task.id]
@@ -184,6 +195,7 @@ def build_page(
         back_fields=back_fields(back),
         shown=shown,
         offered=offered,
+        newer=newer,
         lacking=lacking_of(read, task, form) if is_mine else None,
         can_take_back=_can_take_back(read, user, task),
         answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else None,

@@ -14,6 +14,7 @@ from web.core.page_forms import mark
 from web.core.refusal_words import fields_of, own_words
 from web.task_forms import BoundForm, Control
 from web.tasks.enclosures import edition_choice, told_missing, told_reason, told_twice
+from web.tasks.newer_drafts import NewerDraftUntold
 from web.text.formatting import date_time
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
@@ -32,6 +33,9 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
         if isinstance(refused, LimitExceeded):
             return [_("All answers together are too much text for one step. Shorten the longest, and send again.")]
         return [own_words(refused)]
+    if isinstance(refused, NewerDraftUntold):
+        again = _("It was begun after this page was opened. Decide again: on this edition as it is, or send it back.")
+        return [refused.draft.words, again]
     lines = _told(refused, form)
     control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
     if form is None or control is None:

@@ -37,6 +37,8 @@ class SendingStep:
 SIGNING: Final = "sign_submission"
 _COMMITTEE: Final = "committee_resolution"
 INVITING: Final = "sign_invitation"
+DECIDING: Final = frozenset({INVITING, _COMMITTEE, SIGNING})
+"""The steps in which the unit itself decides on an edition, and can send it back to its writers."""
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
 

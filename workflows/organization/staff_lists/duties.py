@@ -109,7 +109,8 @@ def role_in(office: OfficeWords, position: str, province: str) -> str | None:
         return found
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
-    return "province_strategy" if STRATEGY in office.part else None
+    is_its_name = _post(position).startswith(f"กลุ่มงาน{STRATEGY}")
+    return "province_strategy" if is_its_name or STRATEGY in office.part else None
 
 
 def roles_at(kind: UnitKind) -> list[str]:
@@ -125,4 +126,5 @@ def _post(position: str) -> str:
 def _matches(kind: UnitKind, text: str, province: str) -> str | None:
     """Return the role that a position says by itself, with or without the province."""
     bare = {text, canonical(key_of(text, province))} if kind is UnitKind.PROVINCE else {text}
-    return next((role for role, words in _PATTERNS[kind] if any(words.fullmatch(one) for one in bare)), None)
+    called = next((role for role in roles_at(kind) if _post(ROLES[role].name_th) in bare), None)
+    return next((role for role, words in _PATTERNS[kind] if any(words.fullmatch(one) for one in bare)), called)

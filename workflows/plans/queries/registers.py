@@ -142,6 +142,7 @@ class OwedView:
     returned_at: dt.datetime | None
     summary: str
     needs: str
+    source: str = ""  # of its data, and their date
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,7 +252,7 @@ def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     found = session.scalars(
         select(DataReturn).where(DataReturn.document_id == document.id).order_by(DataReturn.unit)
     ).all()
-    views = [OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs) for row in found]
+    views = [OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source) for row in found]
     return tuple(sorted(views, key=lambda view: (view.returned_at is not None, name_order(view.name))))
 
 

@@ -1,0 +1,15 @@
+"""A text that is translated inside of an f-string comes into the catalogue as every other does."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from web.release.translations import in_f_strings
+
+
+def test_texts_in_f_strings_are_collected(tmp_path: Path) -> None:
+    (tmp_path / "page.py").write_text(
+        """a = f"{told} {_('Next: %(s)s.', s=s)} {ngettext('one', 'more', n)} {_(word)}"\n"""
+    )
+
+    assert list(in_f_strings(tmp_path)) == ["Next: %(s)s.", ("one", "more")]

@@ -1,0 +1,78 @@
+"""What agencies and writers have typed is read where it is used, and nobody decides without hearing of a newer draft."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+
+from tests.acceptance.story import MEETING
+from tests.support.bodies import Bodies, fields_of
+from tests.support.product import Product
+from tests.web.test_what_is_signed import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
+
+
+@pytest.fixture
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    product = Product(sqlite_url, tmp_path / "files")
+    story = Bodies(product, tmp_path / "files")
+    story.open_cycle(LAMPANG)
+    yield story
+    product.close()
+
+
+def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> None:
+    returned = {"summary": "ข้าวนาปี 4 แสนไร่", "needs": "แหล่งน้ำไม่พอ", "source": "ทะเบียนเกษตรกร 2568"}
+    story.do("decide_review", MEETING, "revise", unit=LAMPANG)
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)
+    story.do("return_data", returned, unit=LAMPANG)
+    story.do("close_collection", unit=LAMPANG, comment="ปิดรับ")
+    beside = words(
+        story.page(story.task("analysis", LAMPANG)), '//details[@open][starts-with(@id, "panel-sent-files")]'
+    )
+    story.do("analysis", {"summary": "จุดแข็งคือเซรามิก"}, unit=LAMPANG)
+    story.do("survey", {"respondents": 1200, "summary": "ประชาชนห่วงฝุ่น"}, unit=LAMPANG)
+    add(story, "หนึ่ง.pdf")
+
+    printed = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=all")
+
+    data = words(printed, '//section[@aria-labelledby="part-data"]')
+    assert [text for text in returned.values() if text not in beside or text not in data] == []
+    assert data.endswith("ผลการวิเคราะห์จุดแข็งคือเซรามิก ผลการสำรวจ ผู้ตอบ 1,200 คน ประชาชนห่วงฝุ่น")
+    assert {"open" in fold.attrib for fold in html.fromstring(printed.text).find_class("hash-fold")} == {True}
+
+
+def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bodies) -> None:
+    def report(part: str) -> str:
+        return words(story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}"), part)
+
+    story.to_draft(LAMPANG)
+    add(story, "หนึ่ง.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": True}, unit=LAMPANG)
+    story.consult(LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    task, sent = opened(story, "sign_submission")
+    add(story, "หนึ่ง.pdf", text="แก้ไข")
+
+    told = words(story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents"), "//*[@data-lies-with]")
+    asked = story.post(task, "/complete", {**sent, **SIGN})
+
+    assert told.startswith("ฉบับที่ 1 ยังอยู่ที่")
+    assert f"“{task.name}” สิ่งที่ท่านแก้ไขจะอยู่ในฉบับที่ 2" in told
+    assert asked.status_code == 409
+    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in refusal(asked)
+    assert fields_of(asked)["v:document_number"] == SIGN["v:document_number"]
+    assert story.post(task, "/complete", {**fields_of(asked), **SIGN}).status_code == 303
+    confirmed = words(story.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}"), "//main")
+    assert f"เลขอ้างอิง {task.id} ขั้นต่อไป:" in confirmed
+    assert report('//*[@id="unresolved"]') == ""
+
+    story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
+    story.do("correct", {"edition": 2, "substance_changed": False}, unit=LAMPANG)
+    assert story.send(story.task("sign_submission", LAMPANG), SIGN).status_code == 303
+    assert report('//*[@id="unresolved"]').startswith("ฉบับที่ส่งคือฉบับที่ 2 แต่")
+    consulted = report('//*[@aria-labelledby="consultations-title"]')
+    assert "เชิญเมื่อ 2 มีนาคม 2569 ให้ประชุมวันที่ 9 มีนาคม 2569" in consulted
+    assert "ลงนามหนังสือเชิญประชุม" in consulted

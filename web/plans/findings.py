@@ -1,0 +1,36 @@
+"""What the writers of a plan have typed as the results of its analysis and of its survey."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from flask_login import current_user
+
+from web.core.composition import Reading
+from web.tasks.kept import FINISHED_STEPS
+from workflows.plans.models import Document
+from workflows.plans.queries import PlanPage
+from workflows.plans.reach import READS, Reader, reached, reader_of
+from workflows.plans.values import mapping, number, text
+
+
+@dataclass(frozen=True, slots=True)
+class Findings:
+    """Both results; empty where the step is not done."""
+
+    analysis: str
+    survey: str
+    respondents: int | None
+
+
+def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings | None:
+    """Return the results as the history has them, to whoever reads the files of the plan as a whole."""
+    reader, run = reader_of(current_user.actor.capacity, document), page.summary.instance_id
+    if run is None or not (reader is Reader.OWN or reader in READS[reached(read.session, document).stage_of_plan()]):
+        return None
+    done = read.history.latest(run, limit=FINISHED_STEPS, kinds=("task_completed",))
+    analysis, survey = (
+        mapping(next((line.details.get("variables") for line in done if line.element_id == step), None))
+        for step in ("analysis", "survey")
+    )
+    return Findings(text(analysis, "summary"), text(survey, "summary"), number(survey, "respondents"))
