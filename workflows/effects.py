@@ -23,11 +23,12 @@ from workflows.organization.models import Holding, Position
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
 from workflows.plans.cycles import due_row, find_cycle, get_cycle
+from workflows.plans.documents import find_document
 from workflows.plans.inputs import missing_of
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, Document
+from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, CycleReissue, Document, Observation
 from workflows.plans.set_dates import date_to_be_back
-from workflows.plans.states import Level, ReviewStage
-from workflows.plans.steps import CALENDAR_NAMES
+from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage
+from workflows.plans.steps import ANSWERS_REJECTION, CALENDAR_NAMES
 
 if TYPE_CHECKING:
     from engine import Actor, Task, UnitOfWork
@@ -43,9 +44,11 @@ _CLOSING: Final = frozenset(
 class Fate(StrEnum):
     """What becomes of something that is somebody else's, the weightiest first."""
 
+    OVER = "over"  # a plan is not presented again in its cycle
     ENDS = "ends"  # an open task is over, unfinished
     CLOSED = "closed"  # what was still awaited from others is awaited no longer
     LATER = "later"  # a plan that is not there goes into a further bundle
+    CARRIED = "carried"  # a remark on a plan, or an input to it, is left to the next edition
     LEAVES = "leaves"  # somebody holds a position no longer
     ALONE = "alone"  # nobody holds the position any more whose open task it is
     RESTS = "rests"  # nobody can finish an open task
@@ -220,8 +223,24 @@ def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> 
         )
 
 
+def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
+    """Yield a plan that its unit lets end, with the unit's own tasks and all that is left to the next edition."""
+    plan = find_document(uow.session, event.business_key or "")
+    if plan is None or plan.state != DocumentState.REJECTED:
+        return
+    yield Effect(fate=Fate.OVER, name=plan.title, unit=plan.unit, subject=plan.plan_key, key=plan.plan_key)
+    yield from own_ended(uow)
+    carried = select(Observation).join(Carrying).where(Carrying.document_id == plan.id, Carrying.why == CarriedBy.END)
+    for remark in uow.session.scalars(carried):
+        yield Effect(fate=Fate.CARRIED, name=remark.text, unit=plan.unit, key=f"remark:{remark.id}")
+    for sent in uow.session.scalars(select(ClusterInput).where(ClusterInput.document_id == plan.id)):
+        yield Effect(fate=Fate.CARRIED, name=sent.projects, unit=sent.province, key=f"input:{sent.id}")
+
+
 _BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
     ("national-review", "close_intake"): _left_out_of_bundle,
+    ("provincial-plan", ANSWERS_REJECTION): _of_ended_plan,
+    ("cluster-plan", ANSWERS_REJECTION): _of_ended_plan,
 }
 
 

@@ -108,7 +108,7 @@ def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_re
         ("regional_subcommittee", "agree", "next_body"),
         ("policy_committee", "agree", "next_body"),
         ("cabinet", "approve", "circulate"),
-        (None, "announced", "nothing"),
+        (None, "announced", "watch_remarks"),
     ]
     assert "สศช. มีหนังสือแจ้งมติ" in bodies.browser(NESDC).get("/notifications").text
 

@@ -90,6 +90,21 @@ def test_a_returned_plan_shows_every_reason_its_circular_and_what_can_answer_a_r
             commands.close_observation(uow, remarks[0].id, plan_key=bodies.key("TH-52"), edition=edition, proof="ก")
 
 
+def test_a_province_hears_that_its_cluster_has_closed_and_has_no_days_left_on_the_board(bodies: Bodies) -> None:
+    cycle = bodies.open_cycle("NU1", "TH-50", "TH-52")
+    bodies.do("decide_review", MEETING, "revise", unit="NU1")
+    bodies.do("cluster_input", INPUT, unit="TH-50")
+    bodies.do("close_gathering", {}, unit="NU1")
+
+    told = "ปิดรับข้อมูลแล้ว โดยยังไม่มีข้อมูลของจังหวัดท่าน"
+    assert [told in read(bodies, one, "/notifications") for one in (PLANNER, "province_strategy@TH-50")] == [
+        True,
+        False,
+    ]
+    cell = read(bodies, NESDC, f"/cycles/{cycle}", "//td[contains(@class, 'cell-closed')]")
+    assert cell == "กลุ่มจังหวัดปิดรับแล้ว ส่งเป็นข้อมูลเพิ่มเติมได้"
+
+
 def test_an_input_just_after_the_cut_off_is_late_everywhere(bodies: Bodies) -> None:
     plans = f"/plans/{bodies.open_cycle('NU1', 'TH-50', 'TH-52')}"
     bodies.do("decide_review", MEETING, "revise", unit="NU1")

@@ -170,7 +170,7 @@ def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_
     chosen = {"v:outcomes:s0:decision": "note", "v:outcomes:s1:decision": "approve"}
     sent = fields_of(bodies.page(task)) | MEETING | chosen
 
-    assert task.name.endswith("และแผนอื่น (2 แผน)")
+    assert task.name.endswith("และแผนอื่น (รวม 2 แผน)")
 
     recall(bodies, policy, 0)
 

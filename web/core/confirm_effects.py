@@ -36,6 +36,8 @@ _OWN_FIELDS: Final = frozenset({"csrf_token", MARK, "effects_sought", *_LOOKS})
 
 
 _BECOMES: Final[Mapping[Fate, LazyString]] = {
+    Fate.OVER: _l("ends in this cycle; the plan in force stays"),
+    Fate.CARRIED: _l("is left to the next edition"),
     Fate.ENDS: _l("ends unfinished"),
     Fate.CLOSED: _l("is not waited for any more"),
     Fate.LATER: _l("goes into a further bundle"),
@@ -45,6 +47,14 @@ _BECOMES: Final[Mapping[Fate, LazyString]] = {
     Fate.AGAIN: _l("is open again"),
 }
 _SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
+    Fate.OVER: lambda _n: _(
+        "The plan ends for good in this cycle. The unit, its offices and the national desk are told."
+    ),
+    Fate.CARRIED: lambda n: ngettext(
+        "%(num)d remark or input is left to the next edition.",
+        "%(num)d remarks or inputs are left to the next edition.",
+        n,
+    ),
     Fate.ENDS: lambda n: ngettext("%(num)d open task ends unfinished.", "%(num)d open tasks end unfinished.", n),
     Fate.CLOSED: lambda n: ngettext(
         "%(num)d input is not waited for any more.", "%(num)d inputs are not waited for any more.", n

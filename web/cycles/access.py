@@ -32,6 +32,7 @@ ROUTES: Final = under(
     Route("GET", "cycles.overview", _l("A cycle by cluster"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.calendar", _l("The calendar of a cycle"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.decisions", _l("What was decided in a cycle"), seen_lines(*_CYCLES)),
+    Route("GET", "cycles.remarks", _l("The open remarks of a cycle"), seen_lines(*_CYCLES)),
     Route("GET", "cycles.new", _l("The form for opening a cycle"), page_lines(MOVERS)),
     Route("POST", "cycles.create", _l("Open a cycle"), page_lines(MOVERS)),
     Route("GET", "cycles.reissue", _l("The form for another date"), _CYCLE_DATES),

@@ -14,6 +14,7 @@ from web.cycles.views import blueprint, frame_of, read_board
 from workflows.plans.cycles import get_cycle
 from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle
+from workflows.plans.queries.open_remarks import standings_by_decision
 from workflows.plans.states import Body
 
 PAGE: Final = 100
@@ -40,6 +41,9 @@ def decisions(code: str) -> str:
                 for one in found[:PAGE]
                 if one.decision.body == Body.CABINET
             },
+            standings=standings_by_decision(
+                read.session, {one.unit for one in found}, [one.decision.id for one in found]
+            ),
             bodies=list(Body),
             body=body,
             is_first=before is None,

@@ -15,7 +15,7 @@ from web.text import labels
 from web.text.formatting import came_late_words, short_date
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
-from workflows.plans.states import DocumentState
+from workflows.plans.states import DocumentState, Outcome
 from workflows.plans.steps import STAGE_NAMES
 
 NAMED = 3  # units in one line
@@ -24,6 +24,8 @@ ICONS = {
     CellState.DUE_SOON: "clock",
     CellState.ON_TIME: "hourglass-split",
     CellState.LEFT_OUT: "exclamation-triangle",
+    CellState.CLOSED: "exclamation-triangle",
+    CellState.REJECTED: "x-lg",
     CellState.DONE: "check-lg",
     CellState.DONE_LATE: "check-lg",
 }
@@ -61,12 +63,18 @@ class CellWords:
     """Says the cells of one page; what is the same is said once."""
 
     def __init__(self) -> None:
-        self._said: dict[tuple[CellState, int, bool, dt.datetime | None], Said] = {}
+        self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str], Said] = {}
         self._icons = {state: icon(name) for state, name in ICONS.items()}
 
     def __call__(self, cell: BoardCell) -> Said:
         """Return a cell in words."""
-        key = (cell.state, cell.working_days, cell.came_late, cell.due if cell.state is CellState.UPCOMING else None)
+        key = (
+            cell.state,
+            cell.working_days,
+            cell.came_late,
+            cell.due if cell.state is CellState.UPCOMING else None,
+            cell.body,
+        )
         found = self._said.get(key)
         if found is None:
             head, text = _say(cell)
@@ -122,6 +130,11 @@ def _say(cell: BoardCell) -> tuple[str, str]:
         CellState.LEFT_OUT: lambda: (_("Skipped"), _("by administrators")),
         CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.REFUSED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
+        CellState.REJECTED: lambda: (
+            labels.word_of(cell.body, Outcome.REJECT, ""),
+            labels.label(labels.BODIES, cell.body),
+        ),
+        CellState.CLOSED: lambda: (_("The cluster has closed its inputs"), _("can be sent as an addendum")),
         CellState.SKIPPED: lambda: (_("Not needed"), ""),
         CellState.UPCOMING: lambda: ("", short_date(cell.due) if cell.due is not None else ""),
         CellState.NONE: lambda: ("", ""),

@@ -21,6 +21,7 @@ MOST_NAMES: Final = 2
 _COME: Final[Mapping[str, LazyString]] = {
     Arrival.OPENED: _l("New task: %(task)s"),
     Arrival.RETURNED: _l("Returned for changes: %(task)s"),
+    Arrival.REJECTED: _l("The plan was not approved: %(task)s"),
     Arrival.HANDED_OVER: _l("Handed over to you: %(task)s"),
     Arrival.GIVEN_BACK: _l("Given back, to be taken: %(task)s"),
     Arrival.REOPENED: _l("Open again: %(task)s"),
@@ -50,10 +51,14 @@ def say_new_task(message: Message, unit: str) -> str:
 
 def say_reason(facts: Mapping[str, object]) -> str:
     """Return why a task has come, in one line; empty where nobody gave a reason."""
-    reason = " ".join(reason_of(facts).split())
-    if len(reason) > LONGEST_REASON:
-        reason = f"{reason[: LONGEST_REASON - 1].rstrip()}…"
+    reason = in_short(reason_of(facts))
     return str(_("Reason: %(reason)s", reason=reason)) if reason else ""
+
+
+def in_short(written: str) -> str:
+    """Return what somebody wrote as one line of a list."""
+    line = " ".join(written.split())
+    return f"{line[: LONGEST_REASON - 1].rstrip()}…" if len(line) > LONGEST_REASON else line
 
 
 def name_new_tasks(messages: Sequence[Message], unit: str = "") -> str:

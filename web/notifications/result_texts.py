@@ -8,9 +8,10 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.notifications.new_task_texts import in_short
 from web.text import labels
 from web.text.formatting import weekday_date
-from workflows.plans.results import Next
+from workflows.plans.results import Closed, Next
 from workflows.plans.states import Body, DocumentState, InputState, Outcome
 from workflows.plans.values import day, number, text
 
@@ -20,6 +21,8 @@ _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
     InputState.ACCEPTED: _l("%(unit)s takes the late input of your province into this edition."),
     InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
+    Closed.INPUTS: _l("%(unit)s has closed its inputs without that of your province."),
+    Closed.INTAKE: _l("The national desk has closed the intake without the plan of %(unit)s."),
 }
 _NEXT: dict[str, LazyString] = {
     Next.REVISE: _l("The unit begins the revised edition."),
@@ -34,6 +37,9 @@ _NEXT: dict[str, LazyString] = {
     Next.ANNOUNCE: _l("The unit announces the plan when the circular has come."),
     Next.FOLLOW: _l("Please let projects and budget requests follow it."),
     Next.KEEP: _l("Please go on with the plan in force."),
+    Next.WATCH_REMARKS: _l("Follow them under “Open remarks” on the page of the cycle."),
+    Next.SEND_ADDENDUM: _l("You can still send it; the cluster takes it in, or keeps it for an addendum."),
+    Next.NEXT_BUNDLE: _l("The plan goes with a further bundle once it is handed in and screened; its due dates stay."),
     Next.NOTHING: _l("You need not do anything."),
 }
 
@@ -60,10 +66,29 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
     said = [
         name_result(facts, unit, who=text(facts, "substitute")),
         _("(edition %(number)s)", number=edition) if edition else "",
+        _left_open(facts),
         _NEXT[text(facts, "next")],
         *_owed(facts),
     ]
     return " ".join(str(part) for part in said if part)
+
+
+def _left_open(facts: Mapping[str, object]) -> str:
+    """Return how many remarks an announcement leaves open, with the beginnings of the first."""
+    count, named = number(facts, "stay_open"), facts.get("named")
+    if not count or not isinstance(named, list):
+        return ""
+    said = [f"“{in_short(str(one))}”" for one in named]
+    if count > len(said):
+        said.append(ngettext("and %(num)d more", "and %(num)d more", count - len(said)))
+    return str(
+        ngettext(
+            "%(num)d remark stays open: %(remarks)s.",
+            "%(num)d remarks stay open: %(remarks)s.",
+            count,
+            remarks=" ".join(said),
+        )
+    )
 
 
 def _owed(facts: Mapping[str, object]) -> Iterator[str]:

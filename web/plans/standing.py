@@ -14,7 +14,7 @@ from web.text.formatting import bangkok_date, came_late_words, clock_time, long_
 from workflows.calendar import came_late
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
-from workflows.plans.standing import INTAKE
+from workflows.plans.standing import INTAKE, REVIEW
 from workflows.plans.states import Body, DocumentState
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]
@@ -95,13 +95,17 @@ def pressing_first(waits: Iterable[Wait]) -> list[Wait]:
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
     """Return the sentence that answers where the plan stands."""
     if waits:
-        waiting = sentence_of_wait(waits[0], now=now)
+        beside = [one for one in waits[1:] if one.stage == REVIEW == waits[0].stage]  # a body, and the unit's answer
+        waiting = " ".join(sentence_of_wait(one, now=now) for one in (waits[0], *beside))
         cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
         if cabinet is None or not cabinet.consents:
             return waiting
         return str(
             _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
         )
+    if rejection := next((stage.rejection for stage in page.stages if stage.rejection), None):
+        said = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
+        return str(_("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said))
     state, handed_in = page.summary.state, long_date(page.submitted_at)
     ends: dict[str, str] = {
         DocumentState.PLANNED: _("Not begun yet."),

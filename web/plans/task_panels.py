@@ -33,7 +33,7 @@ from workflows.plans.queries import SubjectName, edition_choices, file_choices, 
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import standing_return
 from workflows.plans.states import Outcome
-from workflows.plans.steps import ANSWERS_REJECTION
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import seen_plans
 
@@ -48,6 +48,8 @@ def register(panels: Panels) -> None:
     panels.add_news("cluster-plan", "settle_addendum", _signed_now)
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
+    for process_id in ("provincial-plan", "cluster-plan"):
+        panels.add_news(process_id, ANSWERS_POSTPONEMENT, _remarks_now)
     panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
@@ -66,7 +68,8 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks that an edition still has to answer."""
-    return {"open_remarks": remarks_to_answer(read.session, task.business_key or "")}
+    is_postponed = task.element_id == ANSWERS_POSTPONEMENT
+    return {"open_remarks": remarks_to_answer(read.session, task.business_key or "", before_meeting=is_postponed)}
 
 
 def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:

@@ -15,7 +15,7 @@ from web.task_forms.answer_checks import Doubter
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
 from web.task_forms.date_limits import Days
-from web.task_forms.decisions import asked_by, needs_reason
+from web.task_forms.decisions import asked_by, needed_for, needs_reason
 from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.records import Lookup, Records, look_up
@@ -307,7 +307,8 @@ class TaskForm:
         return tuple(self._control(node, reading, wrong, known) for node in reading.tree.nodes)
 
     def _control(self, node: Node, reading: _Reading, wrong: Mapping[str, str], known: Raw) -> Control:
-        entry = node.field
+        entry, row = node.field, reading.tree.row_of(node)
+        choices = row.field.children if row is not None else filter(None, [self._schema.outcome])
         control = Control(
             entry,
             options=self._options(entry, reading),
@@ -317,6 +318,7 @@ class TaskForm:
             error="" if node.row else wrong.get(node.id, ""),
             row=node.row,
             base=node.base,
+            needed_for=needed_for(entry, choices),
             filled=reading.filled.get(node.id),
             asked=node.id in reading.asked,
             nearest=reading.nearest.get(node.id),

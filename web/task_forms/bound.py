@@ -57,6 +57,7 @@ class Control:
     nearest: dt.date | None = None  # of a date beyond its limits: the day that would be taken
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
     needed: bool = False  # by what stands beside the form, although the form itself does not ask for it
+    needed_for: tuple[str, ...] = ()  # the choices, in words, that cannot be sent without it
     note: str = ""  # of a row: markup that tells what it is about
 
     def value(self, part: str = "") -> str:

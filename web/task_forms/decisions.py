@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from web.task_forms.schema import Field, FieldType
@@ -35,3 +35,15 @@ def needs_reason(entry: Field, parent: Field, row: Mapping[str, object]) -> bool
     """Tell whether a field holds the reason for a choice in its row that must have one."""
     choices = (child for child in parent.children if child.reason_key == entry.key)
     return any(one.reason_required and one.value == row.get(child.key) for child in choices for one in child.options)
+
+
+def needed_for(entry: Field, choices: Iterable[Field]) -> tuple[str, ...]:
+    """Return in words the options of the choices beside a field that cannot be sent without it."""
+    return tuple(
+        one.label
+        for choice in choices
+        for one in choice.options
+        if (one.reason_required and choice.reason_key == entry.key)
+        or (choice.outcome and asked_by(entry, {}, one.value))
+        or (is_decision(choice) and asked_by(entry, {DECISION: one.value}, None))
+    )

@@ -14,6 +14,7 @@ from engine import Task, TaskFilter
 from web.core.composition import Reading, directory
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
+from workflows.plans.agendas import going_on_from
 from workflows.plans.documents import find_document
 from workflows.plans.models import Document
 from workflows.plans.showing import Shown
@@ -61,9 +62,13 @@ def _recorded_outcome(read: Reading, task: Task) -> str:
 
 
 def _next_tasks(read: Reading, task: Task) -> str:
-    following = read.tasks.open_in(task.instance_id, limit=NAMED)
+    own = going_on_from(read, task)
+    following = read.tasks.open_in(task.instance_id, limit=NAMED) if own is None else own[:NAMED]
     holders = holders_of(read, following, reader=current_user)
     named = [f"{other.name} ({holders[other.id]})" for other in following]
+    if own is not None:
+        more = len(own) - NAMED
+        return ", ".join([*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named)
     return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
 
 

@@ -18,8 +18,9 @@ from web.tasks.holders import NAMED, told_positions
 from web.text import labels
 from workflows.organization.capacities import split_capacity
 from workflows.plans.agendas import UNITED, WHY_UNITED
-from workflows.plans.models import Document
+from workflows.plans.models import Decision, Document
 from workflows.plans.movers import REVIEW
+from workflows.plans.states import NATIONAL, Outcome
 from workflows.plans.values import mapping, text
 
 ENTRIES: Final = 300
@@ -100,7 +101,32 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
                 alike="" if outcome or comment or entry.actor == SYSTEM.id else step,
             )
         )
+    if any("review" in mapping(entry.details.get("variables")) for entry in shown):
+        lines = sorted(
+            [*lines, *_later_versions(read, instance_id, shown[-1].at)], key=lambda one: one.at, reverse=True
+        )
     return History(lines, len(entries) > ENTRIES)
+
+
+def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
+    """Return what national bodies have corrected or taken back on a plan: no message tells its run of that."""
+    of_plan = select(Decision).join(Document, Document.id == Decision.document_id)
+    wanted = of_plan.where(Document.process_instance_id == int(instance_id), Decision.body.in_(sorted(NATIONAL)))
+    later = wanted.where(Decision.corrects.is_not(None), Decision.at >= since).order_by(Decision.id.desc())
+    found = read.session.scalars(later.limit(ENTRIES)).all()
+    known = directory().names_then(read.session, sorted({one.actor for one in found}))
+    return [
+        HistoryLine(
+            at=one.at,
+            text=f"{labels.label(labels.BODIES, one.body)} · {labels.word_of(one.body, one.outcome, one.word)}",
+            who=" · ".join([known.at(one.actor, one.at), directory().capacity_title(read.session, one.capacity)]),
+            outcome="" if one.outcome == Outcome.RECALLED else str(_("corrected record")),
+            comment=one.correction,
+            offices=(),
+            alike="",
+        )
+        for one in found
+    ]
 
 
 def _message(entry: HistoryEntry) -> tuple[str, str]:

@@ -38,7 +38,11 @@ TOLD_ANEW: Final = "told_anew"
 _N: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 _SILENT: Final = frozenset({Happening.TAKEN, Happening.OVER, Happening.LOST, Happening.SENT_BACK})
-REASONS: Final = {Happening.SENT_BACK: Arrival.RETURNED, Happening.REPAIRED: Arrival.OPENED}
+REASONS: Final = {
+    Happening.SENT_BACK: Arrival.RETURNED,
+    Happening.REJECTED: Arrival.REJECTED,
+    Happening.REPAIRED: Arrival.OPENED,
+}
 """What says why a task has opened that opens in the same run at the same moment, and how it then comes."""
 
 _ONCE_MORE: Final = {

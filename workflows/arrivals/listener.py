@@ -61,9 +61,10 @@ class ArrivalKeeper:
             _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
 
 
-def sent_back(context: HandlerContext, reason: str) -> None:
-    """Note that what a run is about was returned: whoever gets a task of it in this transaction is told why."""
-    row = _row(context.instance_id, context.actor.id, Happening.SENT_BACK, reason, context.now)
+def sent_back(context: HandlerContext, reason: str, *, rejected: bool = False) -> None:
+    """Note that what a run is about was returned or rejected: whoever gets a task in this transaction is told why."""
+    kind = Happening.REJECTED if rejected else Happening.SENT_BACK
+    row = _row(context.instance_id, context.actor.id, kind, reason, context.now)
     _PUT.put(context.session.connection(), row)
 
 

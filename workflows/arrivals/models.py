@@ -27,6 +27,7 @@ class Happening(StrEnum):
     OVER = "over"
     LOST = "lost"  # it was withdrawn, or taken from who had it: `detail` says in JSON how, from whom and why
     SENT_BACK = "sent_back"  # it is over, or a body has decided, with the outcome that something is done again
+    REJECTED = "rejected"  # a body has not approved what the run is about: what opens with it has this reason
     REPAIRED = "repaired"  # an administrator has put the run right: what opens with it has this reason
     ENDED = "ended"  # a matter is over
     LED_TO = "led_to"  # opened by who may do it: they are told later, if they have not done it by then

@@ -83,6 +83,7 @@ class Arrival(StrEnum):
 
     OPENED = "opened"  # the process has got that far
     RETURNED = "returned"  # somebody has decided that it has to be done again, or better
+    REJECTED = "rejected"  # a body has not approved the plan
     HANDED_OVER = "handed_over"  # to this person alone
     GIVEN_BACK = "given_back"  # to those who may take it
     REOPENED = "reopened"  # what had ended it was taken back

@@ -41,6 +41,22 @@ def plans_of(task: Task) -> list[str]:
     return [text(row, "plan_key") for row in rows(task.variables.get("plans"))]
 
 
+def going_on_from(read: UnitOfWork, task: Task) -> list[Task] | None:
+    """Return the open tasks of a review that go on with the plans of a finished one; None where it had no plans.
+
+    A review is one run for all plans of a cycle, so what else is open in it does not follow from that task.
+    """
+    screened = text(mapping(task.variables.get("plan")), "plan_key")
+    own = {screened, *plans_of(task)} - {""} if task.process_id == REVIEW else set()
+    if not own:
+        return None
+    steps = (*WITH_AGENDA, "close_intake") if screened else WITH_AGENDA
+    found = (read.tasks.find(TaskFilter(instance_id=task.instance_id, element_id=step), limit=_MOST) for step in steps)
+    whole = [read.tasks.get(one.id) for same in found for one in same]
+    on_agenda = [one for one in whole if not own.isdisjoint(plans_of(one))]
+    return on_agenda or [one for one in whole if one.element_id not in WITH_AGENDA]
+
+
 def go_their_own_way(read: UnitOfWork, task: Task) -> bool:
     """Tell whether a plan can change its bundle in this review; in those of earlier versions all go together."""
     return "none_left" in read.deployments.process(task.definition_id).elements

@@ -1,4 +1,4 @@
-"""Remarks are answered, or carried on, in the form by which an edition is sent on."""
+"""Remarks are answered, or carried on, in the form by which an edition is sent on or a postponement is answered."""
 
 from __future__ import annotations
 
@@ -14,16 +14,19 @@ from workflows.plans.documents import find_document
 from workflows.plans.errors import EditionCannotAnswer
 from workflows.plans.models import Observation
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.sendings import sent_last
 from workflows.plans.states import ObservationState
+from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import number, rows, text
 
 
-def remarks_to_answer(session: Session, plan_key: str) -> list[dict[str, object]]:
-    """Return the remarks that are due in a plan and have no answer, as rows of a form."""
+def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:
+    """Return the remarks that are due in a plan and have no answer, as rows of a form; or those of a postponement."""
     return [
         {"id": remark.id, "row_place": remark.id, "text": remark.text}
         for plan in remarks_in(session, [plan_key])
         for remark in plan.that_are(RemarkStanding.OPEN)
+        if remark.before_meeting or not before_meeting
     ]
 
 
@@ -39,8 +42,11 @@ def keep_answers(session: Session, event: object, now: dt.datetime) -> None:
         return
     said = [row for row in rows(event.variables.get("remark_answers")) if text(row, "how")]
     document = find_document(session, event.business_key or "") if said else None
-    edition = number(event.variables, "edition") if document is not None else None
-    if document is None or edition is None:
+    if document is None:
+        return
+    stays = event.element_id == ANSWERS_POSTPONEMENT
+    edition = sent_last(session, document) if stays else number(event.variables, "edition")
+    if edition is None:
         return
     by, due = engine.Actor(event.actor, event.capacity), remarks_to_answer(session, document.plan_key)
     answerers = answerers_in(session, document)

@@ -17,6 +17,7 @@ from engine import Actor
 from workflows.organization.geography import regions
 from workflows.plans.cycles import units_of
 from workflows.plans.models import STANDS, Cycle, Decision, Document
+from workflows.plans.results import tell_intake_closed, withdraw_intake_closed
 from workflows.plans.review import agenda_items, documents_of, record_outcomes
 from workflows.plans.states import Body, DocumentState, Outcome, ReviewStage
 from workflows.plans.values import code, mapping, number, rows, text
@@ -67,13 +68,22 @@ def form_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
     return {"formed": formed, "more": are_missing(session, cycle)}
 
 
-def gather_again(session: Session, cycle: Cycle, formed: int | None, opened: int) -> None:
+def close_intake(session: Session, cycle: Cycle, *, now: dt.datetime) -> dict[str, object]:
+    """Form the bundle, and tell the drafters of each plan that it goes without."""
+    for document in _gathered(session, cycle, *_COMING):
+        tell_intake_closed(session, document, cycle.gathering, now=now)
+    return form_bundle(session, cycle)
+
+
+def gather_again(session: Session, cycle: Cycle, formed: int | None, opened: int, *, now: dt.datetime) -> None:
     """Let an intake be open as before it was closed; the bundle that was formed by that never was."""
     for document in documents_of(session, cycle):
         if formed is not None and document.bundle == formed:
             document.bundle = 0
     if formed is not None and cycle.bundle == formed:
         cycle.bundle -= 1
+    for document in _gathered(session, cycle, *ReviewStage):
+        withdraw_intake_closed(session, document, opened, now=now)
     cycle.gathering = opened
     session.flush()
 

@@ -20,6 +20,7 @@ from workflows.plans.cycles import NewCycle, get_cycle
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
+from workflows.plans.postponements import ending_with_last_answer
 from workflows.plans.reissues import following, moves
 from workflows.plans.review import documents_of
 from workflows.plans.states import FINAL_STATES, CycleState, FileRole, Level, ObservationState, ReviewStage
@@ -279,21 +280,22 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         EditionCannotAnswer: The edition is not later than the remark, was sent back, or will never be sent.
         ProofRequired: There is no proof.
     """
-    observation, document = _held_remark(uow, observation_id, plan_key)
-    if observation.state != ObservationState.OPEN:
-        raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
-    documents.get_edition(uow.session, document, edition)
-    if edition not in answerers_in(uow.session, document).of(observation):
-        raise EditionCannotAnswer
-    decisions.close_observation(
-        uow.session,
-        observation,
-        proof=proof,
-        document=document,
-        edition=edition,
-        actor=uow.actor,
-        now=uow.now,
-    )
+    with ending_with_last_answer(uow, plan_key):
+        observation, document = _held_remark(uow, observation_id, plan_key)
+        if observation.state != ObservationState.OPEN:
+            raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
+        documents.get_edition(uow.session, document, edition)
+        if edition not in answerers_in(uow.session, document).of(observation):
+            raise EditionCannotAnswer
+        decisions.close_observation(
+            uow.session,
+            observation,
+            proof=proof,
+            document=document,
+            edition=edition,
+            actor=uow.actor,
+            now=uow.now,
+        )
 
 
 def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, reason: str) -> None:
@@ -305,8 +307,9 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
         ObservationNotDue: It is not due in this plan, or no longer.
         ReasonRequired: There is no reason.
     """
-    observation, document = _held_remark(uow, observation_id, plan_key)
-    carrying.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
+    with ending_with_last_answer(uow, plan_key):
+        observation, document = _held_remark(uow, observation_id, plan_key)
+        carrying.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
 
 
 def _at_work(uow: UnitOfWork, plan_key: str) -> Document:

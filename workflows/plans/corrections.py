@@ -19,6 +19,7 @@ from workflows.plans.documents import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired, ValueRefused
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
 from workflows.plans.papers import DECIDED, decided_on
+from workflows.plans.postponements import ask_anew
 from workflows.plans.recorded import Recorded, recorded_in, steps_after
 from workflows.plans.results import tell_decided
 from workflows.plans.states import FORWARD, Body, ObservationState, Outcome, StepState, Subject
@@ -121,6 +122,8 @@ def add_version(uow: UnitOfWork, task: Task, recorded: Recorded, changes: Mappin
             uow.history.attest(task.instance_id, DECIDED, said, element_id=task.element_id)
         _follow_remarks(uow, recorded, new, edition)
         tell_decided(uow.session, recorded.document, new)
+        if new.outcome == Outcome.DEFER:
+            ask_anew(uow, recorded.document, old, new)
 
 
 def _differs(recorded: Recorded, changes: Mapping[str, object]) -> bool:

@@ -165,8 +165,8 @@ class Handlers:
         answered = context.headers.get("rejection") == "answered"  # else the plan ends with it
         decisions.note_outcome(context.session, document, review, answered=answered)
         endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
-        if review.get("outcome") == Outcome.RETURN or (answered and review.get("outcome") == Outcome.REJECT):
-            sent_back(context, text(review, "comment"))
+        if (outcome := review.get("outcome")) == Outcome.RETURN or (answered and outcome == Outcome.REJECT):
+            sent_back(context, text(review, "comment"), rejected=outcome == Outcome.REJECT)
         return None
 
     def end_plan(self, context: HandlerContext) -> Answer:
@@ -335,7 +335,7 @@ class Handlers:
 
     def form_bundle(self, context: HandlerContext) -> Answer:
         """Close the intake, and let what is screened go to the regions."""
-        return bundles.form_bundle(context.session, _cycle(context))
+        return bundles.close_intake(context.session, _cycle(context), now=context.now)
 
     def agenda(self, context: HandlerContext) -> Answer:
         """Return the plans of a bundle that stand before a body."""

@@ -14,7 +14,7 @@ from workflows.plans.cycles import due_row, units_of
 from workflows.plans.documents import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document
-from workflows.plans.results import tell_input
+from workflows.plans.results import tell_input, tell_inputs_closed
 from workflows.plans.sendings import sent_last
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
 from workflows.plans.values import mapping, text
@@ -124,9 +124,11 @@ def close_inputs(session: Session, cycle: Cycle, cluster: Document, *, now: dt.d
     rows = session.scalars(
         select(ClusterInput).where(ClusterInput.document_id == cluster.id).order_by(ClusterInput.id)
     ).all()
+    missing = missing_of(session, cycle, cluster)
+    tell_inputs_closed(session, cluster, [unit.unit for unit in missing], now=now)
     return {
         "inputs": [{"province": names.get(row.province, row.province), "projects": row.projects} for row in rows],
-        "missing": [{"unit": unit.unit, "name": unit.name} for unit in missing_of(session, cycle, cluster)],
+        "missing": [{"unit": unit.unit, "name": unit.name} for unit in missing],
     }
 
 

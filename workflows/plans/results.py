@@ -12,11 +12,12 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.documents import drafters_of, signer_of
-from workflows.plans.models import ClusterInput, CycleUnit, Decision, Document, Observation
-from workflows.plans.states import NATIONAL, Body, DocumentState, Level, Outcome, Subject
+from workflows.plans.models import Carrying, ClusterInput, CycleUnit, Decision, Document, Observation
+from workflows.plans.states import NATIONAL, Body, CarriedBy, DocumentState, Level, Outcome, Subject
 
 
 class Next(StrEnum):
@@ -34,9 +35,20 @@ class Next(StrEnum):
     ANNOUNCE = "announce"
     FOLLOW = "follow"  # the announced plan
     KEEP = "keep"  # the plan in force
+    WATCH_REMARKS = "watch_remarks"  # those that an announcement has left open
+    SEND_ADDENDUM = "send_addendum"
+    NEXT_BUNDLE = "next_bundle"
     NOTHING = "nothing"
 
 
+class Closed(StrEnum):
+    """What was closed without those who are told."""
+
+    INPUTS = "inputs_closed"
+    INTAKE = "intake_closed"
+
+
+_NAMED: Final = 3  # remarks in one message
 _DESK: Final = group("nesdc", "TH")
 _OF_A_UNIT: Final = {
     Level.PROVINCE: ("province_strategy", "province_office_head", "province_committee", "governor"),
@@ -98,9 +110,20 @@ def tell_ended(
     """Tell a unit, its offices, its cluster or members, and the national desk, which plan holds from now on."""
     then = Next.FOLLOW if document.state == DocumentState.ANNOUNCED else Next.KEEP
     groups = [*_of_unit(document.level, document.unit), *_beside(session, document), *offices]
-    said = {"outcome": document.state, "reason": reason, "next": then}
+    left = select(Observation.text).join(Carrying).order_by(Observation.id)
+    named = session.scalars(
+        left.where(Carrying.document_id == document.id, Carrying.why == CarriedBy.ANNOUNCEMENT)
+    ).all()
+    said = {
+        "outcome": document.state,
+        "reason": reason,
+        "next": then,
+        "stay_open": len(named),
+        "named": list(named[:_NAMED]),
+    }
     _tell(session, document, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
-    _tell(session, document, [_DESK], said | {"next": Next.NOTHING}, key=f"ended:{document.id}", by=actor.id, now=now)
+    said["next"] = Next.WATCH_REMARKS if named else Next.NOTHING
+    _tell(session, document, [_DESK], said, key=f"ended:{document.id}", by=actor.id, now=now)
 
 
 def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: dt.datetime) -> None:
@@ -108,6 +131,29 @@ def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: 
     said = {"outcome": sent.state, "reason": sent.comment, "next": Next.NOTHING}
     groups = [group("province_strategy", sent.province)]
     _tell(session, cluster, groups, said, key=f"input:{sent.id}:{sent.state}", by="", now=now)
+
+
+def tell_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
+    """Tell provinces that their cluster goes on without their input."""
+    said = {"outcome": Closed.INPUTS, "next": Next.SEND_ADDENDUM}
+    groups = [group("province_strategy", province) for province in missing]
+    _tell(session, cluster, groups, said, key=f"inputs:{cluster.id}", by="", now=now)
+
+
+def tell_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
+    """Tell those who write a plan that a bundle goes to the regions without it."""
+    said = {"outcome": Closed.INTAKE, "next": Next.NEXT_BUNDLE}
+    _tell(session, document, [drafters_of(document)], said, key=_intake_key(document, bundle), by="", now=now)
+
+
+def withdraw_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
+    """Withdraw what was told of a closing that is taken back."""
+    people = {holder.person for holder in holders_of_any(session, [drafters_of(document)], now)}
+    withdraw(session, people, f"result:{_intake_key(document, bundle)}", now=now)
+
+
+def _intake_key(document: Document, bundle: int) -> str:
+    return f"intake:{document.id}:{bundle}"
 
 
 def _next(decision: Decision) -> Next:

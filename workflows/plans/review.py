@@ -119,7 +119,7 @@ def record_screening(
     kept = record(session, about, decision, actor=actor, now=now)
     document.review_stage = ReviewStage.AWAITED if kept.outcome == Outcome.RETURN else ReviewStage.SCREENED
     session.flush()
-    return _message(kept, final=False)
+    return message_of(kept, final=False)
 
 
 def make_bundle(session: Session, cycle: Cycle) -> dict[str, object]:
@@ -154,7 +154,7 @@ def record_outcomes(
         kept = _record_one(session, about, row, values, actor=actor, now=now)
         final = body is Body.CABINET and kept.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
-        told.append({**plan, "review": _message(kept, final=final)})
+        told.append({**plan, "review": message_of(kept, final=final)})
     session.flush()
     answer: dict[str, object] = {"told": told}
     if body is Body.POLICY_COMMITTEE:
@@ -209,9 +209,11 @@ def _status(document: Document, standing: str) -> str:
     return _STANDING_NAMES.get(standing, _STATUS_NAMES[stage])
 
 
-def _message(decision: Decision, *, final: bool) -> dict[str, object]:
+def message_of(decision: Decision, *, final: bool) -> dict[str, object]:
+    """Return a decision as the process of its plan hears it; a postponement `asks` with remarks, or with a date."""
     said = {"body": decision.body, "outcome": decision.outcome, "comment": decision.comment or None}
-    return {**said, "final": final, "fix_by": decision.fix_by}
+    asks = decision.outcome == Outcome.DEFER and bool(decision.remarks or decision.fix_by)
+    return {**said, "final": final, "fix_by": decision.fix_by, "asks": asks}
 
 
 def agenda_items(session: Session, documents: Iterable[Document], usual: Outcome) -> list[dict[str, object]]:

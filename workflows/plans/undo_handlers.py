@@ -47,7 +47,7 @@ def _gather_again(context: HandlerContext) -> None:
     """Open an intake again, with the plans that it had sent on."""
     cycle = cycles.get_cycle(context.session, text(context.variables, "cycle"))
     formed = number(mapping(context.variables.get("formed")), "number")
-    bundles.gather_again(context.session, cycle, formed, number(context.variables, "bundle") or 0)
+    bundles.gather_again(context.session, cycle, formed, number(context.variables, "bundle") or 0, now=context.now)
 
 
 INVERSES: Final[Mapping[str, Inverse]] = {

@@ -35,6 +35,8 @@ class CellState(StrEnum):
     LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
     RETURNED = "returned"  # the national review rests: the plan is with its unit, to be corrected
     REFUSED = "refused"  # the same, because it was not approved
+    REJECTED = "rejected"  # it was not approved, and has ended
+    CLOSED = "closed"  # the cluster has closed its inputs before their date: what is sent now is an addendum
     ON_TIME = "on_time"
     DUE_SOON = "due_soon"
     LATE = "late"
@@ -68,6 +70,7 @@ class BoardCell:
     task_id: str | None
     task_name: str
     came_late: bool = False  # the date had passed before it came: the days are those since then
+    body: str = ""  # that has not approved the plan
 
 
 @dataclass(frozen=True, slots=True)
@@ -167,6 +170,8 @@ class _Facts:
     finished: Mapping[tuple[int, str], _Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
     reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
+    rejected: Mapping[int, str]  # who did not approve last, by document
+    closed: frozenset[str]  # the clusters that have closed their inputs
     kept: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
     counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
@@ -187,13 +192,18 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
     ids = [document.id for document in documents]
     dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
     whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
+    rejects = Decision.outcome == Outcome.REJECT
     decided = session.execute(
         select(Decision.document_id, Decision.at, Decision.outcome, Decision.body)
-        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether))
+        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
         .order_by(Decision.id)  # the latest counts
     ).all()
     revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
-    clusters = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
+    clusters = session.execute(
+        select(CycleUnit, Document.inputs_closed_at)
+        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
+        .where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
+    ).all()
     return _Facts(
         session=session,
         cycle=cycle,
@@ -205,8 +215,10 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         finished=_finished(session, cycle, ids),
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
         reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
+        rejected={one.document_id: one.body for one in decided if one.outcome == Outcome.REJECT},
+        closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
         kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
-        clusters={cluster.unit: cluster for cluster in session.scalars(clusters)},
+        clusters={cluster.unit: cluster for cluster, _closed_at in clusters},
     )
 
 
@@ -269,6 +281,8 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
         ],
         ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )
+    if unit.level == Level.PROVINCE and unit.cluster in facts.closed:
+        cells = tuple(map(_with_closed_inputs, cells))
     return BoardRow(
         unit=unit.unit,
         name=unit.name,
@@ -283,6 +297,12 @@ def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
         pending=tuple(pending),
         is_kept=is_kept,
     )
+
+
+def _with_closed_inputs(cell: BoardCell) -> BoardCell:
+    """Let an input have no days left for which its cluster waits no longer."""
+    has_days_left = cell.stage == "cluster_inputs" and cell.state in {CellState.ON_TIME, CellState.DUE_SOON}
+    return replace(cell, state=CellState.CLOSED, working_days=0) if has_days_left else cell
 
 
 def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
@@ -321,6 +341,10 @@ def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | 
     if document.state == DocumentState.RETURNED:
         state = CellState.REFUSED if facts.standings[document.id] == REFUSED else CellState.RETURNED
         return BoardCell(stage.code, state, None, 0, None, stage.name)
+    if document.state == DocumentState.REJECTED:
+        return BoardCell(
+            stage.code, CellState.REJECTED, None, 0, None, stage.name, body=facts.rejected.get(document.id, "")
+        )
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
     if not is_over or document.id not in facts.reviewed:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")

@@ -10,13 +10,13 @@ from enum import StrEnum
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import came_late, end_of, late_from
+from workflows.calendar import came_late, day_of, end_of, late_from
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import CONSULTATION, CONSULTING, LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
-from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, StepState
+from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
 from workflows.plans.steps import ANSWERS_REJECTION, Stage, stages_of
 
 INPUTS = "cluster_inputs"
@@ -36,6 +36,7 @@ class StageState(StrEnum):
     UPCOMING = "upcoming"
     SKIPPED = "skipped"  # the path went on without it
     LEFT_OUT = "left_out"  # administrators have let the plan go on without a step of it
+    REJECTED = "rejected"  # the plan was not approved, and has ended here
 
 
 _REACHED = frozenset({StageState.DONE, StageState.CURRENT, StageState.LEFT_OUT})
@@ -64,6 +65,15 @@ class StepView:
 
 
 @dataclass(frozen=True, slots=True)
+class Rejection:
+    """Who has not approved a plan, on which day, and why."""
+
+    body: str
+    day: dt.date
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
 class StageView:
     """A stage of the path with dates planned and actual."""
 
@@ -81,6 +91,8 @@ class StageView:
     set_by: str = ""  # the body whose date `due` is, since it returned the plan
     missed: bool = False  # it was done after its date, also where no working day had passed
     may_consult_first: bool = False  # of the next one after a return
+    rejection: Rejection | None = None
+    is_closed: bool = False  # its cluster waits for the input no longer
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,6 +103,7 @@ class _Standing:
     started: dt.datetime | None = None
     finished: dt.datetime | None = None
     left_out: LeftOutView | None = None
+    rejection: Rejection | None = None
 
 
 def path_of(
@@ -136,6 +149,8 @@ def path_of(
                 runs_until=cell.due if cell.state in ACTIVE else None,
                 came_late=cell.came_late,
                 missed=cell.state is CellState.DONE_LATE,
+                rejection=standing.rejection,
+                is_closed=cell.state is CellState.CLOSED,
             )
         )
     back = last_return(session, document) if document.submitted_at is not None else None
@@ -236,6 +251,8 @@ def _review(session: Session, document: Document, left_out: tuple[LeftOutView, .
     """Return the national review, whose tasks are those of the cycle: it ends with what cabinet decided."""
     if document.state == DocumentState.SUBMITTED:
         return _Standing(StageState.CURRENT, document.submitted_at)
+    if document.state == DocumentState.REJECTED:
+        return _Standing(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
     decided = session.scalar(
         select(Decision)
         .where(Decision.document_id == document.id, Decision.body == Body.CABINET)
@@ -247,6 +264,12 @@ def _review(session: Session, document: Document, left_out: tuple[LeftOutView, .
         state = StageState.DONE if instead is None else StageState.LEFT_OUT
         return _Standing(state, document.submitted_at, decided.at, instead)
     return _Standing(StageState.UPCOMING)
+
+
+def _rejection(session: Session, document: Document) -> Rejection | None:
+    said = select(Decision).where(Decision.document_id == document.id, Decision.outcome == Outcome.REJECT)
+    last = session.scalar(said.order_by(Decision.id.desc()).limit(1))
+    return Rejection(last.body, last.meeting_date or day_of(last.at), last.comment) if last is not None else None
 
 
 def _inputs(document: Document) -> _Standing:

@@ -1,0 +1,43 @@
+"""The remarks on the plans of a cycle that have no answer yet, plan by plan."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from flask import render_template, request
+
+from web.core.composition import reading
+from web.core.route_guards import signed_in
+from web.core.visibility import sight
+from web.cycles.views import blueprint, frame_of, read_board
+from workflows.plans.cycles import get_cycle
+from workflows.plans.queries.open_remarks import with_open_remarks
+from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.states import ObservationState
+
+PAGE: Final = 20  # plans
+
+
+@blueprint.get("/<code>/remarks")
+@signed_in
+def remarks(code: str) -> str:
+    """List the open remarks of the plans that somebody sees."""
+    with reading() as read:
+        units = {row.unit for row in read_board(read, code).rows}
+        after = request.args.get("after", "") if request.args.get("after") in units else ""
+        found = with_open_remarks(read.session, get_cycle(read.session, code), sight(), after=after, limit=PAGE + 1)
+        unit_of = {one.plan_key: one.unit for one in found[:PAGE]}
+        plans = [
+            replace(plan, remarks=tuple(one for one in plan.remarks if one.remark.state == ObservationState.OPEN))
+            for plan in remarks_in(read.session, unit_of)
+        ]
+        return render_template(
+            "cycles/remarks.html",
+            **frame_of(read, code),
+            plans=plans,
+            unit_of=unit_of,
+            standings=list(RemarkStanding),
+            is_first=not after,
+            following=found[PAGE - 1].unit if len(found) > PAGE else None,
+        )
