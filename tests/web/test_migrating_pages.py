@@ -54,6 +54,15 @@ def test_a_dry_run_asks_for_what_is_undecided_and_tells_what_would_happen(office
     assert office.engine.instance(run).version == 1
 
 
+def test_a_time_that_would_be_over_is_told(office: Office, admin: Browser) -> None:
+    office.start(due=DUE)
+    old, new = deploy_longer(office, "2020-01-01")
+    address = f"/processes/{old}/migrate?to={new}&time:draft="
+
+    assert "ซึ่งพ้นกำหนดแล้ว" in admin.get(f"{address}rebase").text
+    assert "ซึ่งพ้นกำหนดแล้ว" not in admin.get(f"{address}keep").text
+
+
 def test_a_time_that_the_new_version_leaves_alone_is_kept_unasked(office: Office, admin: Browser) -> None:
     run = office.start(due=DUE).instance_id
     (before,) = office.engine.tasks(instance_id=run)

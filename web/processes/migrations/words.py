@@ -77,5 +77,5 @@ def told_times(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
     told = []
     for time in times:
         words = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
-        told.append(str(_AT_ONCE) % {"time": words} if time.at_once else words)
+        told.append(str(_AT_ONCE) % {"time": words} if time.at_once and time.after != time.before else words)
     return told
