@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Mapping, Sequence
 from functools import cache
 from typing import Any, Final
@@ -29,6 +30,7 @@ from workflows.trials.script import Script
 
 Typed = Mapping[str, Sequence[str]]
 _ROUNDS: Final = 4
+_FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # an address that the refusal of a field gives
 """How often examples are filled in: what one choice shows may ask for more."""
 _ROW: Final = "n0"
 
@@ -216,6 +218,8 @@ def _example_text(field: Field) -> str:
         return str(field.minimum or 1)
     if field.pattern and (shown := next(filter(field.pattern.matches, field.hint.split()), None)):
         return shown  # the example that the form itself gives
+    if given := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):
+        return given[1]
     special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
     word = str(_("Example"))
     return special or word * -(-(field.min_length or 1) // len(word))
