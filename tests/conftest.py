@@ -46,9 +46,17 @@ _LONGEST = tuple(
 )
 
 
+def pytest_configure(config: pytest.Config) -> None:
+    """Name the mark that is acted on here."""
+    config.addinivalue_line(
+        "markers", "repeats_sql: others send its statements to PostgreSQL; there it runs only in full"
+    )
+
+
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Begin with the rooms whose modules take longest, so that at the end no worker is alone with one."""
+    items[:] = [item for item in items if IN_FULL or not _repeats_sql(item)]
     items.sort(key=lambda item: not item.nodeid.startswith(_LONGEST))
 
 
@@ -170,6 +178,11 @@ def memory_driver() -> Iterator[Driver]:
     driver = Driver("sqlite://")
     yield driver
     driver.close()
+
+
+def _repeats_sql(item: pytest.Item) -> bool:
+    is_marked = isinstance(item, pytest.Function) and item.get_closest_marker("repeats_sql") is not None
+    return is_marked and item.callspec.params["database_url"] == "postgresql"  # type: ignore[attr-defined]
 
 
 def _prepared(url: str) -> Iterator[Postgres]:

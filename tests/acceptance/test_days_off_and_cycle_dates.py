@@ -93,6 +93,7 @@ def office(database_url: str, tmp_path: Path) -> Iterator[Office]:
         yield Office(story)
 
 
+@pytest.mark.repeats_sql
 def test_a_task_that_opens_while_offices_are_to_be_closed_on_its_date_comes_back_when_they_are_not(
     office: Office,
 ) -> None:

@@ -55,6 +55,7 @@ def approve(story: Story, plan: RepairPlan) -> None:
         uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
 
 
+@pytest.mark.repeats_sql
 def test_no_repair_and_no_command_says_what_a_body_says(story: Story) -> None:
     story.to_committee("TH-52")
     engine, run = story.engine, story.task("committee_resolution", "TH-52").instance_id
@@ -117,6 +118,7 @@ def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_w
         assert (stages[stage], cells[stage]) == (StageState.LEFT_OUT, CellState.LEFT_OUT), stage
 
 
+@pytest.mark.repeats_sql
 def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
     engine = story.engine
     without = engine.preview_repair(at(story, "leave_out", "decide_review"))
@@ -127,6 +129,7 @@ def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
     assert [one.code for one in other.obstacles] == [ObstacleCode.CANNOT_SKIP]
 
 
+@pytest.mark.repeats_sql
 def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(story: Story) -> None:
     story.to_committee("TH-52")
     story.do("committee_resolution", MEETING, "approve", unit="TH-52")

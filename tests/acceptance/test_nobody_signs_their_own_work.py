@@ -83,6 +83,7 @@ def test_who_has_written_something_does_not_sign_it_in_another_position(database
     product.close()
 
 
+@pytest.mark.repeats_sql
 def test_a_newer_draft_of_a_colleague_does_not_hide_who_wrote_what_is_signed(story: Story) -> None:
     def write(person: str) -> None:
         stored = story.store.put(io.BytesIO(A_PDF + f"%{person}\n".encode()))

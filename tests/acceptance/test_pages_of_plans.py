@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from engine import find_subjects
 from tests.acceptance.conftest import days_between
 from tests.acceptance.story import MEETING, Story
@@ -38,6 +40,7 @@ def test_a_plan_page_says_where_it_stands_with_whom_and_what_comes_next(story: S
     assert [(edition.number, edition.state) for edition in page.editions] == [(1, "submitted")]
 
 
+@pytest.mark.repeats_sql
 def test_the_board_tells_late_from_on_time_by_working_days(story: Story) -> None:
     story.open_cycle("TH-50", "TH-52")
     story.to_draft("TH-50")
@@ -81,6 +84,7 @@ def test_lists_and_names_lead_to_the_plan(story: Story) -> None:
     assert page.circular_number == "ว 1"
 
 
+@pytest.mark.repeats_sql
 def test_a_review_that_changes_nothing_leaves_no_stage_half_done(story: Story) -> None:
     story.open_cycle("TH-52")
     story.do("decide_review", MEETING, "no_change", unit="TH-52", comment="ไม่มีเหตุ")

@@ -38,6 +38,7 @@ def keep(story: Story, name: str) -> int:
         return kept_with(uow.session, document(story, uow.session))[-1].id
 
 
+@pytest.mark.repeats_sql
 def test_the_export_proves_which_book_was_signed(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)
@@ -59,6 +60,7 @@ def test_the_export_proves_which_book_was_signed(story: Story) -> None:
         assert line["hash"] == hashlib.sha256(listed.encode()).hexdigest() == edition(story, line["edition"]).hash
 
 
+@pytest.mark.repeats_sql
 def test_the_signature_of_an_invitation_names_its_edition(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -96,6 +98,7 @@ def test_a_signature_that_is_undone_leaves_no_line(story: Story, monkeypatch: py
     assert [one["body"] for one in exported(story, "edition_decided")] == ["province_committee"]
 
 
+@pytest.mark.repeats_sql
 def test_what_lay_before_the_screener_stays(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.acceptance.story import LETTER, MEETING, Story
 from workflows.plans.enclosures import Demand, SendingStep, change_rule
 from workflows.plans.states import DocumentState, FileRole
 
 
+@pytest.mark.repeats_sql
 def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -39,6 +42,7 @@ def test_no_change_is_a_valid_decision_that_ends_at_the_national_office(story: S
     assert {str(instance.state) for instance in story.engine.instances(limit=100)} == {"completed"}
 
 
+@pytest.mark.repeats_sql
 def test_the_committee_sends_a_draft_back_and_defers_before_it_approves(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -51,6 +55,7 @@ def test_the_committee_sends_a_draft_back_and_defers_before_it_approves(story: S
     assert story.open("TH-52") == ["sign_submission"]
 
 
+@pytest.mark.repeats_sql
 def test_an_amendment_that_changes_the_substance_is_consulted_again(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")
@@ -73,6 +78,7 @@ def test_the_governor_may_return_what_the_committee_approved(story: Story) -> No
     assert story.open("TH-52") == ["amend"]
 
 
+@pytest.mark.repeats_sql
 def test_a_package_without_the_plan_itself_goes_back_to_the_drafters(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_draft("TH-52")
@@ -88,6 +94,7 @@ def test_a_package_without_the_plan_itself_goes_back_to_the_drafters(story: Stor
     assert story.document("TH-52").submitted_at is None
 
 
+@pytest.mark.repeats_sql
 def test_what_the_central_team_sends_back_is_corrected_signed_and_screened_again(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")

@@ -61,6 +61,7 @@ def at_once(*acts: Callable[[], T]) -> list[T | Exception]:
         return list(pool.map(begin, acts))
 
 
+@pytest.mark.repeats_sql
 def test_an_edition_is_sealed_by_the_step_that_sends_it_to_a_body(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
@@ -149,6 +150,7 @@ def test_the_database_itself_keeps_a_late_file_once_a_body_has_decided_with_it(s
             uow.session.execute(text(f"{statement} WHERE id = {before}"))
 
 
+@pytest.mark.repeats_sql
 def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_them(story: Story) -> None:
     """Between the governor's comparison and his commit, one file is to be taken out and another added."""
     story.open_cycle(LAMPANG)
@@ -177,6 +179,7 @@ def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_th
         assert [file.uploaded_at > signed for file in files] == [False, True]
 
 
+@pytest.mark.repeats_sql
 def test_a_repair_that_names_another_edition_seals_it(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_committee(LAMPANG)
@@ -190,6 +193,7 @@ def test_a_repair_that_names_another_edition_seals_it(story: Story) -> None:
     assert edition(story, second).state == EditionState.SUBMITTED
 
 
+@pytest.mark.repeats_sql
 def test_files_come_before_the_seal_or_go_to_the_next_edition(story: Story) -> None:
     """The planner sends the draft from one window while files are added and taken out in others."""
     story.open_cycle(LAMPANG)
@@ -231,6 +235,7 @@ def _before_the_governor(story: Story):
     return task, seen, second
 
 
+@pytest.mark.repeats_sql
 def test_a_decision_on_what_was_not_shown_is_refused(story: Story) -> None:
     """A draft that was sent before editions were sealed: its files change while the governor has the page open."""
     task, seen, second = _before_the_governor(story)

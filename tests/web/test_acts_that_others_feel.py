@@ -50,6 +50,7 @@ def begin(product: Product, key: str, element: str, position: str) -> tuple[Brow
     return browser, task
 
 
+@pytest.mark.repeats_sql
 def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -82,6 +83,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert "ปิดก่อนกำหนด" in planner.get(f"/tasks/{task}").text, "what was typed is there again"
 
 
+@pytest.mark.repeats_sql
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

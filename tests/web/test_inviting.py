@@ -100,6 +100,7 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -
         ("admin", "เข้าสู่ระบบด้วย บัญชีจังหวัดลำปาง แล้วเริ่มใช้งาน", 0),
     ],
 )
+@pytest.mark.repeats_sql
 def test_with_office_accounts_letter_slip_and_page_say_how_one_comes_in(
     staffed: Staffed, emergency: str, asked: str, names: int
 ) -> None:

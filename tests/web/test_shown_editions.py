@@ -84,6 +84,7 @@ def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     assert governor.post(f"/tasks/{task}/complete", again).status_code == 303
 
 
+@pytest.mark.repeats_sql
 def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signing: tuple[Browser, str, str]) -> None:
     governor, key, task = signing
     seen = mark_of(governor.get(f"/tasks/{task}").text)
@@ -99,6 +100,7 @@ def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signin
     assert governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(mended.text)}).status_code == 303
 
 
+@pytest.mark.repeats_sql
 def test_a_page_that_does_not_say_what_it_showed_decides_nothing(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:

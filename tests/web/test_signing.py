@@ -81,6 +81,7 @@ def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(produ
     assert "จัดแล้วเมื่อ 4 มีนาคม 2569" in governor.get(f"/plans/{key}?tab=consultations").text
 
 
+@pytest.mark.repeats_sql
 def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Product) -> None:
     key = to_the_signature(product)
     back = dt.date(2026, 3, 10)
@@ -113,6 +114,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     assert due(product, key, "plan_meeting") == dt.date(2026, 3, 4), "its three working days would end later"
 
 
+@pytest.mark.repeats_sql
 def test_a_stage_that_came_after_its_date_is_not_called_in_time(product: Product) -> None:
     key = f"{product.open_cycle(['TH-51'])}/TH-51"
     product.clock.advance(days=30)
