@@ -67,6 +67,7 @@ def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies
     assert unit.post(form.get("action"), {"edition": "1", "proof": "งบจากแผนภาค หน้า 12"}).status_code == 303
 
     assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค หน้า 12")
+    assert "answer_postponement" not in bodies.open("TH-52"), "the last answer finishes the task"
 
 
 def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_result(bodies: Bodies) -> None:
