@@ -74,8 +74,8 @@ def lane_choices(lanes: Sequence[str], choices: Choices) -> dict[str, list[Choic
 
 def lanes_by_role(steps: Sequence[Step], lanes: Sequence[str]) -> dict[str, str]:
     """Return for each task of one role the lane of that role: its own, another one, or a new one."""
-    whos = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
-    tasks = [(step, who) for step, who in whos if who is not None and who[0] in ROLES]
+    doers = ((step, read_who(step.settings.get("role", ""))) for step in steps if not step.depth)
+    tasks = [(step, who) for step, who in doers if who is not None and who[0] in ROLES]
     owners = {lane: _owner(lane, [who for step, who in tasks if step.lane == lane]) for lane in lanes}
     role_of = {lane: owner["role"] for lane, owner in owners.items() if owner}
     lane_of = {role: lane for lane, role in reversed(role_of.items())}
