@@ -88,7 +88,7 @@ def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(sto
     for element in ("regional_review", "policy_resolution", "cabinet_resolution", "circulate"):
         names = [task.name for task in story.engine.tasks(element_id=element)]
         assert len(set(names)) == 2, names
-        assert all(name.endswith("(2 แผน)") for name in names)
+        assert all(name.endswith("(รวม 2 แผน)") for name in names)
         for _bundle in names if element != "circulate" else ():
             story.body(element, "approve")
     assert alike(story.browser(NESDC)) == []

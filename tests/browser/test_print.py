@@ -39,6 +39,11 @@ def test_lines_lists_and_tables_keep_their_shape_in_print(office: Office, addres
     assert at["inner"]["x"] > at["first"]["x"]
     assert at["inner"]["y"] < at["Road"]["y"] == at["Seventy"]["y"] < at["Waterworks"]["y"] == at["Nine"]["y"]
     assert at["Seventy"]["x"] == at["Nine"]["x"] > at["Waterworks"]["right"]
+    shown = desk.locator("details.fold:not([open]) > :not(summary)").evaluate_all(
+        "parts => parts.map(part => part.checkVisibility())"
+    )
+    assert shown
+    assert all(shown), "what is folded is printed too"
 
     desk.emulate_media(media="screen")
     desk.goto(f"{address}/tasks/{open_task.id}")
