@@ -19,7 +19,7 @@ from engine.services.pagination import bounded
 from engine.states import TaskState
 from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from engine.store.prepared import Prepared
-from engine.store.task import NOBODY, OPEN
+from engine.store.task import ANYBODY, NOBODY, OPEN
 from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
@@ -55,6 +55,7 @@ class TaskFilter:
     element_id: str | None = None
     assignee: str | None = None
     unassigned: bool = False
+    without_candidates: bool = False  # open, and nobody has it, and it names no group and no person
     candidate_groups: Iterable[str] | None = None
     candidate_user: str | None = None
     actor: Actor | None = None  # what this person has, or may take
@@ -244,6 +245,8 @@ def _by_state(wanted: TaskFilter) -> list[Any]:
 
 def _by_due(wanted: TaskFilter) -> list[ColumnElement[bool]]:
     found: list[ColumnElement[bool]] = []
+    if wanted.without_candidates:
+        found.append(_T.id.in_(select(_C.task_id).where(_C.candidate == ANYBODY, _C.assignee == NOBODY)))
     if wanted.unassigned:
         found.append(_T.assignee.is_(None))
     if wanted.due_before is not None:

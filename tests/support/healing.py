@@ -77,6 +77,7 @@ OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
     ("unit_fixed", "x", bpmn_file(S + E + f'<bpmn:userTask id="t">{ext(_for("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("s", "t", "x", "e"))),
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),
+    ("answer_may_be_blank", "y", IN_FORCE["p.bpmn"].replace(GIVES, b"").replace(b"=total = 1", b"=string length(a) = 1 or a &gt; &quot;m&quot;")),
     ("answers_not_collected", "x", node("userTask", ASKS + FOR_EACH)),
     ("outcomes_alike", "x", _asking("g-agreed")),
     ("outcome_without_way", "x", _asking("g-back")),
@@ -165,7 +166,7 @@ SCRIPT = ["=1", ["resultVariable", "r"]]
 ANSWERS: dict[str, Sequence[Any]] = {
     "step_of_nobody": ["replace-with-manual-task"], "call_recursion": [None], "name_too_long": ["n"],
     **dict.fromkeys(("case_missing", "default_missing", "condition_missing", "assumed_condition"), ("default",)),
-    "answer_gone": ["h"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""], "unit_fixed": [""],
+    "answer_gone": ["h"], "answer_may_be_blank": ["f"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""], "unit_fixed": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],

@@ -262,6 +262,8 @@ def _left_out(facts: Mapping[str, object], _unit: str) -> str:
 
 def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
+    if facts.get("position") == "":
+        return str(_("“%(task)s” reaches nobody: it names no position. Put it right under “Stuck”.", task=said["task"]))
     if facts.get("exists") is False:
         return str(_("“%(task)s” reaches nobody: there is no position “%(position)s”. Put the plan right.", **said))
     return str(_("“%(task)s” reaches nobody: nobody is in the position %(position)s. Appoint somebody.", **said))

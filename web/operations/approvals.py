@@ -13,7 +13,7 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.wrappers import Response
 
 from engine import EngineError
-from web.core.approvals import may_approve_repair
+from web.core.approvals import may_approve_repair, waiting_proposals, waiting_repairs
 from web.core.composition import directory, reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import opens, oversees, requires_role
@@ -79,6 +79,8 @@ def _list(asked: MultiDict[str, str], text: str) -> str:
             "operations/asked_acts.html",
             found=found[:ACTS_OF_PAGE],
             next=found[ACTS_OF_PAGE - 1].id if len(found) > ACTS_OF_PAGE else None,
+            repairs=[] if text or before else waiting_repairs(read),
+            proposals=[] if text or before else waiting_proposals(read),
             every=every,
             text=text,
             longest=LONGEST,

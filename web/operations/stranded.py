@@ -11,10 +11,13 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
+from web.processes.repairs.page import title_of
+from web.processes.repairs.values import RunValues
 from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
 from workflows.organization.vacancies import existing
 from workflows.plans.movers import By, Mover, movers
+from workflows.repairs.offers import lacking_for
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -60,12 +63,17 @@ def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
     found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
     tasks = unattended(read, demo=composition().settings.demo, besides={one.task_id for one in found})
+    unnamed = [one for one in tasks if not one.groups]  # nobody can move their runs on
+    tasks = [one for one in tasks if one.groups]
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
     there = existing(read.session, groups)
     return Stranded(
-        len(found),
-        [_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]],
+        len(found) + len(unnamed),
+        [
+            *(_of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
+            *(_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]),
+        ],
         len(tasks),
         [UnattendedLine(one, ", ".join(titles[group] for group in one.groups), *_why(one)) for one in tasks[:SHOWN]],
     )
@@ -84,11 +92,30 @@ def _why(task: Unattended) -> tuple[str, str, str]:
     return reason, _("Look at the account"), url_for("users.show", account_id=task.account)
 
 
+def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
+    """Return the line of a task that names no position; its remedy is the value that would."""
+    task = read.tasks.get(task_id)
+    run = read.instances.get(task.instance_id)
+    lacking = lacking_for(read.deployments.process(task.definition_id).elements[task.element_id], task.variables)
+    if lacking:
+        name = RunValues.of(read, run).label(lacking[0])
+        reason = _("“%(step)s” reaches nobody: “%(name)s” says who does it, and is empty.", step=task.name, name=name)
+        remedy = _("Fill in “%(name)s”", name=name)
+    else:
+        reason = _("“%(step)s” reaches nobody: the step names no position for this matter.", step=task.name)
+        remedy = _("Put it right")
+    page = url_for("processes.instance", instance_id=run.id)
+    where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
+    return StrandedLine(title_of(read, run), page, task.created_at, reason, remedy, where, posts=False)
+
+
 def _no_such_position() -> tuple[str, str]:
     return _("There is no such position: the process, or a value of this run, names it wrongly."), _("Put it right")
 
 
 def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:
+    if mover.by is By.VACANT and not mover.groups:
+        return _of_nobody(read, mover.task_id)
     page = url_for("plans.plan", cycle=mover.cycle, unit=mover.unit)
     if mover.by is By.VACANT and not any(group in there for group in mover.groups):
         reason, remedy = _no_such_position()

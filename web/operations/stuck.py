@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Final
@@ -15,9 +16,11 @@ from web.core.panels import Subject
 from web.core.run_words import element_names, run_title, trouble_of
 from web.operations.stranded import Stranded, read_stranded
 from web.operations.worker_watch import look
+from web.processes.repairs.values import RunValues
 
 STUCK_OF_PAGE: Final = 25
 JOBS_SHOWN: Final = 20
+_EMPTY: Final = re.compile(r"`([^`]+)` \(position \d+\)")  # as the engine lists what is “without a value”
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,10 +102,20 @@ def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]
                 subject,
                 _title(read, instance, subject),
                 _step(read, instance, incident.element_id),
-                trouble_of(incident),
+                _trouble(read, instance, incident),
             )
         )
     return lines
+
+
+def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
+    """Return what is wrong, with the values that were found empty as their forms call them."""
+    empty = _EMPTY.findall(incident.message)
+    if instance is None or not empty:
+        return trouble_of(incident)
+    values = RunValues.of(read, instance)
+    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty))
+    return " ".join((trouble_of(incident), _("Left blank: %(names)s. Fill that in, and it goes on.", names=names)))
 
 
 def _retried(read: Reading) -> list[RetriedLine]:

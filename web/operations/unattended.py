@@ -1,4 +1,4 @@
-"""Open tasks that reach nobody: their position is vacant or none at all, or nobody in it can sign in."""
+"""Open tasks that reach nobody: their position is missing, unknown or vacant, or nobody in it can sign in."""
 
 from __future__ import annotations
 
@@ -42,12 +42,14 @@ def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -
     A vacant national body is none of a province's concern until its plan waits there: then the plan is stuck.
     """
     found: dict[str, Unattended] = {}
-    after = ""
+    wanted, after = [TaskFilter(without_candidates=True)], ""
     while groups := read.tasks.waiting_groups(limit=PAGE, after=after):
         unreached = set(groups) - _People(read, groups, demo=demo).reached
-        for tasks in _waiting(read, unreached):
-            found |= {one.task_id: one for one in _among(read, tasks, demo=demo) if one.task_id not in besides}
+        if unreached:
+            wanted.append(TaskFilter(candidate_groups=unreached, unassigned=True))
         after = groups[-1]
+    for tasks in (page for some in wanted for page in _waiting(read, some)):
+        found |= {one.task_id: one for one in _among(read, tasks, demo=demo) if one.task_id not in besides}
     return sorted(found.values(), key=lambda one: (one.since, int(one.task_id)))
 
 
@@ -64,9 +66,9 @@ class _People:
         self.accounts = {holder.position: accounts[holder.person] for holder in holders if holder.person in accounts}
 
 
-def _waiting(read: UnitOfWork, groups: Collection[str]) -> Iterator[Sequence[Task]]:
-    wanted, last = TaskFilter(candidate_groups=groups, unassigned=True), None
-    while groups and (tasks := read.tasks.find(wanted, limit=PAGE, after=last)):
+def _waiting(read: UnitOfWork, wanted: TaskFilter) -> Iterator[Sequence[Task]]:
+    last = None
+    while tasks := read.tasks.find(wanted, limit=PAGE, after=last):
         yield tasks
         last = tasks[-1]
 

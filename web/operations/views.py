@@ -22,6 +22,7 @@ from engine import (
     RepairStep,
     StateConflict,
     TaskFilter,
+    UnitOfWork,
 )
 from web.core.approvals import ask_second_person
 from web.core.composition import Reading, directory, reading, transact
@@ -35,6 +36,7 @@ from web.processes.repairs.values import RunValues
 from web.tasks.holders import NAMED, with_the_rest
 from workflows.organization.second_person import acts_for_two
 from workflows.repairs import needs_second
+from workflows.repairs.offers import offer_anew
 
 ADMINISTRATOR: Final = "system_admin"
 _LATER_SEEN: Final = 50
@@ -105,12 +107,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
                 asked = ask_second_person(plan, typed.reason)
                 return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
             if instance_id is not None:
-                values, once = typed.changes, _once(incident_id, typed)
-                transact(
-                    lambda uow: uow.instances.set_variables(
-                        instance_id, values, reason=typed.reason, idempotency_key=once
-                    )
-                )
+                transact(lambda uow: _set(uow, instance_id, typed, once=_once(incident_id, typed)))
         except InvalidVariables:
             typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
     if typed.errors:
@@ -142,6 +139,11 @@ def _retry(incident_id: int) -> Response:
             return redirect(url_for("operations.show", incident_id=still[0].id), code=303)
         flash(_went_on(read, incident), "done")
     return redirect(url_for("operations.index"), code=303)
+
+
+def _set(uow: UnitOfWork, instance_id: str, typed: TypedRepair, *, once: str) -> None:
+    uow.instances.set_variables(instance_id, typed.changes, reason=typed.reason, idempotency_key=once)
+    offer_anew(uow, instance_id, reason=typed.reason)
 
 
 def _plan(incident_id: int, instance_id: str, typed: TypedRepair) -> RepairPlan:

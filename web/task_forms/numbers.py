@@ -30,7 +30,7 @@ def plain_figures(typed: str, unit: str = "") -> str:
     text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
     if money := _MONEY.fullmatch(unit):
         return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(text))
-    return re.sub(rf"(?<=\d) ?{re.escape(unit)}", "", text, flags=re.IGNORECASE) if unit else text
+    return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
 
 
 def unit_in(label: str) -> str:

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from web.task_forms.numbers import plain_figures
+from web.task_forms.numbers import plain_figures, unit_in
 from web.task_forms.schema import Field, FieldType, Option
 from web.text.typed_text import with_closed_marks, with_plain_lines
 from workflows.calendar import BANGKOK, BUDDHIST_ERA
@@ -122,7 +122,7 @@ def _number(ask: Ask) -> Decimal | None:
     typed = _one(ask.raw, ask.field.name).strip()
     if not typed:
         return None
-    text = plain_figures(typed, field.unit)
+    text = plain_figures(typed, field.unit or unit_in(field.label))
     if _asks_for_year(field):
         return _year(field, text)
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:

@@ -104,6 +104,8 @@ def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
             kind, detail = (Happening.TAKEN, "") if event.assignee == event.actor else (kind, event.reason)
         case engine.events.TaskReopened():
             detail = event.reason
+        case engine.events.TaskMigrated() if not (event.candidate_groups or event.candidate_users or event.assignee):
+            pass  # it names nobody now: administrators are told
         case engine.events.TaskOffered() | engine.events.TaskMigrated():
             kind, detail = (kind, ",".join(event.further_groups)) if event.further_groups else (None, "")
     return kind, detail

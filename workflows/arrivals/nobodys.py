@@ -1,4 +1,4 @@
-"""Tasks that are offered to positions in which nobody is: whoever can appoint somebody is told at once."""
+"""Tasks that are offered to no position, or to those in which nobody is: whoever can mend that is told at once."""
 
 from __future__ import annotations
 
@@ -30,12 +30,10 @@ def is_before_any_plan(task: Task) -> bool:
 
 def tell_of_nobodys(session: Session, tasks: Iterable[Task], now: dt.datetime) -> None:
     """Tell of those among some open tasks that nobody may take; of each position once a day."""
-    offered = [
-        task
-        for task in tasks
-        if task.candidate_groups and not (task.assignee or task.candidate_users)
-        if not is_before_any_plan(task)
-    ]
+    free = [task for task in tasks if not (task.assignee or task.candidate_users or is_before_any_plan(task))]
+    offered = [task for task in free if task.candidate_groups]
+    if unnamed := [task for task in free if not task.candidate_groups]:
+        notify(session, list(_notices_of_unnamed(session, unnamed, now)), now=now)
     held = filled(session, {group for task in offered for group in task.candidate_groups}, now)
     waiting = {task.candidate_groups[0]: task for task in offered if held.isdisjoint(task.candidate_groups)}
     if waiting:
@@ -49,6 +47,21 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
     for position in sorted(set(positions) - filled(uow.session, positions, uow.now)):
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
         tell_of_nobodys(uow.session, waiting, uow.now)
+
+
+def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetime) -> Iterator[Notice]:
+    """Yield the messages of tasks that name no position: to administrators, of each step of a run once a day."""
+    people = sorted({one.person for one in holders_of_any(session, {ADMIN}, now)})
+    for (run, step), task in {(task.instance_id, task.element_id): task for task in tasks}.items():
+        facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "group": ADMIN}
+        for person in people:
+            yield Notice(
+                person_id=person,
+                kind=MessageKind.NOBODYS_TASK,
+                key=f"nobody:{run}:{step}:{day_of(now).isoformat()}",
+                facts={**facts, "position": "", "exists": False, "title": ""},
+                urgent=True,
+            )
 
 
 def _notices(session: Session, waiting: dict[str, Task], now: dt.datetime) -> Iterator[Notice]:

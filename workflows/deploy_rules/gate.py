@@ -15,6 +15,7 @@ from workflows.deploy_rules.answer_roles import (
     ROLES_ALIKE,
     answer_findings,
 )
+from workflows.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
 from workflows.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
 from workflows.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
@@ -111,6 +112,7 @@ DOMAIN_RULES: Final = {
         ANSWER_GONE,
         RESULT_SHARED,
         ANSWERS_NOT_COLLECTED,
+        ANSWER_MAY_BE_BLANK,
     )
 }
 """Rule by code: for pages that say it in Thai."""
@@ -132,6 +134,7 @@ def definition_rules(*, roles: Collection[str], handlers: Collection[str]) -> tu
         fixed_units,
         outcomes_told_apart,
         results_kept_apart,
+        compared_answers_are_given,
         steps_of_nobody,
         known_due_steps,
         common_era,
@@ -224,6 +227,16 @@ def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes])
         _problem(definitions, step, ANSWERS_NOT_COLLECTED, value="`, `".join(names))
         for process in definitions.processes
         for step, names in not_collected(process, answers)
+    ]
+
+
+def compared_answers_are_given(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """An answer that a condition or a table compares cannot be left blank."""
+    forms = _read_forms(resources)
+    return [
+        _problem(definitions, step, ANSWER_MAY_BE_BLANK, name=label, other=reader)
+        for process in definitions.processes
+        for step, label, reader in blank_answers(process, forms, resources)
     ]
 
 

@@ -44,13 +44,13 @@ _PATH: Final = re.compile(rf"{ONE_WORD}\.{ONE_WORD}")
 
 def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     """Return where a version reads what only the one in force gives (engine.VersionRule)."""
-    before, now = _Given(*in_force), _Given(*new)
+    before, now = Given(*in_force), Given(*new)
     gone = before.everywhere.keys() - now.everywhere.keys()
     unasked = {step: was - now.everywhere.keys() - now.own.get(step, set()) for step, was in before.own.items()}
     givers = {name: before.everywhere[name] for name in gone} | dict(_left_empty(new[0], before, now))
     found: dict[tuple[str, str], Problem] = {}
-    for element_id, line, place, text in _read(*new):
-        own, names = now.own.get(element_id, set()), _names(text) if givers or unasked.get(element_id) else set()
+    for element_id, line, place, text in expressions_read(*new):
+        own, names = now.own.get(element_id, set()), names_read(text) if givers or unasked.get(element_id) else set()
         passes_on = place.startswith("output mapping")
         lost = {name: (RESULT_GONE, givers[name]) for name in names & givers.keys() - own}
         if passes_on:  # its own answers; who reads them later is told there
@@ -63,7 +63,7 @@ def lost_results(file: str, new: Version, in_force: Version) -> list[Problem]:
     return list(found.values())
 
 
-def _left_empty(process: Process, before: _Given, now: _Given) -> Iterator[tuple[str, str]]:
+def _left_empty(process: Process, before: Given, now: Given) -> Iterator[tuple[str, str]]:
     """Yield the names, and parts of them, that only pass on answers which are no longer asked; each with its step."""
     filled: dict[str, list[tuple[str, bool]]] = {}
     for step in process.elements.values():
@@ -79,19 +79,22 @@ def _left_empty(process: Process, before: _Given, now: _Given) -> Iterator[tuple
     yield from ((name, steps[0][0]) for name, steps in filled.items() if not any(holds for _step, holds in steps))
 
 
-class _Given:
+class Given:
     """The names that the steps of a version give: to all others, and to their own output mappings."""
 
     def __init__(self, process: Process, files: Mapping[str, bytes]) -> None:
         forms = {form: files[name] for form, name in form_ids(files).items()}
         self.everywhere: dict[str, str] = {}  # by which step
         self.own: dict[str, set[str]] = {}
+        self.outwards: dict[str, set[str]] = {}  # what each step gives to all others
         for step in process.elements.values():
             form = forms.get(step.user_task.form_id or "") if step.user_task is not None else None
             results = [one.result_variable for one in (step.decision, step.script) if one is not None]
             self.own[step.id] = own = {*_answers(form), *filter(None, results)}
-            for name in (*_passed_on(step), *(own if step.brings_all or not step.outputs else ())):
-                self.everywhere.setdefault(name.partition(".")[0], step.id)
+            given = (*_passed_on(step), *(own if step.brings_all or not step.outputs else ()))
+            self.outwards[step.id] = {name.partition(".")[0] for name in given}
+            for name in self.outwards[step.id]:
+                self.everywhere.setdefault(name, step.id)
 
 
 def _passed_on(step: Element) -> Iterator[str]:
@@ -119,7 +122,7 @@ def answers_in(form: object) -> Iterator[str]:
             waiting += inner
 
 
-def _read(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, int | None, str, str]]:
+def expressions_read(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, int | None, str, str]]:
     """Yield every expression with its step or way, line and place; what a table looks at stands at its steps."""
     yield from ((at.id, at.line, place, text) for at, place, text in expressions_in(process))
     columns: dict[str, list[str]] = {}
@@ -135,7 +138,7 @@ def _read(process: Process, files: Mapping[str, bytes]) -> Iterator[tuple[str, i
             yield from ((step.id, step.line, "called decision", text) for text in texts)
 
 
-def _names(text: str) -> set[str]:
+def names_read(text: str) -> set[str]:
     """Return the names that an expression reads, and the parts of them."""
     try:
         compiled = compile_expression(text)

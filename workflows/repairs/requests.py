@@ -19,6 +19,7 @@ from workflows.notifications.proposals import approvers, settle_proposal, tell_o
 from workflows.organization.last_administrator import stands_alone
 from workflows.organization.second_person import ALWAYS, acts_for_two
 from workflows.repairs.models import RepairRequest
+from workflows.repairs.offers import offer_anew
 
 _R: Final = RepairRequest.__table__.c
 _SENT_AGAIN: Final = dt.timedelta(minutes=2)
@@ -154,7 +155,9 @@ def approve_request(uow: UnitOfWork, request_id: int, *, revision: int | None, s
     request = _answer(uow, request_id, RequestState.APPROVED, "")
     plan = replace(request.plan, revision=revision)
     alone = single or stands_alone(uow.session, uow.actor.id, uow.now)
-    return uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=alone)
+    verdict = uow.repairs.approve(plan, reason=request.reason, asked_by=request.asked_by, single=alone)
+    offer_anew(uow, plan.instance_id, reason=request.reason)
+    return verdict
 
 
 def close_request(uow: UnitOfWork, request_id: int, state: RequestState, *, note: str) -> RepairRequested:

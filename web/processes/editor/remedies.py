@@ -249,6 +249,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "step_with_basis_gone": Remedy(Act.LAW),
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
+    "answer_may_be_blank": _FORM,
     "answers_not_collected": _field("multiInstance-outputCollection"),
     "result_gone": _BY_PLACE,
     "answer_gone": _FORM,

@@ -33,6 +33,7 @@ from web.core.route_guards import requires_role
 from web.core.run_words import element_names, picked_names
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.drafts.impact import under_way
+from web.processes.migrations.lacking import Lacking
 from web.processes.migrations.words import CHOICES, reason, told_times
 from web.processes.text.run_lines import RunLine, run_lines
 
@@ -68,6 +69,7 @@ class Verdict:
     times: Sequence[str] = ()
     passed_over: Sequence[str] = ()
     asks: bool = False  # nothing is in its way but questions that are not answered yet
+    lacks: Sequence[str] = ()  # values that steps of the new version need
 
 
 @dataclass(frozen=True, slots=True)
@@ -205,7 +207,14 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
         others,
         _places(old, new, plan, verdicts),
         _times(new, plan, verdicts, sent),
-        _told(read, runs, verdicts, (element_names(old), element_names(new)), sent),
+        _told(
+            read,
+            runs,
+            verdicts,
+            (element_names(old), element_names(new)),
+            sent,
+            lacking=Lacking(read, source.id, target.id),
+        ),
         rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
     )
@@ -244,6 +253,8 @@ def _told(
     verdicts: Sequence[MigrationVerdict],
     names: tuple[Mapping[str, str], Mapping[str, str]],
     sent: MultiDict[str, str],
+    *,
+    lacking: Lacking,
 ) -> list[Verdict]:
     old, new = names
 
@@ -259,6 +270,7 @@ def _told(
             told_times(verdict.times, new),
             [new[step] for step in verdict.passed_over],
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
+            lacks=lacking.of(read, verdict),
         )
         for line, verdict in zip(run_lines(read, runs), verdicts, strict=True)
     ]

@@ -78,6 +78,10 @@ def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: V
     if set(new) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
         new = []
     titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
+    if new and not (task.candidate_groups or task.candidate_users or task.assignee):
+        whom = ", ".join(titles[one] for one in new)
+        yield _("“%(step)s” has reached nobody so far: with this value it goes to %(new)s.", step=task.name, new=whom)
+        return
     yield _(
         "Who does “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, choose "
         "“Do a step again” for this step afterwards.",

@@ -10,7 +10,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import Instance
+from engine import Instance, Process
 from web.core.composition import Reading, evaluate
 from web.core.repair_fields import EntryError, TypedRepair
 from web.processes.text.known_values import KnownValue, KnownValues
@@ -18,6 +18,9 @@ from web.processes.text.run_data import in_words, words_in
 from web.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.task_forms.schema import FormSchema
 from web.text.formatting import bangkok_date
+from workflows.matters import offices_for
+from workflows.organization.doers import OFFICE, UNIT
+from workflows.organization.roles import ADMIN
 from workflows.plans.deciding import BodiesDecide
 
 Values = Mapping[str, object]
@@ -56,18 +59,23 @@ class ValueLine:
 class RunValues:
     """What a run knows, in the words of its version."""
 
-    def __init__(self, words: KnownValues, present: Values, of_bodies: Collection[str] = ()) -> None:
+    def __init__(
+        self, words: KnownValues, present: Values, of_bodies: Collection[str] = (), more: Iterable[KnownValue] = ()
+    ) -> None:
         self._of_bodies = of_bodies  # variables that only a body writes: told, never offered
-        self._known = {value.name: value for value in words.everywhere()}
+        self._known = {value.name: value for value in (*words.everywhere(), *more)}
         self._variables = present
         self._present = dict(self._parts(present))
 
     @classmethod
     def of(cls, read: Reading, run: Instance) -> RunValues:
         """Return those of a run as they are now."""
-        said = BodiesDecide().steps(read.deployments.process(run.definition_id))
+        process = read.deployments.process(run.definition_id)
+        said = BodiesDecide().steps(process)
         of_bodies = {name for names in said.values() for name in names}
-        return cls(words_in(read.deployments.bundle(run.definition_id)), run.variables, of_bodies)
+        return cls(
+            words_in(read.deployments.bundle(run.definition_id)), run.variables, of_bodies, _office(read, process, run)
+        )
 
     def label(self, path: str) -> str:
         """Return what people call a value; its name where no form has words for it."""
@@ -80,7 +88,7 @@ class RunValues:
             now = self._present.get(path)
             is_typed = path == typed.entry and typed.answers is not None
             bound = form.submit({}, typed.answers or {}) if is_typed else form.open({_NEW + path: now})
-            is_usual = now is not None and self.label(path) != path
+            is_usual = (now is not None or path == OFFICE) and self.label(path) != path
             found.append(ValueLine(path, self.label(path), self._words(path, now), bound.controls[0], is_usual))
         return found
 
@@ -156,6 +164,14 @@ class RunValues:
                     path,
                     TaskForm(FormSchema(id=path, fields=(asked,)), evaluate=evaluate, today=bangkok_date(read.now)),
                 )
+
+
+def _office(read: Reading, process: Process, run: Instance) -> Iterator[KnownValue]:
+    """Yield the office of a matter, with those of its province to choose from, where its version has steps for it."""
+    offices = offices_for(read.session, process, [ADMIN], str(run.variables.get(UNIT)))
+    if offices is not None:
+        choices = tuple((one.code, one.name_th) for one in offices)
+        yield KnownValue(OFFICE, _("The office whose matter it is"), "choice" if choices else "text", choices)
 
 
 def _options(kind: str, choices: Iterable[tuple[str, str]]) -> tuple[Option, ...]:

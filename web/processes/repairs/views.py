@@ -13,10 +13,12 @@ from engine import (
     RepairPlan,
     RepairRefused,
     RepairVerdict,
+    UnitOfWork,
 )
 from web.core.approvals import ask_second_person
 from web.core.composition import reading, transact
 from web.core.double_submit import was_done
+from web.core.repair_fields import LONGEST_NAME
 from web.core.route_guards import requires_role
 from web.core.variables import described
 from web.processes.blueprint import ADMINISTRATOR, blueprint
@@ -25,15 +27,19 @@ from web.processes.repairs.page import deciding_steps, repair_page, undecided_ti
 from web.processes.repairs.preview import preview, what_stays
 from web.processes.repairs.values import RunValues
 from workflows.repairs import needs_second, request_of
+from workflows.repairs.offers import offer_anew
 
 
 @blueprint.get("/processes/runs/<instance_id>/repair")
 @requires_role(ADMINISTRATOR)
 def repair(instance_id: str) -> str:
-    """Ask what is to be done with a run; an earlier request, or a case that is stuck, fills the form in."""
+    """Ask what is to be done with a run; an earlier request, a stuck case or a lacking value fills the form in."""
     with reading() as read:
         earlier, stuck = request.args.get("again", type=int), request.args.get("incident", 0, type=int)
         typed = TypedRun(act=RepairAct.RETRY if stuck else None, incident=stuck)
+        if lacking := request.args.get("value", "")[:LONGEST_NAME]:
+            typed.act, typed.name = RepairAct.SET, lacking
+            RunValues.of(read, read.instances.get(instance_id)).pick(read, typed)
         if earlier is not None:
             tokens = read.instances.tokens(instance_id)
             asked = request_of(read.session, earlier)
@@ -74,7 +80,7 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
         if asks:
             asked = ask_second_person(plan, typed.reason)
             return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
-        transact(lambda uow: uow.repairs.carry_out(plan, reason=typed.reason))
+        transact(lambda uow: _carry_out(uow, plan, typed.reason))
     except RepairRefused as refused:
         if not _was_done(plan, typed.reason):
             return _preview(instance_id, typed, refused=refused.verdict)
@@ -82,6 +88,11 @@ def carry_out_repair(instance_id: str) -> str | tuple[str, int] | Response:
     for words in stays:
         flash(words, "due")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)
+
+
+def _carry_out(uow: UnitOfWork, plan: RepairPlan, reason: str) -> None:
+    uow.repairs.carry_out(plan, reason=reason)
+    offer_anew(uow, plan.instance_id, reason=reason)
 
 
 def _was_done(plan: RepairPlan, reason: str) -> bool:

@@ -27,6 +27,7 @@ from web.processes.text.result_roles import RESULT
 from web.processes.text.step_lines import TAKES_TIME
 from web.task_forms import BoundForm
 from workflows.organization.doers import OFFICE
+from workflows.organization.geography import NATION
 from workflows.organization.roles import UnitKind
 
 _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
@@ -67,7 +68,11 @@ def submit_form(
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
     role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())
-    if unit and not (level_of(role) and usual_unit(role)) and all(choice["value"] != unit for choice in units):
+    usual = usual_unit(role) if level_of(role) else ""
+    if usual == OFFICE and unit not in {"", OFFICE, NATION}:
+        said = _("This role is at the office for which the matter is started, in whatever province. Leave this empty.")
+        add_error(bound, "unit", said)
+    elif unit and not (usual and unit in {usual, NATION}) and all(choice["value"] != unit for choice in units):
         add_error(bound, "unit", _("There is no such role in this unit. Choose another unit, or leave it to the plan."))
     return bound
 
