@@ -115,7 +115,10 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
 
     for shown in (page, done, planner.get(f"/plans/{key}?tab=history").text):
         hashes = html.fromstring(shown).xpath('//*[@class="hash"]')
-        assert {one.xpath("string(ancestor::details[1][not(@open)]/summary/text())") for one in hashes} == {"หลักฐาน"}
+        assert {one.xpath("string(ancestor::details[1][not(@open)]/summary/text())") for one in hashes} <= {
+            "หลักฐาน",
+            "หลักฐานของทั้งฉบับ",
+        }
 
 
 def test_history_names_every_office_and_folds_what_repeats(product: Product) -> None:

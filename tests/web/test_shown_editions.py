@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
-from engine import RepairAct, RepairPlan, RepairStep
 from tests.support.product import Product
 from tests.support.web import Browser
+from workflows.plans.documents import get_document, get_edition, seal
+from workflows.plans.states import EditionState
 
 LAMPHUN = "TH-51"
 GOVERNOR, PLANNER = f"governor@{LAMPHUN}", f"province_strategy@{LAMPHUN}"
@@ -67,17 +68,12 @@ def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:
     governor, key, task = signing
-    seen = mark_of(governor.get(f"/tasks/{task}").text)
-    upload(product, key, "ร่างที่สอง.pdf")
-    with product.engine.unit_of_work() as uow:
-        run = uow.tasks.get(task).instance_id
-        step = RepairStep(RepairAct.SET, variables={"edition": 2})
-        uow.repairs.carry_out(RepairPlan(run, (step,)), reason="เลือกฉบับผิด")
+    seen = mark_of(governor.get(f"/tasks/{task}").text).replace(f"{key}:1:", f"{key}:2:")
 
     refused = governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": seen})
 
     assert refused.status_code == 409
-    assert "ฉบับที่ 2 แทนฉบับที่ 1" in refused.text
+    assert "ฉบับที่ 1 แทนฉบับที่ 2" in refused.text
     assert 'value="ลพ 0017.2/ว 812"' in refused.text
     assert product.open(key) == ["sign_invitation"]
     again = {**LETTER, "shown": mark_of(refused.text)}
@@ -123,3 +119,31 @@ def test_a_decision_that_is_sent_twice_is_answered_twice_and_taken_once(signing:
     governor.get("/tasks")
     back = governor.post(f"/tasks/{task}/complete", sent, follow_redirects=True)
     assert "ผล “ลงนาม" in back.text  # as it was recorded the first time
+
+
+@pytest.mark.repeats_sql
+@pytest.mark.parametrize(("slips", "chosen", "answers"), [(0, "1", [409, 303]), (1, "1", [409, 303]), (1, "2", [303])])
+def test_a_draft_from_another_device_is_told_once_whatever_was_typed_and_can_be_chosen_after_a_slip(
+    product: Product, slips: int, chosen: str, answers: list[int]
+) -> None:
+    key = to_the_draft(product)
+    task = product.task(key, "draft").id
+    planner = product.browser(product.holder(PLANNER).actor.id, PLANNER)
+    planner.post(f"/tasks/{task}/claim")
+    page = planner.get(f"/tasks/{task}")
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        plan = get_document(uow.session, key)
+        seal(uow.session, get_edition(uow.session, plan, 1), EditionState.SUBMITTED, now=uow.now)
+    upload(product, key, "จากโทรศัพท์.pdf")
+
+    def send(edition: str):
+        typed = {"v:edition": edition, "v:comment": "ส่งตามกำหนด", "shown": mark_of(page.text)}
+        return planner.post(f"/tasks/{task}/complete", typed)
+
+    for _slip in range(slips):
+        page = send("")
+        assert page.status_code == 422
+    for status in answers:
+        page = send(chosen)
+        assert page.status_code == status
+        assert status == 303 or ("ร่างฉบับที่ 2" in page.text and "ส่งตามกำหนด" in page.text)

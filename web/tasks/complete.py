@@ -33,7 +33,7 @@ from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.holders import NAMED
 from web.tasks.kept import UNSENT, told_end
-from web.tasks.newer_drafts import NewerDraftUntold, ensure_told
+from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
 from web.tasks.other_window import Met, meet
 from web.tasks.page import (
     TaskPageView,
@@ -91,6 +91,8 @@ def _finish(
                 mark = request.form.get("shown", "")
                 ensure_shown(uow.session, uow.tasks.hold(task_id), read_shown(mark), sends=sends)
                 ensure_told(uow, task, decides, mark)
+                if sends is not None and not decides:
+                    ensure_seen(uow, task, sends, mark)
         uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}

@@ -15,7 +15,7 @@ from workflows.plans.documents import find_document, find_edition
 from workflows.plans.models import Document, Edition
 from workflows.plans.reach import READS, Stage, reader_of
 from workflows.plans.sendings import left_behind
-from workflows.plans.showing import Shown
+from workflows.plans.showing import Shown, offered_of, read_shown, write_shown
 
 
 @dataclass(frozen=True, slots=True)
@@ -24,6 +24,7 @@ class NewerDraft:
 
     number: int
     edition: int
+    is_chosen: bool = False  # the older one, by who sends it on
 
     @property
     def mark(self) -> str:
@@ -33,6 +34,14 @@ class NewerDraft:
     @property
     def words(self) -> str:
         """What is said of it."""
+        if self.is_chosen:
+            asked = _(
+                "The newer draft, edition %(newer)s, has come or changed since this page was opened, and you have "
+                "chosen edition %(number)s. Nothing was sent: choose the edition that is to go, and send again.",
+                newer=self.number,
+                number=self.edition,
+            )
+            return str(asked)
         told = _(
             "There is a newer draft, edition %(newer)s. It has not been sent on: "
             "this step is about edition %(number)s.",
@@ -76,3 +85,31 @@ def ensure_told(read: Reading, task: Task, shown: Sequence[Shown], mark: str) ->
     newer = newer_beside(read, task, shown)
     if newer is not None and newer.mark not in mark.split():
         raise NewerDraftUntold(newer)
+
+
+def ensure_seen(read: Reading, task: Task, sends: int, mark: str) -> None:
+    """Refuse to send an edition on from a page that did not know the newer draft, whatever was typed on it.
+
+    Raises:
+        NewerDraftUntold: It was begun or changed after the page was shown.
+    """
+    document = find_document(read.session, task.business_key or "")
+    edition = find_edition(read.session, document, sends) if document is not None else None
+    newer = newer_than(read, document, edition) if document is not None and edition is not None else None
+    if document is None or newer is None:
+        return
+    stands = {one.hash for one in offered_of(read.session, document.plan_key) if one.edition == newer.number}
+    seen = {one.hash for one in read_shown(mark) if one.edition == newer.number}
+    if stands != seen or _untold(newer.number) in mark.split():
+        raise NewerDraftUntold(NewerDraft(newer.number, sends, is_chosen=True))
+
+
+def with_new_editions(mark: str, offered: Sequence[Shown]) -> str:
+    """Return the mark of a page that is drawn again: editions that have come can be chosen, but are yet to be told."""
+    known = {one.edition for one in read_shown(mark)}
+    new = [one for one in offered if one.edition not in known]
+    return " ".join([mark, write_shown(new), *(_untold(one.edition) for one in new)]) if new else mark
+
+
+def _untold(number: int) -> str:
+    return f"untold={number}"

@@ -31,7 +31,7 @@ from web.tasks.holders import holders_of
 from web.tasks.kept import given_in, is_unsent, not_recorded
 from web.tasks.matter_numbers import matter_numbers
 from web.tasks.merging import base_of_form
-from web.tasks.newer_drafts import NewerDraft, newer_beside
+from web.tasks.newer_drafts import NewerDraft, newer_beside, with_new_editions
 from web.tasks.older_forms import schema_of
 from web.tasks.panels import without_answers_beside
 from web.tasks.recorded import RecordedInTask, recorded_of
@@ -102,7 +102,9 @@ class TaskPageView:
     def mark(self) -> str:
         """What the page carries of the editions that it shows, so that these are decided on or sent."""
         told_of = [self.newer.mark] if self.newer else []
-        return self.looked_at or " ".join([write_shown(self.shown or self.offered), *told_of])
+        if self.looked_at:
+            return with_new_editions(self.looked_at, self.offered)
+        return " ".join([write_shown(self.shown or self.offered), *told_of])
 
     @property
     def draft_base(self) -> str:
