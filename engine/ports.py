@@ -162,6 +162,7 @@ class HandlerContext:
     variables: Variables  # the input mappings' result, else everything visible in scope
     headers: Mapping[str, str]
     after: FinishedTask | None = None  # where the work follows a person's step at once
+    process: Process | None = None  # the version that runs
 
 
 class BpmnError(Exception):
@@ -281,6 +282,14 @@ class Reserved(Protocol):
 
     def required(self, process: Process) -> Collection[str]:
         """Return the other steps of a version that a run goes on without only by a law or rule."""
+        ...
+
+    def records(self, process: Process) -> Mapping[str, Collection[str]]:
+        """Return the work of a version that keeps a decision, each with the steps in which that is taken."""
+        ...
+
+    def subjects(self, process: Process) -> Collection[str]:
+        """Return the variables of a version that say what is decided on: only its own steps change them."""
         ...
 
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:

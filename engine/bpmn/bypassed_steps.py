@@ -45,6 +45,20 @@ class Ways:
         first = (stop for stop in between if not any(self._parts(one, here, stop) for one in stops if one != stop))
         return next((stop for stop in first if self._ends_without(stop, there)), None)
 
+    def comes_around(self, here: str, there: str, stops: Collection[str]) -> bool:
+        """Tell whether a token put at an element can come to another before any stop, as none from the start can."""
+
+        def comes(begins: Iterable[str]) -> bool:
+            todo = [one for one in begins if one not in stops]
+            found = set(todo)
+            while todo:
+                new = {one for one in self._next[todo.pop()] if one not in stops} - found
+                found |= new
+                todo += new
+            return there in found
+
+        return comes([here]) and not comes(self._begins(self._process.id))
+
     def inside(self, scope: str) -> Iterator[str]:
         """Yield all that lies in an element, however deep."""
         for element_id in self._process.children.get(scope, ()):

@@ -75,6 +75,7 @@ class HandlerCalls:
             variables=variables,
             headers=headers,
             after=self._tx.finished,
+            process=self._facts["process"],
         )
         try:
             result = self._tx.work(handler, context)

@@ -11,13 +11,21 @@ from engine.ports import Reserved
 
 
 def expect_free(tx: Transaction, process: Process, names: Mapping[str, object]) -> None:
-    """Refuse to write variables that only those write who decide.
+    """Refuse to write variables that only those write who decide, or that say what they decide on.
 
     Raises:
         DecidedByOthers: One of them is among these.
     """
     if tx.ports.reserved is not None and (step := writer_of(tx.ports.reserved, process, names)):
         raise DecidedByOthers(element_id=step, names=sorted(names))
+    if tx.ports.reserved is not None and (named := subjects_among(tx.ports.reserved, process, names)):
+        told = f"Expected variables that are free, but {named[0]} says what others decide on; send the run back."
+        raise DecidedByOthers(told, names=named)
+
+
+def subjects_among(reserved: Reserved, process: Process, names: Mapping[str, object]) -> list[str]:
+    """Return those of these variables that say what is decided on."""
+    return [name for name in names if name.partition(".")[0] in reserved.subjects(process)]
 
 
 def stops_of(reserved: Reserved, process: Process, calls: Sequence[str]) -> list[str]:

@@ -59,6 +59,8 @@ class ObstacleCode(StrEnum):
     # of a repair, beside those above that fit
     MOVED_ON = "moved_on"  # the run, or one of the tokens, is not where it was seen
     SUSPENDED = "suspended"
+    DECIDED_ON = "decided_on"  # a variable says what others decide on: only the steps of the process change it
+    RECORDS_DECISION = "records_decision"  # from there a decision would be kept that nobody has taken anew
     NOT_A_PLACE = "not_a_place"  # no token can be set there: it belongs to a step, joins others, or is chosen by people
     NEVER_THERE = "never_there"  # what the run has never come to cannot be repeated
     OTHER_SCOPE = "other_scope"  # it would leave a sub-process alone: that as a whole can be moved

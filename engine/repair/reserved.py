@@ -2,16 +2,17 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from engine.bpmn.bypassed_steps import Ways
 from engine.bpmn.model import ElementKind
 from engine.execution import stepper
-from engine.execution.reserved import stops_of, writer_of
+from engine.execution.reserved import stops_of, subjects_among, writer_of
 from engine.execution.transaction import Run
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.migration.rows import entered
+from engine.ports import SYSTEM, Reserved
 from engine.repair.plan import RepairAct, RepairStep
 from engine.views import Token
 
@@ -49,6 +50,27 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
                 yield Obstacle(ObstacleCode.MOVED_ON if is_over else ObstacleCode.CANNOT_SKIP, *at[:1])
             elif not any(sign.isalpha() for sign in step.basis):
                 yield Obstacle(ObstacleCode.NO_BASIS, *at)
+
+
+def forgeries(run: Run, steps: Sequence[RepairStep], known: Mapping[str, object]) -> Iterator[Obstacle]:
+    """Yield where steps would exchange what is decided on, or have a decision kept anew; `known` are the variables."""
+    if (reserved := run.tx.ports.reserved) is None:
+        return
+    for step in steps:
+        is_agenda = run.tx.actor.id == SYSTEM.id and step.scope  # the host itself keeps those of its tasks by repairs
+        named = [] if is_agenda else subjects_among(reserved, run.deployed.process, step.variables)
+        # The form of a skipped step hands on what the run has, a choice as text.
+        if any(step.scope or str(step.variables[name]) != str(known.get(name)) for name in named):
+            yield Obstacle(ObstacleCode.DECIDED_ON)
+        if step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in run.deployed.process.elements:
+            yield from _kept_anew(run, reserved, step.to)
+
+
+def _kept_anew(run: Run, reserved: Reserved, to: str) -> Iterator[Obstacle]:
+    ways = Ways(run.deployed.process)
+    for work, deciding in reserved.records(run.deployed.process).items():
+        if ways.comes_around(to, work, deciding):
+            yield Obstacle(ObstacleCode.RECORDS_DECISION, next(iter(deciding)), to)
 
 
 def _tokens(run: Run) -> dict[str, Token]:

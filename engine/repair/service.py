@@ -18,7 +18,7 @@ from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
 from engine.repair.plan import RepairAct, RepairPlan, RepairRefused, RepairStep, RepairVerdict
-from engine.repair.reserved import in_the_way
+from engine.repair.reserved import forgeries, in_the_way
 from engine.repair.skipped_steps import SkippedSteps
 from engine.services.authority import approves_alone, check
 from engine.services.checked_variables import checked_variables
@@ -105,7 +105,8 @@ class Repairs:
             check(self._tx, act, instance_view(row, run.deployed.definition))
         self._expect_repairable(run, plan)
         calls = deciding_calls(self._tx, run.deployed.definition.id, run.id)
-        if obstacles := tuple(dict.fromkeys(in_the_way(run, steps, calls))):
+        known = self._instances.get(plan.instance_id).variables if any(step.variables for step in steps) else {}
+        if obstacles := tuple(dict.fromkeys([*in_the_way(run, steps, calls)] or forgeries(run, steps, known))):
             raise RepairRefused(RepairVerdict(str(run.id), run.revision, obstacles, state=run.state))
         if any(step.act is RepairAct.END for step in steps):
             return self._end(run, plan, reason, approval)

@@ -22,6 +22,8 @@ from engine import (
 )
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
+from workflows.plans import decisions
+from workflows.plans.deciding import BodiesDecide
 from workflows.plans.queries import CellState, board, plan_page
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.registers import decisions_of
@@ -153,3 +155,67 @@ def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(st
     (signed,) = (one for one in found if one.body == "governor")
     assert len(refused) == 1, refused
     assert (signed.outcome == Outcome.SKIPPED) == (signed.left_out is not None) == (signed.actor == BOB.id)
+
+
+def signatures(story: Story) -> list[tuple[int | None, str]]:
+    with story.engine.reading() as read:
+        found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
+    return [(one.edition, one.actor) for one in found if one.body == "governor"]
+
+
+def to_the_signature(story: Story) -> str:
+    story.to_committee("TH-52")
+    story.do("committee_resolution", MEETING, "approve", unit="TH-52")
+    return story.task("sign_submission", "TH-52").instance_id
+
+
+def moved(story: Story, run: str, here: str, to: str) -> RepairPlan:
+    tokens = tuple(one.id for one in story.engine.tokens(run) if one.element_id == here)
+    return RepairPlan(run, (RepairStep(RepairAct.MOVE, tokens, to),))
+
+
+@pytest.mark.repeats_sql
+def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = to_the_signature(story)
+    story.do("sign_submission", LETTER, "sign", unit="TH-52")
+    signed, draft = signatures(story), story.upload("TH-52")
+
+    def obstacles(plan: RepairPlan) -> set[ObstacleCode]:
+        return {one.code for one in story.engine.preview_repair(plan).obstacles} - {ObstacleCode.TIME_UNDECIDED}
+
+    for edition in (draft, 99):
+        exchange = RepairPlan(run, (RepairStep(RepairAct.SET, variables={"edition": edition}),))
+        assert obstacles(exchange) == {ObstacleCode.DECIDED_ON}
+    with pytest.raises(DecidedByOthers):
+        story.engine.set_variables(run, {"edition": draft}, actor=ANN)
+    for to in ("submit", "signed", "record_committee", "record_review"):
+        assert obstacles(moved(story, run, "await_outcome", to)) == {ObstacleCode.RECORDS_DECISION}, to
+    for to in ("sign_submission", "committee_resolution", "draft"):
+        assert not obstacles(moved(story, run, "await_outcome", to)), to
+
+    # The work itself asks for the task, however a token has come to it.
+    monkeypatch.setattr("engine.repair.service.forgeries", lambda *_all: ())
+    for to in ("submit", "record_committee"):
+        with pytest.raises(RepairRefused, match="not on record yet"):
+            approve(story, moved(story, run, "await_outcome", to))
+    assert signatures(story) == signed
+
+
+@pytest.mark.repeats_sql
+def test_a_recording_that_failed_is_tried_again_in_the_name_of_who_decided_and_only_on_their_edition(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = to_the_signature(story)
+    task = story.task("sign_submission", "TH-52")
+    with monkeypatch.context() as broken:
+        broken.setattr(decisions, "record", lambda *_all, **_named: 1 / 0)
+        story.engine.complete(task.id, LETTER | {"outcome": "sign"}, Actor("governor"), outcome="sign")
+    draft = story.upload("TH-52")
+    monkeypatch.setattr(BodiesDecide, "subjects", lambda *_all: ())
+
+    for edition, kept in ((draft, []), (1, [(1, "governor")])):
+        story.engine.set_variables(run, {"edition": edition}, actor=ANN)
+        story.engine.run_due()
+        assert signatures(story) == kept

@@ -5,6 +5,7 @@ from __future__ import annotations
 import io
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor, wait
+from dataclasses import replace
 from threading import Barrier
 from typing import TypeVar
 
@@ -13,7 +14,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
-from engine import Actor, ConcurrentUpdate, RepairAct, RepairPlan, RepairStep
+from engine import Actor
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
 from workflows.plans import commands
 from workflows.plans.documents import files_of, get_document, get_edition, hash_of
@@ -180,20 +181,6 @@ def test_files_of_the_plan_as_a_whole_wait_for_a_signature_that_has_looked_at_th
 
 
 @pytest.mark.repeats_sql
-def test_a_repair_that_names_another_edition_seals_it(story: Story) -> None:
-    story.open_cycle(LAMPANG)
-    story.to_committee(LAMPANG)
-    second = story.upload(LAMPANG)
-    run = story.task("committee_resolution", LAMPANG).instance_id
-
-    with story.engine.unit_of_work(Actor("admin", "system_admin@TH")) as uow:
-        step = RepairStep(RepairAct.SET, variables={"edition": second})
-        uow.repairs.carry_out(RepairPlan(run, (step,)), reason="เลือกฉบับผิด")
-
-    assert edition(story, second).state == EditionState.SUBMITTED
-
-
-@pytest.mark.repeats_sql
 def test_files_come_before_the_seal_or_go_to_the_next_edition(story: Story) -> None:
     """The planner sends the draft from one window while files are added and taken out in others."""
     story.open_cycle(LAMPANG)
@@ -237,44 +224,16 @@ def _before_the_governor(story: Story):
 
 @pytest.mark.repeats_sql
 def test_a_decision_on_what_was_not_shown_is_refused(story: Story) -> None:
-    """A draft that was sent before editions were sealed: its files change while the governor has the page open."""
-    task, seen, second = _before_the_governor(story)
-    assert [(one.plan_key, one.edition) for one in seen] == [(story.key(LAMPANG), 1)]
-
-    with story.engine.unit_of_work(Actor("admin", "system_admin@TH")) as uow:
-        step = RepairStep(RepairAct.SET, variables={"edition": second})
-        uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason="เลือกฉบับผิด")
+    """The page that the governor sends names another edition than the one that lies before him."""
+    task, stands, second = _before_the_governor(story)
+    assert [(one.plan_key, one.edition) for one in stands] == [(story.key(LAMPANG), 1)]
+    seen = [replace(stands[0], edition=second)]
 
     with pytest.raises(ShownChanged) as refused, story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
         ensure_shown(uow.session, uow.tasks.hold(task.id), seen)
     (change,) = refused.value.changes
-    assert (change.was, change.now, change.since) == (1, second, story.clock.now())
+    assert (change.was, change.now, change.since) == (second, 1, story.clock.now())
     assert story.open(LAMPANG) == ["sign_submission"]
-
-
-def test_a_signature_holds_for_the_edition_that_was_shown_whoever_is_faster(story: Story) -> None:
-    """The governor signs at the moment in which an administrator puts another edition before him."""
-    task, seen, second = _before_the_governor(story)
-
-    def sign() -> None:
-        with story.engine.unit_of_work(Actor("governor", "governor@TH-52")) as uow:
-            ensure_shown(uow.session, uow.tasks.hold(task.id), seen)
-            uow.tasks.complete(task.id, LETTER | {"outcome": "sign"}, outcome="sign")
-
-    def exchange() -> None:
-        with story.engine.unit_of_work(Actor("admin", "system_admin@TH")) as uow:
-            step = RepairStep(RepairAct.SET, variables={"edition": second})
-            uow.repairs.carry_out(RepairPlan(task.instance_id, (step,)), reason="เลือกฉบับผิด")
-
-    signed, _exchanged = at_once(sign, exchange)
-
-    with story.engine.reading() as read:
-        signatures = read.session.scalars(select(Decision).where(Decision.body == "governor")).all()
-        if signed is None:
-            assert [(one.edition_number, one.edition_hash) for one in signatures] == [(1, seen[0].hash)]
-        else:
-            assert isinstance(signed, ShownChanged | ConcurrentUpdate)
-            assert not signatures
 
 
 def test_history_names_the_hash_that_the_signer_returned(story: Story) -> None:

@@ -127,7 +127,10 @@ RULES: Final[Mapping[str, LazyString]] = {
     "idempotency_mismatch": _l(
         "This form was sent before with other entries, and those stand. Open the page anew to change them."
     ),
-    "decided_by_others": _l("Only those who decide at a step write what comes of it. Ask them to correct it."),
+    "decided_by_others": _l(
+        "Only those who decide at a step write what comes of it, and only the unit chooses its edition. "
+        "Ask them to correct it, or send the plan back to their step."
+    ),
     "second_person_needed": _l(
         "This takes effect only when a second person has approved it. Ask for their approval first."
     ),

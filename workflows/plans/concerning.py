@@ -27,7 +27,7 @@ def editions_before(session: Session, task: Task) -> dict[str, int]:
     elif own is None:
         listed = _decided(session, task)
     else:
-        listed = _decided(session, task) or {own.plan_key: _sent_until(session, own, task.ended_at)}
+        listed = _decided(session, task) or {own.plan_key: sent_until(session, own, task.ended_at)}
     return {key: edition for key, edition in listed.items() if key and edition is not None}
 
 
@@ -56,6 +56,7 @@ def _decided(session: Session, task: Task) -> Mapping[str, int | None]:
     return {row.plan_key: row.edition_number for row in found}
 
 
-def _sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
+def sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
+    """Return the number of the edition that had been sent on last at a moment."""
     sent = select(Sending.edition_number).where(Sending.document_id == document.id, Sending.at <= moment)
     return session.scalar(sent.order_by(Sending.id.desc()).limit(1))

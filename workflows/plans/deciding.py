@@ -35,6 +35,11 @@ SAYS: Final[Mapping[str, str]] = {
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome"})
 """The messages between processes that hand on such a word."""
 
+SUBJECTS: Final = frozenset(
+    {"edition", "plan_key", "plan", "plans", "submission", "arrival", "formed", "region", "consultation"}
+)
+"""The variables that say which plans, and which edition of each, lie before a body."""
+
 _NAME: Final = re.compile(r"[^\W\d]\w*")
 _BODIES: Final = tuple(f'"{body}@' for body in Body)
 
@@ -49,14 +54,7 @@ class BodiesDecide:
 
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which a body decides, each with the variables that only it writes."""
-        said = {
-            name
-            for element in process.elements.values()
-            if element.work is not None
-            for given in element.inputs
-            if given.target == SAYS.get(element.work.type.text)
-            for name in _NAME.findall(given.source.text)
-        }
+        said = {name for names in _taken(process).values() for name in names}
         found = {}
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
@@ -66,6 +64,19 @@ class BodiesDecide:
             elif said and not element.outputs and groups is not None and any(body in groups.text for body in _BODIES):
                 found[element.id] = said  # what its form asks becomes variables by the same names
         return found
+
+    def records(self, process: Process) -> Mapping[str, Collection[str]]:
+        """Return the work of a version that keeps the word of a body, each with the steps that say it."""
+        steps = self.steps(process)
+        found = {
+            work: _leading_to(process, work, [step for step, written in steps.items() if not names.isdisjoint(written)])
+            for work, names in _taken(process).items()
+        }
+        return {work: deciding for work, deciding in found.items() if deciding}
+
+    def subjects(self, process: Process) -> Collection[str]:
+        """Return the variables that say what lies before a body; none in a version in which no body decides."""
+        return SUBJECTS if _taken(process) else ()
 
     def required(self, process: Process) -> Collection[str]:
         """Return the steps of a version that the law asks for."""
@@ -96,6 +107,28 @@ class BodiesDecide:
             "comment": left_out.reason,
             "outcomes": [{**plan, **said} for plan in rows(known.get("plans"))],
         }
+
+
+def _taken(process: Process) -> dict[str, set[str]]:
+    """Return the work that takes the word of a body, each with the variables from which it does."""
+    return {
+        element.id: set(_NAME.findall(given.source.text))
+        for element in process.elements.values()
+        if element.work is not None
+        for given in element.inputs
+        if given.target == SAYS.get(element.work.type.text)
+    }
+
+
+def _leading_to(process: Process, work: str, steps: Collection[str]) -> list[str]:
+    """Return those of some steps that are the last on a way to a work; all where no flows lead from one to it."""
+    seen, todo = {work}, [work]
+    while todo:
+        here = todo.pop()
+        new = {flow.source for flow in process.flows.values() if flow.target == here} - seen
+        seen |= new
+        todo += new.difference(steps)
+    return [step for step in steps if step in seen] or list(steps)
 
 
 def _known(left_out: LeftOut) -> Mapping[str, object]:

@@ -14,8 +14,9 @@ from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
 from workflows.plans.sendings import has_newer_draft
+from workflows.plans.sources import as_decided, ensure_decided, ensure_said_by
 from workflows.plans.states import Body, EditionState, Level, Outcome, Presence, Sector, Subject
-from workflows.plans.values import code, mapping, number, text
+from workflows.plans.values import code, mapping, number, rows, text
 
 Answer = Mapping[str, object] | None
 
@@ -136,15 +137,14 @@ class Handlers:
         """Hand a plan in; without the plan itself there is no package."""
         cycle, document = _plan(context)
         edition = documents.get_edition(context.session, document, _edition_number(context) or 0)
-        package = package_of(context.session, document, edition)
+        about = decisions.About(cycle=cycle, body=documents.signer_of(document), document=document, edition=edition)
+        signer, package = ensure_decided(context, about), package_of(context.session, document, edition)
         if not package.has_plan:
             raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
-        signer = documents.signer_of(document)
-        about = decisions.About(cycle=cycle, body=signer, document=document, edition=edition)
         signature = context.variables.get("signature")
         left_out = mapping(signature).get("outcome") == Outcome.SKIPPED
         signed = dict(mapping(signature)) | ({} if left_out else {"outcome": Outcome.SIGN})
-        decisions.record(context.session, about, signed, actor=context.actor, now=context.now)
+        decisions.record(context.session, about, signed, actor=signer, now=context.now)
         documents.submit(context.session, document, edition, signature, now=context.now)
         if document.level == Level.CLUSTER:
             inputs.keep_what_came_after(context.session, document, now=context.now)
@@ -153,8 +153,8 @@ class Handlers:
     def keep_unchanged(self, context: HandlerContext) -> Answer:
         """Keep the plan in force for this cycle."""
         _, document = _plan(context)
-        signature = context.variables.get("signature")
-        documents.keep_unchanged(context.session, document, signature, now=context.now)
+        ensure_said_by(context, documents.signer_of(document), document, Subject.REVIEW)
+        documents.keep_unchanged(context.session, document, context.variables.get("signature"), now=context.now)
         endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
 
@@ -229,6 +229,7 @@ class Handlers:
     def invite(self, context: HandlerContext) -> Answer:
         """Invite; who has an inbox here may give opinions before the meeting."""
         consultation, document = _consultation(context)
+        ensure_said_by(context, documents.signer_of(document), document, Subject.REVIEW)
         known = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
         invited = consultations.invite(
             context.session,
@@ -318,12 +319,13 @@ class Handlers:
     def record_screening(self, context: HandlerContext) -> Answer:
         """Record the central team's result."""
         cycle, document = _plan(context)
+        ensure_said_by(context, Body.CENTRAL_TEAM, document)
         told = review.record_screening(
             context.session,
             cycle,
             document,
             context.variables.get("arrival"),
-            _decision(context),
+            as_decided(context),
             actor=context.actor,
             now=context.now,
         )
@@ -353,7 +355,9 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> Answer:
         """Record a body's outcome for each plan."""
         body = code(Body, context.headers["body"])
-        decision = _decision(context)
+        decision = as_decided(context)
+        for row in rows(decision.get("plans"))[:1]:
+            ensure_said_by(context, body, documents.get_document(context.session, text(row, "plan_key")))
         own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
         recording = bundles.record_meeting if own_way else review.record_outcomes
         return recording(context.session, _cycle(context), body, decision, actor=context.actor, now=context.now)
@@ -390,11 +394,4 @@ def _edition_number(context: HandlerContext) -> int | None:
 
 
 def _record(context: HandlerContext, about: decisions.About) -> None:
-    decisions.record(context.session, about, _decision(context), actor=context.actor, now=context.now)
-
-
-def _decision(context: HandlerContext) -> Mapping[str, object]:
-    """Return what a body has decided, with the task in which it did, and the words that it chose there."""
-    task = context.after
-    source = {"task_id": task.id if task else None, "words": task.words if task else None}
-    return {**mapping(context.variables.get("decision")), **source}
+    decisions.record(context.session, about, as_decided(context), actor=ensure_decided(context, about), now=context.now)

@@ -95,13 +95,6 @@ def hand_in(
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
-def seal_repaired(
-    session: Session, document: Document, edition: Edition, event: engine.events.InstanceRepaired, now: dt.datetime
-) -> None:
-    """Seal an edition that an administrator has put before a body by a repair."""
-    _keep(session, document, edition, event, reason=event.reason, now=now, step="")
-
-
 def _keep(
     session: Session,
     document: Document,

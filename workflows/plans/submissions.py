@@ -19,7 +19,7 @@ from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.papers import DECIDED, papers_of
-from workflows.plans.sendings import hand_in, seal_repaired, send_on, sent_last, stays_in_consultation
+from workflows.plans.sendings import hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
@@ -33,8 +33,6 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     Raises:
         DomainError: An answer is missing or does not fit; nothing was changed.
     """
-    if isinstance(event, engine.events.InstanceRepaired):
-        _repaired(session, event, now)
     if not isinstance(event, engine.events.TaskCompleted):
         return
     values = event.variables
@@ -88,15 +86,6 @@ def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datet
         put_before(session, event.instance_id, chosen.number)
     elif (edition := _known_edition(session, document, named)) is not None:
         send_on(session, document, edition, event, now)
-
-
-def _repaired(session: Session, event: engine.events.InstanceRepaired, now: dt.datetime) -> None:
-    named = event.variables.get("edition")
-    document = _document(session, event) if named is not None else None
-    edition = _known_edition(session, document, named) if document is not None else None
-    if document is not None and edition is not None:
-        seal_repaired(session, document, edition, event, now)
-        put_before(session, event.instance_id, edition.number)
 
 
 def _signed(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:

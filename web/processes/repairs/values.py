@@ -62,7 +62,7 @@ class RunValues:
     def __init__(
         self, words: KnownValues, present: Values, of_bodies: Collection[str] = (), more: Iterable[KnownValue] = ()
     ) -> None:
-        self._of_bodies = of_bodies  # variables that only a body writes: told, never offered
+        self._of_bodies = of_bodies  # variables that only a body writes, or that lie before it: told, never offered
         self._known = {value.name: value for value in (*words.everywhere(), *more)}
         self._variables = present
         self._present = dict(self._parts(present))
@@ -71,8 +71,8 @@ class RunValues:
     def of(cls, read: Reading, run: Instance) -> RunValues:
         """Return those of a run as they are now."""
         process = read.deployments.process(run.definition_id)
-        said = BodiesDecide().steps(process)
-        of_bodies = {name for names in said.values() for name in names}
+        bodies = BodiesDecide()
+        of_bodies = {name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names}
         return cls(
             words_in(read.deployments.bundle(run.definition_id)), run.variables, of_bodies, _office(read, process, run)
         )

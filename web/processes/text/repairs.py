@@ -59,6 +59,14 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         "A body decides at “%(step)s”, or the law asks for it. If the plan has to go on without it, skip that step "
         "itself."
     ),
+    ObstacleCode.DECIDED_ON: _l(
+        "A repair does not change which plan or edition is decided on. Send the plan back to the step in which its "
+        "unit chooses the edition: the unit then sends it on."
+    ),
+    ObstacleCode.RECORDS_DECISION: _l(
+        "From there a decision would be recorded that nobody has taken anew. Move the plan to “%(step)s” to have it "
+        "decided again; if only the recording has failed, try that again."
+    ),
     ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
     ObstacleCode.NOT_ALONE: _l("Ending the plan goes with nothing else."),
 }

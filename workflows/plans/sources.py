@@ -1,0 +1,95 @@
+"""Where the word of a body comes from: a task that was done or left out, once, on the edition that lay before it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor, DecidedByOthers, HandlerContext
+from workflows.plans.concerning import sent_until
+from workflows.plans.deciding import SAYS, BodiesDecide
+from workflows.plans.decisions import About
+from workflows.plans.models import Cycle, Decision, Document, Step
+from workflows.plans.states import Body, Outcome, StepState, Subject
+from workflows.plans.values import mapping, text
+
+_MOST_STEPS: Final = 1_000  # of one kind in a cycle
+
+
+def ensure_decided(context: HandlerContext, about: About) -> Actor:
+    """Return who has taken the decision that a work is about to keep, also where that work is tried again.
+
+    Raises:
+        DecidedByOthers: No task has decided so, it did on another edition, or its decision is kept already.
+    """
+    process, session = context.process, context.session
+    deciding = BodiesDecide().records(process).get(context.element_id) if process is not None else None
+    if process is None or deciding is None:
+        return context.actor
+    if context.after is not None:
+        just_done = session.scalar(select(Step.element_id).where(Step.task_id == context.after.id))
+        if just_done is None or just_done in deciding:
+            return context.actor
+    wanted = select(Step).where(Step.cycle_id == about.cycle.id, Step.process_id == context.process_id)
+    wanted = wanted.where(Step.element_id.in_(deciding)).order_by(Step.id.desc())
+    if about.document is not None and about.document.plan_key != context.business_key:  # a national body has many
+        wanted = wanted.where(Step.document_id.is_(None) | (Step.document_id == about.document.id))
+        if any(_is_unkept(session, step, about) for step in session.scalars(wanted.limit(_MOST_STEPS)).all()):
+            return context.actor
+    else:
+        own = wanted.where(Step.document_id == (about.document.id if about.document is not None else None))
+        step, work = session.scalar(own.limit(1)), process.elements[context.element_id].work
+        outcome = text(mapping(context.variables.get(SAYS[work.type.text] if work else "")), "outcome")
+        if step is not None and _has_said(session, step, about, outcome) and _is_unkept(session, step, about):
+            return Actor(step.actor, step.capacity or "") if step.actor else context.actor
+    raise DecidedByOthers(
+        f"Expected a decision of {about.body} that is not on record yet, but there is none; let it decide again.",
+        element_id=context.element_id,
+    )
+
+
+def ensure_said_by(context: HandlerContext, body: Body, document: Document, subject: Subject = Subject.PLAN) -> None:
+    """Refuse the word of a body on a plan that no task has said, where the work itself names no edition.
+
+    Raises:
+        DecidedByOthers: No task has decided so, or its decision is kept already.
+    """
+    cycle = context.session.get_one(Cycle, document.cycle_id)
+    ensure_decided(context, About(cycle=cycle, body=body, subject=subject, document=document))
+
+
+def as_decided(context: HandlerContext) -> Mapping[str, object]:
+    """Return what a body has decided, with the task in which it did, and the words that it chose there."""
+    task = context.after
+    source = {"task_id": task.id if task else None, "words": task.words if task else None}
+    return {**mapping(context.variables.get("decision")), **source}
+
+
+def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
+    """Tell whether a task has ended with this outcome, on this edition."""
+    if step.outcome and outcome and step.outcome != outcome:
+        return False
+    if about.document is None or about.edition is None or step.done_at is None:
+        return True
+    return sent_until(session, about.document, step.done_at) in (None, about.edition.number)
+
+
+def _is_unkept(session: Session, step: Step, about: About) -> bool:
+    """Tell whether a task was done or left out, and nothing of it is on record; not every decision names its task."""
+    is_left_out = step.outcome == Outcome.SKIPPED
+    if step.state == StepState.OPEN:
+        return is_left_out  # just now
+    if step.state != StepState.DONE and not is_left_out:
+        return False
+    since = (
+        Decision.task_id.is_(None)
+        & (Decision.document_id == (about.document.id if about.document is not None else None))
+        & (Decision.body == about.body)
+        & (Decision.subject == about.subject)
+        & (Decision.at >= (step.done_at or step.opened_at))
+    )
+    kept = select(Decision.id).where(Decision.cycle_id == about.cycle.id, (Decision.task_id == step.task_id) | since)
+    return session.scalar(kept.limit(1)) is None
