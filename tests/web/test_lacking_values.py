@@ -140,3 +140,21 @@ def test_a_number_may_have_the_unit_that_its_label_says(product: Product, typed:
     bound = form.submit({}, {"v:days": [typed]})
 
     assert (bound.values.get("days"), bool(bound.errors)) == (days, days is None)
+
+
+def test_an_open_task_that_a_migration_leaves_to_nobody_is_told(product: Product, admin: Browser) -> None:
+    def deploy(role: str) -> int:
+        built = process("moved").start().user_task("sign", name="ลงนามคำสั่ง", groups=who_of(role), form="plain")
+        product.engine.deploy(built.end().file() | _forms())
+        with product.engine.reading() as read:
+            return read.deployments.latest("moved").id
+
+    old, run = deploy("governor"), _start(product, "moved")
+    product.engine.run_due()
+    deploy("agency")
+
+    admin.post(f"/processes/{old}/migrate", {"run": run, "reason": WHY})
+    product.engine.run_due()
+
+    assert "“ลงนามคำสั่ง” ไม่ถึงผู้ใด" in admin.get("/notifications").text
+    assert f"/processes/runs/{run}/repair?value=starting_office" in admin.get("/operations").text
