@@ -15,6 +15,7 @@ from workflows.thai import canonical
 NOT_BY_LIST: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 """Roles that no list gives: who has them may see or change everything."""
 
+_STRATEGY_GROUP: Final = f"กลุ่มงาน{STRATEGY}"
 _PROVINCIAL: Final = (
     ("governor", r"ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?"),
     ("deputy_governor", r"รอง\s*(?:ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?)(?:\s*(?:คนที่)?\s*\(?\d\)?)?"),
@@ -82,7 +83,9 @@ def office_of(unit: str, position: str, province: str) -> str:
     what is no office, as ผู้บริหารจังหวัด above the governor. The title of a post is none either: หัวหน้าสำนักงานจังหวัด
     means that office.
     """
-    named, unit = office_in(position, province), office_in(unit, province) or unit
+    named = office_in(position, province)
+    if not _post(unit).startswith(_STRATEGY_GROUP):  # the name of a role, but of a part of the office too
+        unit = office_in(unit, province) or unit
     if not unit or (named and _DEPARTMENT.match(tidy(unit))):
         return named
     office = read_office(unit, province)
@@ -109,7 +112,7 @@ def role_in(office: OfficeWords, position: str, province: str) -> str | None:
         return found
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
-    is_its_name = _post(position).startswith(f"กลุ่มงาน{STRATEGY}")
+    is_its_name = _post(position).startswith(_STRATEGY_GROUP)
     return "province_strategy" if is_its_name or STRATEGY in office.part else None
 
 
