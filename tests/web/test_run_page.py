@@ -160,7 +160,7 @@ def test_a_part_of_another_run_leads_to_the_whole(office: Office, admin: Browser
     assert "โปรดยุติที่กระบวนการหลัก" in page
     assert 'data-dialog="cancel-run"' not in page
     assert f'/processes/runs/{part.id}">จัดทำแผน · plan:TH-52</a>' in admin.get(f"/processes/runs/{whole.id}").text
-    assert admin.confirm(f"/processes/runs/{part.id}/cancel", {"reason": "x"}).status_code == 409
+    assert admin.confirm(f"/processes/runs/{part.id}/cancel", {"reason": "ไม่ใช้แล้ว"}).status_code == 409
 
 
 def test_optional_work_is_begun_on_the_page_once_for_each_time_it_is_shown(office: Office, admin: Browser) -> None:

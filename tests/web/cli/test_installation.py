@@ -52,6 +52,8 @@ SPEAK_OF_ONE = {
     "privacy export": ("x", "--out", "{folder}/x.json"),
     "privacy sweep": (),
     "serve": (),
+    "signal": ("x",),
+    "start": ("x", "--subject", "x"),
     "users add": ("x", "--person", "x"),
     "users clear-waiting": ("x",),
     "users disable": ("x",),

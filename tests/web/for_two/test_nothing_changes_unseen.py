@@ -68,7 +68,8 @@ def test_the_rule_is_lowered_for_nobody_until_the_second_agrees_and_then_forms_s
         assert acts_for_two(read.session) == frozenset()
     assert ALONE in first.get(POSITION).text
     assert ALONE in second.get(POSITION).text
-    assert first.post("/processes/repairs/rule", {"act": "acting_order", "reason": "x"}).location.endswith("/repairs")
+    raised = first.post("/processes/repairs/rule", {"act": "acting_order", "reason": "มีคนพอแล้ว"})
+    assert raised.location.endswith("/repairs")
     assert second.post(OFFICE, order(PLANNER)).location.startswith("/approvals/"), "more holds at once"
 
 
