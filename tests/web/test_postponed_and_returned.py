@@ -197,17 +197,25 @@ def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     unit, plan = bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"
+    confirmed: list[str] = []
 
     def reject_and(answer: str, reason: str) -> str:
         bodies.body("cabinet_resolution", "approve", TH_52={"decision": "reject", "comment": "ขัดกับแผนชาติ"})
         task = bodies.task("answer_rejection", "TH-52")
         assert bodies.send(task, {"v:outcome": answer, "v:comment": reason}).status_code == 303
-        return text_of(unit.get(plan).text, "//*[@role='note']")
+        shown = unit.get(plan).text
+        confirmed.append(text_of(shown, "//*[@id='messages']"))
+        return text_of(shown, "//*[@role='note']")
 
     assert "ขัดกับแผนชาติ" not in reject_and("object", "เป็นคนละพื้นที่")
+    assert "การประชุมครั้งถัดไปของ คณะรัฐมนตรี" in confirmed[0]
+    assert told(bodies, "governor@TH-52")[-1] == (None, "object", "next_meeting")
+    assert "ลำปาง ขอให้ทบทวนมติไม่เห็นชอบแผน" in bodies.browser("governor@TH-52").get("/notifications").text
     assert "คณะรัฐมนตรี มีมติไม่เห็นชอบแผน" in reject_and("revise", "")
 
     task = bodies.task("correct", "TH-52")
+    assert "การประชุมครั้งถัดไป" not in confirmed[1]
+    assert "ยังขาด: เล่มแผน" not in bodies.page(task).text, "the next edition begins as a copy"
     assert bodies.send(task, {}).status_code == 422, "the rejected edition is not proposed"
     refused = bodies.send(task, {"v:edition": "1"})
     assert "ฉบับที่ 1" in text_of(refused.text, "//*[@data-error-summary]")

@@ -10,6 +10,8 @@ from tests.support.product import NESDC
 from tests.web.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
 from tests.web.test_what_bodies_record import WHY, bodies, correct, corrections, recall, screened, text_of
 from workflows.calendar import day_of
+from workflows.notifications import MessageKind, Notice, mark_all_read, notify
+from workflows.notifications.messages import overtake_arrivals
 
 __all__ = ["bodies"]
 
@@ -30,6 +32,8 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     assert due_day(bodies) == dt.date(2026, 3, 19)
     headline = text_of(unit.get(f"/plans/{bodies.key('TH-52')}").text, "//p[contains(@class, 'answer')]")
     assert [one in headline for one in (ANSWERING, "19 มีนาคม 2569", "อ.ก.น.บ.")] == [True] * 3
+    owed = "รอ: หน่วยงานชี้แจงแผนที่เลื่อนการพิจารณา (1 แผน) · ลำปาง"
+    assert owed in desk.get(cycle).text
     assert ANSWERING in unit.get("/deadlines?show=all").text
     assert DOUBT in text_of(desk.get(f"{cycle}/remarks").text, "//*[@data-remarks]")
     assert f"{DOUBT} ยังไม่ได้ตอบ" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
@@ -41,6 +45,8 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     (row,) = (name[:-3] for name in fields_of(bodies.page(task)) if name.endswith(":how"))
     assert bodies.send(task, {}).status_code == 422
     assert bodies.send(task, {f"{row}how": "answered", f"{row}proof": "งบจากแผนภาค"}).status_code == 303
+    assert "อ.ก.น.บ." in text_of(unit.get("/notifications").text, "//*[@id='messages']")
+    assert owed not in desk.get(cycle).text
     assert text_of(bodies.page(meeting).text, "//*[@data-remarks]//li").endswith("งบจากแผนภาค")
     assert f"{DOUBT} ตอบแล้ว" in text_of(desk.get(f"{cycle}/decisions").text, "//main")
     assert DOUBT not in desk.get(f"{cycle}/remarks").text
@@ -102,3 +108,17 @@ def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Bodi
     unit, told = bodies.browser(PLANNER), "สศช. ปิดรับแผนชุดนี้แล้ว โดยยังไม่มีแผนของจังหวัดลำปาง"
     assert told in unit.get("/notifications").text
     assert "ปิดรับแผนชุดนี้" not in bodies.browser("province_strategy@TH-50").get("/notifications").text
+
+
+def test_a_new_task_that_still_waits_is_labelled_with_its_own_plan(bodies: Bodies) -> None:
+    desk, own = bodies.product.holder(NESDC).actor.id, bodies.key("TH-52")
+    with bodies.engine.unit_of_work() as uow:
+        mark_all_read(uow.session, desk, now=uow.now)
+        for task, key in ((901, own), (902, bodies.key("TH-50"))):
+            facts = {"task_id": task, "name": "รวมรายการ", "business_key": key}
+            notify(uow.session, [Notice(person_id=desk, kind=MessageKind.NEW_TASK, key=key, facts=facts)], now=uow.now)
+        overtake_arrivals(uow.session, [902], now=uow.now)
+
+    line = text_of(bodies.browser(NESDC).get("/notifications").text, "(//li[contains(@class, 'note-row')])[1]")
+
+    assert ("งานใหม่: รวมรายการ" in line, "ลำปาง" in line, "เชียงใหม่" in line) == (True, True, False)

@@ -100,14 +100,21 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
         REFUSED: _("the unit's answer to what was not approved"),
         DEFERRED: _("the next meeting, for what was postponed"),
     }
+    waits = [(awaited[standing], [row.name for row in rows if row.plan_state == standing]) for standing in SET_BACK]
+    waits.insert(-1, (_("the unit's answer to what was postponed"), [row.name for row in rows if _owes_answer(row)]))
     lines = []
-    for standing in SET_BACK:
-        if names := [row.name for row in rows if row.plan_state == standing]:
+    for step, names in waits:
+        if names:
             count = ngettext("%(num)d plan", "%(num)d plans", len(names))
             named = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
-            what = _("Waiting for: %(step)s", step=awaited[standing])
+            what = _("Waiting for: %(step)s", step=step)
             lines.append(f"{what} ({count}) · {named}")
     return lines
+
+
+def _owes_answer(row: BoardRow) -> bool:
+    """Tell whether a postponed plan has a task of its own in the review: that of the next meeting is the cycle's."""
+    return row.plan_state == DEFERRED and any(one.stage == REVIEW and one.task_id for one in row.pending)
 
 
 def _say(cell: BoardCell) -> tuple[str, str]:

@@ -19,6 +19,7 @@ _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
     DocumentState.UNCHANGED: _l("The plan of %(unit)s is not revised this year."),
     DocumentState.REJECTED: _l("The plan of %(unit)s was not approved, and ends in this cycle."),
+    Outcome.OBJECT: _l("%(unit)s asks that the decision not to approve its plan is looked at again."),
     InputState.ACCEPTED: _l("%(unit)s takes the late input of your province into this edition."),
     InputState.CARRIED_OVER: _l("%(unit)s keeps the input of your province for an addendum or the next edition."),
     Closed.INPUTS: _l("%(unit)s has closed its inputs without that of your province."),

@@ -78,12 +78,13 @@ def say(message: Message, subject: Subject | None, *, today: dt.date | None = No
     )
 
 
-def say_together(messages: Sequence[Message], subject: Subject | None) -> Said:
-    """Return new tasks that stand together, the newest first, in one line; the subject is that of the newest.
+def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -> Said:
+    """Return new tasks that stand together, the newest first, in one line; the subjects are by business key.
 
     What is done, or somebody else's by now, is left out while others wait.
     """
-    waiting = [message for message in messages if message.read_at is None] or messages
+    waiting = still_waiting(messages)
+    subject = subjects.get(_text(waiting[0].facts, "business_key"))
     if len(waiting) == 1:
         return say(waiting[0], subject)
     is_one_plan = subject is not None and len({message.facts.get("business_key") for message in waiting}) == 1
@@ -97,6 +98,11 @@ def say_together(messages: Sequence[Message], subject: Subject | None) -> Said:
         unread=waiting[0].read_at is None,
         many=len(waiting),
     )
+
+
+def still_waiting(messages: Sequence[Message]) -> Sequence[Message]:
+    """Return those of some new tasks that their line speaks of: the unread ones, else all."""
+    return [message for message in messages if message.read_at is None] or messages
 
 
 def act_of(message: Message) -> str:

@@ -19,7 +19,7 @@ from web.core.identity import Capacity
 from web.core.panels import Subject
 from web.core.route_guards import background, signed_in
 from web.notifications.deputy_texts import with_names
-from web.notifications.sentences import Said, act_of, is_owner, say, say_together
+from web.notifications.sentences import Said, act_of, is_owner, say, say_together, still_waiting
 from web.text.formatting import bangkok_date
 from workflows.notifications import (
     OF_ACCOUNTS,
@@ -191,11 +191,14 @@ def _other_capacity(message: Message) -> Capacity | None:
 
 
 def _say_all(read: Reading, messages: Sequence[Message]) -> list[Said]:
-    subjects, others = _subjects(read, messages), gathered_with(read.session, current_user.person_id, messages)
+    others = gathered_with(read.session, current_user.person_id, messages)
+    subjects = _subjects(
+        read, [*messages, *(one for together in others.values() for one in still_waiting(together)[:1])]
+    )
     return [
         say(message, subjects.get(_key(message)))
         if message.gathered_at is None
-        else say_together(others[message.gathered_at], subjects.get(_key(message)))
+        else say_together(others[message.gathered_at], subjects)
         for message in with_names(read, messages)
     ]
 

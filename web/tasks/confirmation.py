@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Final
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
@@ -19,8 +19,9 @@ from workflows.plans.documents import find_document
 from workflows.plans.models import Document
 from workflows.plans.showing import Shown
 from workflows.plans.standing import REVIEW, pending_of
-from workflows.plans.states import DocumentState
-from workflows.plans.steps import CALENDAR_NAMES
+from workflows.plans.states import DocumentState, Outcome
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, CALENDAR_NAMES
+from workflows.plans.verdicts import last_rejection
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
 _MENDING: Final = "draft"  # the stage in which a unit corrects its plan, or answers a rejection
@@ -38,7 +39,8 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown], outcome: s
     name = task.name
     if len(decided) == 1:
         name = f"{name} {_('(edition %(number)s)', number=decided[0].edition)}"
-    steps = (_next_body(read, task) if decided else "") or _next_tasks(read, task)
+    has_left = bool(decided) or task.element_id == ANSWERS_POSTPONEMENT
+    steps = _asked_again(read, task) or (_next_body(read, task) if has_left else "") or _next_tasks(read, task)
     steps = ", ".join(filter(None, [*_back_in_units(read, task, decided), steps]))
     if outcome := _recorded_outcome(read, task) if outcome is None else outcome:
         told = _(
@@ -55,10 +57,24 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown], outcome: s
 
 def _recorded_outcome(read: Reading, task: Task) -> str:
     """Return the outcome in the word that was chosen, as the history has it; empty where the task has none."""
-    if task.form_id is None:
-        return ""
+    recorded = _recorded(read, task) if task.form_id is not None else {}
+    return labels.outcome_word(recorded) if recorded else ""
+
+
+def _recorded(read: Reading, task: Task) -> Mapping[str, Any]:
     done = read.history.latest(task.instance_id, limit=_DONE_MEANWHILE, kinds=("task_completed",))
-    return next((labels.outcome_word(one.details) for one in done if one.details.get("task") == task.id), "")
+    return next((one.details for one in done if one.details.get("task") == task.id), {})
+
+
+def _asked_again(read: Reading, task: Task) -> str:
+    """Return the body to which a unit has objected; the review may not have logged the plan yet."""
+    if task.element_id != ANSWERS_REJECTION or _recorded(read, task).get("outcome") != Outcome.OBJECT:
+        return ""
+    document = find_document(read.session, task.business_key or "")
+    rejection = last_rejection(read.session, document) if document is not None else None
+    if rejection is None:
+        return ""
+    return str(_("the next meeting of %(body)s", body=labels.label(labels.BODIES, rejection.body)))
 
 
 def _next_tasks(read: Reading, task: Task) -> str:

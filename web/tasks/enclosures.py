@@ -14,7 +14,7 @@ from web.task_forms.bound import Control
 from web.tasks.newer_drafts import newer_than
 from web.text import labels
 from workflows.errors import DomainError
-from workflows.plans.documents import find_document, find_edition
+from workflows.plans.documents import find_document, find_edition, last_edition
 from workflows.plans.doubles import named_twice, rival_books
 from workflows.plans.enclosures import Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
@@ -117,7 +117,10 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str
         return "", False
     step = SendingStep(task.process_id, task.element_id)
     edition = find_edition(read.session, document, int(chosen)) if chosen.isdecimal() else None
-    missing = missing_at(read.session, step, document, edition)
+    is_to_choose = edition is None and edition_choice(form) is not None  # the next begins as a copy of the last
+    missing = missing_at(
+        read.session, step, document, last_edition(read.session, document) if is_to_choose else edition
+    )
     lines, asked = [told_missing(missing, form) if missing else ""], None
     if edition is not None:
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):

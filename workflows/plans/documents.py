@@ -57,6 +57,12 @@ def find_edition(session: Session, document: Document, number: int) -> Edition |
     return session.scalar(select(Edition).where(Edition.document_id == document.id, Edition.number == number))
 
 
+def last_edition(session: Session, document: Document) -> Edition | None:
+    """Return the edition with the highest number, None where there is none yet."""
+    editions = select(Edition).where(Edition.document_id == document.id)
+    return session.scalar(editions.order_by(Edition.number.desc()).limit(1))
+
+
 def get_edition(session: Session, document: Document, number: int) -> Edition:
     """Return an edition by its number.
 

@@ -18,6 +18,7 @@ from workflows.organization.roles import group
 from workflows.plans.documents import drafters_of, signer_of
 from workflows.plans.models import Carrying, ClusterInput, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import NATIONAL, Body, CarriedBy, DocumentState, Level, Outcome, Subject
+from workflows.plans.verdicts import last_rejection
 
 
 class Next(StrEnum):
@@ -102,6 +103,14 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
     if decision.body in NATIONAL and decision.subject == Subject.PLAN:
         told = said | {"next": Next.CIRCULATE if then is Next.ANNOUNCE else then}
         _tell(session, document, [_DESK], told, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+
+
+def tell_objected(session: Session, document: Document, *, now: dt.datetime) -> None:
+    """Tell the others of a unit that those who write its plan ask for a rejection to be looked at again."""
+    if (rejection := last_rejection(session, document)) is not None:
+        others = [one for one in _of_unit(document.level, document.unit) if one != drafters_of(document)]
+        said = {"outcome": Outcome.OBJECT, "next": Next.NEXT_MEETING}
+        _tell(session, document, others, said, key=f"objection:{rejection.id}", by="", now=now)
 
 
 def tell_ended(

@@ -16,6 +16,7 @@ from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
 from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
+from workflows.plans.results import tell_objected
 from workflows.plans.standing import DEFERRED, REFUSED, standings_of
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
@@ -91,6 +92,7 @@ def log_arrival(
     document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
+        tell_objected(session, document, now=now)
     if unchanged:
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)

@@ -61,3 +61,9 @@ def last_outcomes(session: Session, documents: Iterable[Document]) -> dict[int |
     last = select(func.max(Decision.id)).where(*stands).group_by(Decision.document_id)
     found = select(Decision.document_id, Decision.outcome).where(Decision.id.in_(last))
     return {row.document_id: row.outcome for row in session.execute(found)}
+
+
+def last_rejection(session: Session, document: Document) -> Decision | None:
+    """Return the decision by which a body has last not approved a plan."""
+    said = select(Decision).where(Decision.document_id == document.id, Decision.outcome == Outcome.REJECT)
+    return session.scalar(said.order_by(Decision.id.desc()).limit(1))
