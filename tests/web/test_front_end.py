@@ -8,10 +8,11 @@ from pathlib import Path
 
 import pytest
 
+import web
 from web.core.assets import DIST, manifest
 from web.release import translations
 
-WEB = Path(translations.__file__).parent
+WEB = Path(web.__file__).parent
 TEMPLATES = sorted((WEB / "templates").rglob("*.html"))
 LETTER = WEB / "templates" / "notifications" / "letter.html"  # a mail: its programs read styles in the elements only
 
@@ -28,7 +29,7 @@ def test_templates_hold_no_inline_script_or_style(path: Path) -> None:
 
 def test_every_icon_that_a_page_shows_is_in_the_sprite() -> None:
     sprite = set(re.findall(r'symbol id="([^"]+)"', (DIST / manifest()["icons.svg"]).read_text("utf-8")))
-    texts = [path.read_text("utf-8") for path in (*TEMPLATES, WEB / "navigation.py", WEB / "formatting.py")]
+    texts = [path.read_text("utf-8") for path in (*TEMPLATES, WEB / "core/navigation.py", WEB / "text/formatting.py")]
     named = {name for text in texts for name in re.findall(r'(?:icon|empty)\("([a-z0-9-]+)"', text)}
     named |= set(re.findall(r'"([a-z0-9-]+)",\s+"Key[A-Z]"', texts[-2]))
 
