@@ -215,8 +215,8 @@ def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_
 
     task = bodies.task("correct", "TH-52")
     assert "การประชุมครั้งถัดไป" not in confirmed[1]
-    assert "ยังขาด: เล่มแผน" not in bodies.page(task).text, "the next edition begins as a copy"
     assert bodies.send(task, {}).status_code == 422, "the rejected edition is not proposed"
+    assert "ยังขาด: เล่มแผน" not in bodies.page(task).text, "the next edition begins as a copy"
     refused = bodies.send(task, {"v:edition": "1"})
     assert "ฉบับที่ 1" in text_of(refused.text, "//*[@data-error-summary]")
     assert "ขัดกับแผนชาติ" in text_of(refused.text, "//*[@role='note']")
