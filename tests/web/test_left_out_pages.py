@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import pytest
 from lxml import html
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
@@ -144,3 +145,31 @@ def test_the_decisions_of_a_cycle_name_who_has_skipped_one(drafting: Product) ->
     assert BOTH in words(planner.get(f"/cycles/{LAMPANG.partition('/')[0]}/decisions").text)
     history = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=history").text).text_content()
     assert f"ก.บ.จ. {BOTH}" in " ".join(history.split())
+
+
+def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_signature(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    _to_invitation(drafting)
+    run, admin = drafting.task(LAMPANG, "sign_invitation").instance_id, drafting.browser(FIRST)
+    address, edition = f"/processes/runs/{run}/repair", {"name": "edition", "kind": "number", "value": "99"}
+
+    previewed = admin.post(address, {**edition, "act": "set", "do": "preview"})
+    assert "โปรดย้ายแผนกลับไปขั้นตอนที่หน่วยงานเลือกฉบับ" in words(previewed.text)
+
+    with monkeypatch.context() as broken:
+        broken.setattr("workflows.plans.consultations.invite", lambda *_all, **_named: 1 / 0)
+        drafting.act(LAMPANG, "sign_invitation", {"document_number": "ลป 0017/1", "outcome": "sign"})
+        for _attempt in range(3):
+            drafting.clock.advance(minutes=30)
+            drafting.engine.run_due()
+    admin = drafting.browser(FIRST)
+    (case,) = drafting.engine.incidents(instance_id=run)
+    refused = admin.post(f"/operations/{case.id}/repair", {**edition, "reason": WHY})
+    assert refused.status_code == 422
+    assert "เฉพาะหน่วยงานเจ้าของแผนเท่านั้นที่เลือกฉบับได้" in refused.text
+
+    admin.post(f"/operations/{case.id}/retry")
+    assert "hold_meeting" in drafting.open(LAMPANG)
+    move = {"act": "move", "token": _token(drafting, run, "hearing"), "to": "invite", "do": "preview"}
+    assert "โปรดย้ายแผนไปที่ “ลงนามหนังสือเชิญประชุม”" in words(admin.post(address, move).text)

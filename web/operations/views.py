@@ -27,6 +27,7 @@ from engine import (
 from web.core.approvals import ask_second_person
 from web.core.composition import Reading, directory, reading, transact
 from web.core.diagrams import standing_of, steps_of
+from web.core.refusal_rules import RULES
 from web.core.repair_fields import LONGEST_NAME, TypedRepair
 from web.core.route_guards import requires_role
 from web.core.run_words import stuck_elements
@@ -96,6 +97,8 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
             typed.check_entry()
         else:
             known.check(read, typed)
+            if not typed.errors and not known.are_free(typed.changes):
+                typed.refuse("name", str(RULES["decided_by_others"]))
     typed.check_reason()
     if not typed.errors:
         with reading() as read:

@@ -105,6 +105,10 @@ class RunValues:
         typed.errors += [EntryError(error.html_id, error.message) for error in bound.errors]
         typed.picked = _with(self._variables, typed.entry.split("."), bound.values.get(_NEW + typed.entry))
 
+    def are_free(self, variables: Values) -> bool:
+        """Tell whether none of these is the word of a body, or says what it decides on."""
+        return not any(name.partition(".")[0] in self._of_bodies for name in variables)
+
     def pick(self, read: Reading, typed: TypedRepair, asked: Values | None = None) -> None:
         """Pick the value that a link has named, or that an earlier request has `asked` to change, if it can be."""
         changed = [path for path, value in self._parts(asked or {}) if value != self._present.get(path)]
