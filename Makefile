@@ -56,8 +56,9 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 	@echo "Installed: $(BINDIR)/saanphaen. \`saanphaen init\` begins an installation."
 
 .PHONY: test
+# Three workers for two cores: a tenth of the time, tests wait for processes and browsers.
 test: setup system check ## set up and run everything: checks, all test tiers on SQLite and PostgreSQL, browser tests
-	$(BIN)/python -m pytest -n 2 --dist loadscope --no-loadscope-reorder
+	$(BIN)/python -m pytest -n 3 --dist loadscope --no-loadscope-reorder
 
 .PHONY: system
 system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly

@@ -191,8 +191,11 @@ def test_a_body_resolves_after_what_came_before_and_not_in_the_future(bodies: Bo
     said = {"v:meeting_no": "3/2569", "v:outcomes:s0:decision": "agree"}
 
     @cache
-    def opened(element: str) -> dict[str, str]:
+    def claim(element: str) -> None:
         bodies.post(bodies.task(element), "/claim", {})
+
+    def opened(element: str) -> dict[str, str]:
+        claim(element)
         return fields_of(bodies.page(bodies.task(element)))
 
     def on(element: str, day: int, key: str = "meeting_date") -> TestResponse:
