@@ -23,7 +23,7 @@ from workflows.notifications.models import Delivery
 
 
 def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path) -> None:
-    healthy.work(1)
+    healthy.complete(healthy.work(1)[0])  # left open, its task would reach nobody
     healthy.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)
     assert healthy("backup").exit_code == 0
     (tmp_path / "copied-elsewhere").touch()
@@ -227,7 +227,7 @@ def test_a_worker_of_before_the_clock_was_set_back_proves_nothing(healthy: Insta
 
 
 def test_only_what_is_wrong_is_said_and_sent_to_the_administrators(healthy: Installation, tmp_path: Path) -> None:
-    healthy.work(1)
+    healthy.complete(healthy.work(1)[0])  # left open, its task would reach nobody
     healthy.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)
     assert healthy("backup").exit_code == 0
     (tmp_path / "copied-elsewhere").touch()
