@@ -185,13 +185,12 @@ def test_a_draft_of_the_plan_says_beforehand_what_the_law_asks_and_that_it_holds
             uow.drafts.begin_from(uow.deployments.latest(key).id, title=key) for key in ("provincial-plan", "change")
         ]
     admin, (plan, own) = _as(product, ADMIN), (f"/processes/drafts/{one.id}" for one in drafts)
-    listed, step = admin.get(f"{plan}/steps").text, admin.get(f"{plan}/step?step=survey").text
+    listed, step = admin.get(f"{plan}/steps").text, admin.get(f"{plan}/step?step=committee_resolution").text
 
     assert {"survey", "committee_resolution", "draft"} & {*re.findall(r'data-required="(\w+)"', listed)} == {
-        "survey",
-        "committee_resolution",
+        "committee_resolution"
     }
-    assert 'data-required="survey"' in step
+    assert 'data-required="committee_resolution"' in step
     assert all("ทุกจังหวัด" in page for page in (listed, step, admin.get(plan).text))
     assert "data-for-all" not in admin.get(own).text
 

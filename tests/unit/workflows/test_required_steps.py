@@ -11,7 +11,7 @@ import pytest
 from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
-from workflows.definitions import ORDER, bundle
+from workflows.definitions import ORDER, bundle, required_by
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
 Edit = Callable[[str], str]
@@ -68,7 +68,7 @@ CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "a step before": ([lead("draft", "must_consult", "x", TASK + line("x", "must_consult"))], {}),
     "a step on the exception": ([lead("must_consult", COMMITTEE, "x", TASK + line("x", COMMITTEE))], {}),
     "a step less": ([lead("collect", "analysis", "survey"), without("analysis")], {}),
-    "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {"survey": "gone"}),
+    "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {}),
     "one committee for all": ([swap('committee@" + unit', 'committee@TH-52"')], {COMMITTEE: "unit", "decide_review": "unit"}),
     "a worked out unit": ([swap('governor@" + unit', 'governor@" + "TH-52"')], {SIGNATURE: "unit", "sign_unchanged": "unit"}),
     "a way back": ([add(flow("signed", "draft", "=again")), add(flow("signed", COMMITTEE, "=ask"))], {}),
@@ -144,3 +144,10 @@ def test_the_shipped_version_follows_the_released_one_which_has_no_marks(process
     assert "requiredBy" not in released
     assert found(shipped(process_id), released) == found(shipped(process_id), shipped(process_id)) == {}
     assert found(released.replace(f'"{step}"', '"other"'), released)[step] == "gone"
+
+
+def test_only_sections_whose_words_are_known_are_cited() -> None:
+    laws = {(step, law) for key in ORDER for step, law in required_by(key).items()}
+
+    assert {one for _step, law in laws for one in re.findall(r"มาตรา ([\d/]+)", law)} == {"53/1", "53/2", "24", "34"}
+    assert "survey" not in dict(laws)  # that the decree asks for it is known from news only
