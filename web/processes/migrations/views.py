@@ -34,6 +34,7 @@ from web.core.run_words import element_names, picked_names
 from web.processes.blueprint import ADMINISTRATOR, blueprint
 from web.processes.drafts.impact import under_way
 from web.processes.migrations.lacking import Lacking
+from web.processes.migrations.new_steps import NewSteps
 from web.processes.migrations.words import CHOICES, reason, told_times
 from web.processes.text.run_lines import RunLine, run_lines
 
@@ -214,6 +215,7 @@ def _build(read: Reading, source: ProcessDefinition, sent: MultiDict[str, str]) 
             (element_names(old), element_names(new)),
             sent,
             lacking=Lacking(read, source.id, target.id),
+            new_steps=NewSteps(new, plan.elements.values()),
         ),
         rest=max(0, under_way(read, source.key).get(source.id, 0) - len(runs)),
         seen=next((batch.id for batch in read.migration_batches.find(source.id, limit=1)), 0),
@@ -255,6 +257,7 @@ def _told(
     sent: MultiDict[str, str],
     *,
     lacking: Lacking,
+    new_steps: NewSteps,
 ) -> list[Verdict]:
     old, new = names
 
@@ -268,7 +271,7 @@ def _told(
             verdict.moves,
             list(dict.fromkeys(reason(obstacle, old, new) for obstacle in verdict.obstacles)),
             told_times(verdict.times, new),
-            [new[step] for step in verdict.passed_over],
+            [new[step] for step in new_steps.passed_by(verdict)],
             asks=not verdict.moves and all(map(is_question, verdict.obstacles)),
             lacks=lacking.of(read, verdict),
         )
