@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select
+from sqlalchemy import ColumnElement, Integer, Select, and_, bindparam, func, or_, select, union
 
 from engine.errors import InvalidArgument, TaskNotFound
 from engine.execution.rows import task_view
@@ -19,7 +19,7 @@ from engine.services.pagination import bounded
 from engine.states import TaskState
 from engine.store import DefinitionRow, InstanceRow, StatePartRow, TaskCandidateRow, TaskRow
 from engine.store.prepared import Prepared
-from engine.store.task import ANYBODY, NOBODY, OPEN
+from engine.store.task import ANYBODY, NOBODY, OPEN, TAKEN
 from engine.views import Task
 
 _T: Final = TaskRow.__table__.c
@@ -165,6 +165,15 @@ class TaskLists:
             .limit(bounded(self._tx, limit))
         )
         return [name.removeprefix("g:") for name in self._tx.connection.execute(statement).scalars()]
+
+    def awaited_persons(self, *, limit: int, after: str = "") -> list[str]:
+        """List who has open tasks, or is named by such as nobody has, in their order, a page at a time."""
+        named = select(func.substr(_C.candidate, 3).label("person")).where(
+            _C.candidate > f"u:{after}", _C.candidate.startswith("u:"), _C.assignee == NOBODY
+        )
+        having = select(_T.assignee).where(TAKEN, _T.assignee > after)
+        statement = union(named, having).order_by("person").limit(bounded(self._tx, limit))
+        return list(self._tx.connection.execute(statement).scalars())
 
     def groups_of(self, actor: Actor) -> frozenset[str]:
         """Return the candidate groups of an actor: its own and, where the host tells, the identity provider's."""

@@ -179,6 +179,7 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.PROPOSAL_DECIDED: _("You are told because you have proposed this change."),
         MessageKind.DRAFT_COMMENT: _("You are told because you have worked on this draft, or commented on it."),
         MessageKind.NOBODYS_TASK: _("You are told because you can appoint people to this position."),
+        MessageKind.STUCK: _("You are told because administrators mend what is stuck."),
         MessageKind.PLAN_RESULT: _("You are told because your office takes part in this plan."),
         MessageKind.OPINION_ANSWERED: _("You are told because your office has given opinions on this draft."),
         MessageKind.OWN_MATTER: _("You are told because you have started this matter."),

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.panels import Subject
+from web.core.run_words import TROUBLES
 from web.notifications.deputy_texts import say_acted_for, say_way_in
 from web.notifications.event_texts import say_answered, say_comment, say_taken_back
 from web.notifications.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
@@ -268,11 +269,20 @@ def _left_out(facts: Mapping[str, object], _unit: str) -> str:
 
 def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
+    if facts.get("by_name"):
+        words = _("“%(task)s” reaches nobody: whom it names is unknown or has left. See “Stuck”.", task=said["task"])
+        return str(words)
     if facts.get("position") == "":
         return str(_("“%(task)s” reaches nobody: it names no position. Put it right under “Stuck”.", task=said["task"]))
     if facts.get("exists") is False:
         return str(_("“%(task)s” reaches nobody: there is no position “%(position)s”. Put the plan right.", **said))
     return str(_("“%(task)s” reaches nobody: nobody is in the position %(position)s. Appoint somebody.", **said))
+
+
+def _stuck(facts: Mapping[str, object], _unit: str) -> str:
+    step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
+    words = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
+    return " ".join(filter(None, (words, trouble, _("Mend it under “Stuck”."))))
 
 
 def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
@@ -307,6 +317,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.NOBODYS_TASK: _nobodys_task,
     MessageKind.PLAN_RESULT: say_result,
     MessageKind.OPINION_ANSWERED: say_answered,
+    MessageKind.STUCK: _stuck,
     MessageKind.OWN_MATTER: _own_matter,
     MessageKind.TAKEN_BACK: say_taken_back,
     MessageKind.ACTED_FOR: say_acted_for,

@@ -134,7 +134,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
     facts, may_see = message.facts, _may_see_task(message)
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
-    if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK}:
+    if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK}:
         return _place_of_substitute(message) if facts.get("own") else _place_of_position(facts)
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not _administers())):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
@@ -158,7 +158,7 @@ def _place_of_position(facts: Mapping[str, object]) -> str:
     """Return the page of the position that a message is about; where there is no such position, what is stuck."""
     if not any(facts["group"] in held.groups for held in current_user.capacities):
         return ""
-    if facts.get("exists") is False:
+    if facts.get("exists") is False or "incident" in facts:
         return url_for("operations.index")
     return url_for("staffing.show", position=facts.get("position", facts["group"]))
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.operations import approvals, health  # noqa: F401  # they add their pages to the blueprint
+from web.operations import approvals, give, health  # noqa: F401  # they add their pages to the blueprint
 from web.operations.views import blueprint
 
 __all__ = ["blueprint"]

@@ -38,6 +38,8 @@ ROUTES: Final = (
             managed_lines(who=OVERSEERS),
         ),
         Route("POST", "operations.answer_act", _l("Approve, refuse or take back an act for two"), managed_lines()),
+        Route("GET", "operations.choose_doer", _l("Choose who gets a task that reaches nobody"), managed_lines()),
+        Route("POST", "operations.give", _l("Give a task that reaches nobody to somebody"), managed_lines()),
         Route("POST", "operations.retry", _l("Try a failed step again"), managed_lines()),
         Route("POST", "operations.resolve", _l("Lay a case down"), managed_lines()),
         Route("POST", "operations.repair", _l("Repair the data of a case"), managed_lines()),

@@ -36,6 +36,7 @@ class StrandedLine:
     remedy: str
     remedy_url: str
     posts: bool  # the remedy is done at once, not a page that leads on
+    give_url: str = ""  # where its task is given to somebody, beside the remedy
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +48,7 @@ class UnattendedLine:
     reason: str
     remedy: str
     remedy_url: str
+    give_url: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,15 +65,15 @@ def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
     found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
     tasks = unattended(read, demo=composition().settings.demo, besides={one.task_id for one in found})
-    unnamed = [one for one in tasks if not one.groups]  # nobody can move their runs on
-    tasks = [one for one in tasks if one.groups]
+    unnamed = [one for one in tasks if one.persons or not one.groups]  # nobody can move their runs on
+    tasks = [one for one in tasks if one.groups and not one.persons]
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
     there = existing(read.session, groups)
     return Stranded(
         len(found) + len(unnamed),
         [
-            *(_of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
+            *(_of_persons(read, one) if one.persons else _of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
             *(_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]),
         ],
         len(tasks),
@@ -79,11 +81,29 @@ def read_stranded(read: Reading) -> Stranded:
     )
 
 
-def _why(task: Unattended) -> tuple[str, str, str]:
+def _give_url(instance_id: str, task_id: str) -> str:
+    return url_for("operations.choose_doer", instance_id=instance_id, task=task_id)
+
+
+def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
+    """Return the line of a task that waits for persons who cannot come."""
+    names = directory().names_of(read.session, task.persons)
+    reason = _(
+        "“%(step)s” reaches nobody: it waits for %(names)s, who is unknown, has left or cannot sign in.",
+        step=task.name,
+        names=", ".join(names.get(person, person) for person in task.persons),
+    )
+    run, where = read.instances.get(task.instance_id), _give_url(task.instance_id, task.task_id)
+    page = url_for("processes.instance", instance_id=run.id)
+    return StrandedLine(title_of(read, run), page, task.since, reason, _("Give it to somebody"), where, posts=False)
+
+
+def _why(task: Unattended) -> tuple[str, ...]:
     """Return the reason, what mends it, and where."""
     unit = split_group(task.groups[0])[1]
     if not task.exists:
-        return *_no_such_position(), url_for("processes.repair", instance_id=task.instance_id)
+        where = url_for("processes.repair", instance_id=task.instance_id)
+        return *_no_such_position(), where, _give_url(task.instance_id, task.task_id)
     if task.is_vacant:
         return _("Nobody holds this position."), _("Appoint somebody"), url_for("staffing.office", unit=unit)
     if task.account is None:
@@ -106,7 +126,16 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
         remedy = _("Put it right")
     page = url_for("processes.instance", instance_id=run.id)
     where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
-    return StrandedLine(title_of(read, run), page, task.created_at, reason, remedy, where, posts=False)
+    return StrandedLine(
+        title_of(read, run),
+        page,
+        task.created_at,
+        reason,
+        remedy,
+        where,
+        posts=False,
+        give_url=_give_url(run.id, task.id),
+    )
 
 
 def _no_such_position() -> tuple[str, str]:
@@ -120,8 +149,9 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
     if mover.by is By.VACANT and not any(group in there for group in mover.groups):
         reason, remedy = _no_such_position()
         said = f"“{mover.step}” · {', '.join(titles)}: {reason}"
-        where = url_for("processes.repair", instance_id=read.tasks.get(mover.task_id).instance_id)
-        return StrandedLine(mover.title, page, mover.since, said, remedy, where, posts=False)
+        run = read.tasks.get(mover.task_id).instance_id
+        where, give = url_for("processes.repair", instance_id=run), _give_url(run, mover.task_id)
+        return StrandedLine(mover.title, page, mover.since, said, remedy, where, posts=False, give_url=give)
     if mover.by is By.VACANT:
         unit = split_group(mover.groups[0])[1]
         reason = _(

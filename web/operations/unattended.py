@@ -1,4 +1,4 @@
-"""Open tasks that reach nobody: their position is missing, unknown or vacant, or nobody in it can sign in."""
+"""Open tasks that reach nobody: their position is missing, unknown or vacant, or none of their people can sign in."""
 
 from __future__ import annotations
 
@@ -10,8 +10,8 @@ from sqlalchemy import select
 
 from engine import TaskFilter
 from web.accounts.models import Account, who_signs_in
-from workflows.arrivals.nobodys import is_before_any_plan
-from workflows.organization.capacities import holders_of_any
+from workflows.arrivals.nobodys import is_before_any_plan, persons_of
+from workflows.organization.capacities import active_among, holders_of_any
 from workflows.organization.vacancies import existing
 
 if TYPE_CHECKING:
@@ -34,6 +34,7 @@ class Unattended:
     exists: bool  # whether the organisation has such a position
     is_vacant: bool
     account: int | None  # of somebody in the position: it is closed, or its invitation was not used yet
+    persons: tuple[str, ...] = ()  # who has it, or alone is named by it, and cannot come
 
 
 def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -> list[Unattended]:
@@ -48,9 +49,25 @@ def unattended(read: UnitOfWork, *, demo: bool, besides: Collection[str] = ()) -
         if unreached:
             wanted.append(TaskFilter(candidate_groups=unreached, unassigned=True))
         after = groups[-1]
+    after = ""
+    while persons := read.tasks.awaited_persons(limit=PAGE, after=after):
+        for person in sorted(set(persons) - _who_can_come(read, persons, demo=demo)):
+            wanted += [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
+        after = persons[-1]
     for tasks in (page for some in wanted for page in _waiting(read, some)):
         found |= {one.task_id: one for one in _among(read, tasks, demo=demo) if one.task_id not in besides}
     return sorted(found.values(), key=lambda one: (one.since, int(one.task_id)))
+
+
+def unattended_in(read: UnitOfWork, instance_id: str, *, demo: bool) -> list[Unattended]:
+    """Return those of one run."""
+    pages = _waiting(read, TaskFilter(instance_id=instance_id))
+    return [one for tasks in pages for one in _among(read, tasks, demo=demo)]
+
+
+def _who_can_come(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:
+    there = active_among(read.session, persons, read.now)
+    return set(read.session.scalars(who_signs_in(demo=demo).where(Account.person_id.in_(there)))) if there else there
 
 
 class _People:
@@ -76,11 +93,16 @@ def _waiting(read: UnitOfWork, wanted: TaskFilter) -> Iterator[Sequence[Task]]:
 def _among(read: UnitOfWork, tasks: Sequence[Task], *, demo: bool) -> Iterator[Unattended]:
     named = {group for task in tasks for group in task.candidate_groups}
     people, there = _People(read, named, demo=demo), existing(read.session, named)
+    can_come = _who_can_come(read, {person for task in tasks for person in persons_of(task)}, demo=demo)
     for task in tasks:
         groups = tuple(task.candidate_groups)
         is_vacant = people.held.isdisjoint(groups)
-        if task.candidate_users or not people.reached.isdisjoint(groups) or (is_vacant and is_before_any_plan(task)):
+        by_position = not task.assignee and not people.reached.isdisjoint(groups)
+        if by_position or not can_come.isdisjoint(persons_of(task)) or (is_vacant and is_before_any_plan(task)):
             continue
         account = next((people.accounts[group] for group in groups if group in people.accounts), None)
         exists = not there.isdisjoint(groups)
-        yield Unattended(task.id, task.name, groups, task.created_at, task.instance_id, exists, is_vacant, account)
+        persons = persons_of(task) if task.assignee or not groups else ()
+        yield Unattended(
+            task.id, task.name, groups, task.created_at, task.instance_id, exists, is_vacant, account, persons
+        )

@@ -20,6 +20,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.DRAFT_COMMENT: _l("A comment at a step of a draft, or its answer"),
     MessageKind.LEFT_OUT: _l("A plan goes on without your decision"),
     MessageKind.NOBODYS_TASK: _l("A task waits for a position in which nobody is"),
+    MessageKind.STUCK: _l("A step is stuck, and you can mend it"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
     MessageKind.OWN_MATTER: _l("A matter that you have started is sent back, or is over"),

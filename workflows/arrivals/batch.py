@@ -13,9 +13,10 @@ from sqlalchemy import Row, and_, or_, select, update
 from engine import SYSTEM, TaskState
 from workflows.arrivals.authors import give_to_author
 from workflows.arrivals.facts import key_of, notice
+from workflows.arrivals.incidents import notices_of_incidents
 from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
-from workflows.arrivals.nobodys import tell_of_nobodys
+from workflows.arrivals.nobodys import persons_of, tell_of_nobodys
 from workflows.arrivals.starters import is_back, notices_of_matters
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
@@ -38,6 +39,7 @@ TOLD_ANEW: Final = "told_anew"
 _N: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 _SILENT: Final = frozenset({Happening.TAKEN, Happening.OVER, Happening.LOST, Happening.SENT_BACK})
+_TO_A_PERSON: Final = frozenset({Happening.TAKEN, Happening.HANDED_OVER, Happening.LED_TO})
 REASONS: Final = {
     Happening.SENT_BACK: Arrival.RETURNED,
     Happening.REJECTED: Arrival.REJECTED,
@@ -94,9 +96,18 @@ class Batch:
             (one.person_id, str(one.facts["business_key"])) for one in notices if one.facts["how"] == Arrival.RETURNED
         }
         of_matters = notices_of_matters(self._uow, self._all, tasks, returned_to=back)
-        tell(self._uow.session, [*notices, *losses, *of_matters], now=self._uow.now)
-        unheard = (tasks.get(str(number)) for number, people in whose.items() if not people)
-        tell_of_nobodys(self._uow.session, [one for one in unheard if one and one.state in _OPEN], self._uow.now)
+        stuck = notices_of_incidents(self._uow, self._all)
+        tell(self._uow.session, [*notices, *losses, *of_matters, *stuck], now=self._uow.now)
+        tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(whose)), self._uow.now)
+
+    def _perhaps_unheard(self, whose: Mapping[int, Mapping[str, str]]) -> Iterator[Task]:
+        """Yield the open tasks that have no people, or persons whom a diagram has named and who may not be there."""
+        for number, people in whose.items():
+            task = self._tasks.get(str(number))
+            if task is None or task.state not in _OPEN:
+                continue
+            if not people or (persons_of(task) and self._events[number][-1].kind not in _TO_A_PERSON):
+                yield task
 
     def _returned(self) -> Iterator[Task]:
         """Yield the tasks of matters that have opened because something was sent back, and that nobody has yet."""

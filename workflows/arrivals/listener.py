@@ -48,6 +48,9 @@ class ArrivalKeeper:
             _put(session, event, Happening.REPAIRED, event.reason, now)
         if isinstance(event, engine.events.InstanceEnded) and is_matter(event.process_id, event.business_key):
             _put(session, event, Happening.ENDED, "", now)
+        if isinstance(event, engine.events.IncidentCreated):
+            row = _row(event.instance_id or "0", event.actor, Happening.STUCK, str(event.incident_id), now)
+            _PUT.put(session.connection(), row)
         if not isinstance(event, engine.events.TaskEvent):
             return
         kind, detail = _happening(event)

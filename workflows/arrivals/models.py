@@ -30,6 +30,7 @@ class Happening(StrEnum):
     REJECTED = "rejected"  # a body has not approved what the run is about: what opens with it has this reason
     REPAIRED = "repaired"  # an administrator has put the run right: what opens with it has this reason
     ENDED = "ended"  # a matter is over
+    STUCK = "stuck"  # a run cannot go on: `detail` is the incident; where a start has failed, the run is 0
     LED_TO = "led_to"  # opened by who may do it: they are told later, if they have not done it by then
 
 

@@ -1,4 +1,4 @@
-"""Tasks that are offered to no position, or to those in which nobody is: whoever can mend that is told at once."""
+"""Tasks that name no position, a vacant one, or only persons who are not there: who can mend that is told at once."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import appointing
-from workflows.organization.capacities import filled, holders_of_any
+from workflows.organization.capacities import active_among, filled, holders_of_any
 from workflows.organization.geography import province_of
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.titles import position_title
@@ -28,11 +28,17 @@ def is_before_any_plan(task: Task) -> bool:
     return (task.process_id, task.element_id) == ("national-review", "close_intake")
 
 
-def tell_of_nobodys(session: Session, tasks: Iterable[Task], now: dt.datetime) -> None:
+def persons_of(task: Task) -> tuple[str, ...]:
+    """Return the persons for whom a task waits: who has it, else those whom it names."""
+    return (task.assignee,) if task.assignee else tuple(task.candidate_users)
+
+
+def tell_of_nobodys(session: Session, tasks: Collection[Task], now: dt.datetime) -> None:
     """Tell of those among some open tasks that nobody may take; of each position once a day."""
-    free = [task for task in tasks if not (task.assignee or task.candidate_users or is_before_any_plan(task))]
-    offered = [task for task in free if task.candidate_groups]
-    if unnamed := [task for task in free if not task.candidate_groups]:
+    there = active_among(session, [person for task in tasks for person in persons_of(task)], now)
+    free = [task for task in tasks if there.isdisjoint(persons_of(task)) and not is_before_any_plan(task)]
+    offered = [task for task in free if task.candidate_groups and not task.assignee]
+    if unnamed := [task for task in free if task.assignee or not task.candidate_groups]:
         notify(session, list(_notices_of_unnamed(session, unnamed, now)), now=now)
     held = filled(session, {group for task in offered for group in task.candidate_groups}, now)
     waiting = {task.candidate_groups[0]: task for task in offered if held.isdisjoint(task.candidate_groups)}
@@ -50,7 +56,7 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
 
 
 def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetime) -> Iterator[Notice]:
-    """Yield the messages of tasks that name no position: to administrators, of each step of a run once a day."""
+    """Yield the messages of tasks that wait for no position: to administrators, of each step of a run once a day."""
     people = sorted({one.person for one in holders_of_any(session, {ADMIN}, now)})
     for (run, step), task in {(task.instance_id, task.element_id): task for task in tasks}.items():
         facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "group": ADMIN}
@@ -59,7 +65,7 @@ def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetim
                 person_id=person,
                 kind=MessageKind.NOBODYS_TASK,
                 key=f"nobody:{run}:{step}:{day_of(now).isoformat()}",
-                facts={**facts, "position": "", "exists": False, "title": ""},
+                facts={**facts, "position": "", "exists": False, "title": "", "by_name": bool(persons_of(task))},
                 urgent=True,
             )
 

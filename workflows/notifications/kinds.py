@@ -43,6 +43,8 @@ class MessageKind(StrEnum):
     `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
     are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.
 
+    `stuck` has the `incident`, its `code`, the `name` of its step and the `business_key` of its run.
+
     `taken_back` is about one or several tasks: `task_id`, `name`, `business_key` and `group` are those of the first,
     `count` says how many, `how` what has become of them (`Loss`), `reason` why.
 
@@ -68,6 +70,7 @@ class MessageKind(StrEnum):
     DRAFT_COMMENT = "draft_comment"  # a step of this person's draft has a comment, or their comment its answer
     LEFT_OUT = "left_out"  # a plan has gone on without a decision that this person could have made
     NOBODYS_TASK = "nobodys_task"  # a task waits for a position in which nobody is, and this person can appoint
+    STUCK = "stuck"  # a run cannot go on until an administrator mends it
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
     OWN_MATTER = "own_matter"  # a matter that this person has started was sent back, or is over

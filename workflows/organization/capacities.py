@@ -141,6 +141,12 @@ def is_active(session: Session, person_id: str, at: dt.datetime) -> bool:
     return session.scalar(select(Person.id).where(Person.id == person_id, _present(at))) is not None
 
 
+def active_among(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
+    """Return those of some persons who are in the register and have not left."""
+    wanted = select(Person.id).where(Person.id.in_(set(person_ids)), _present(at))
+    return set(session.scalars(wanted)) if person_ids else set()
+
+
 def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
     """Return the names of persons; unknown ones are missing."""
     if not person_ids:

@@ -1,0 +1,164 @@
+"""What waits for nobody, or is stuck, reaches administrators, who give it to somebody; a move tells what is missed."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from html import unescape
+
+import pytest
+from sqlalchemy import update
+
+from engine import Task
+from tests.support.bpmn import Builder, process
+from tests.support.product import Product
+from tests.support.web import GOVERNOR, Browser
+from tests.support.with_law import FIRST, SECOND, files_of, lawful
+from web.accounts.models import Account
+from workflows.matters import Matter, start_matter
+from workflows.notifications import MessageKind, page
+
+ADMIN, DESK, WHY = "system_admin@TH", "province_strategy@TH-52", "ผู้รับผิดชอบย้ายไปแล้ว"
+
+
+@pytest.fixture(scope="module")
+def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
+    folder = tmp_path_factory.mktemp("nobody")
+    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
+    yield product
+    product.close()
+
+
+@pytest.fixture(scope="module")
+def admin(product: Product) -> Browser:
+    return product.browser(FIRST, ADMIN)
+
+
+def _started(product: Product, key: str, **values: object) -> str:
+    with product.engine.unit_of_work() as uow:
+        run = start_matter(uow, Matter(key, "ไปราชการ", "TH-52"), values=values).id
+    product.engine.run_due()
+    return run
+
+
+def _waiting(product: Product, key: str, who: object, **whose: str) -> Task:
+    product.engine.deploy(
+        files_of(process(key).start().user_task("do", name=f"ตรวจ {key}", form="decide", **whose).end())
+    )
+    return product.engine.tasks(instance_id=_started(product, key, who=who))[0]
+
+
+def _give(admin: Browser, task: Task) -> str:
+    """Return the link of “Stuck” that gives a task to somebody, if it has one."""
+    found = re.search(rf'href="([^"]+/give\?task={task.id})"', admin.get("/operations").text)
+    return unescape(found[1]) if found else ""
+
+
+@pytest.mark.parametrize(
+    ("key", "who", "whose", "told"),
+    [
+        ("given", "ghost", {"assignee": "=who"}, "บุคคลที่ระบุไว้"),
+        ("named", "ghost", {"users": "=who", "groups": "=none"}, "บุคคลที่ระบุไว้"),
+        ("empty", None, {"groups": "=who"}, "ไม่มีตำแหน่งผู้รับผิดชอบ"),
+        ("wrong", "governor@TH-XX", {"groups": "=who"}, "ไม่มีตำแหน่ง “governor@TH-XX”"),
+    ],
+)
+@pytest.mark.parametrize("to_a_person", [False, True])
+def test_a_task_of_nobody_is_told_and_given_to_a_position_or_a_person(
+    product: Product, admin: Browser, *, key: str, who: object, whose: dict[str, str], told: str, to_a_person: bool
+) -> None:
+    task, clerk = _waiting(product, key, who, **whose), product.holder(DESK).actor.id
+    assert re.search(f"“ตรวจ {key}” ไม่ถึงผู้ใด[^<]*{told}", admin.get("/notifications").text)
+    address = _give(admin, task)
+
+    given = admin.post(address, {"reason": WHY} | ({"person": clerk} if to_a_person else {"position": DESK}))
+
+    now = product.engine.task(task.id)
+    assert (given.status_code, now.candidate_groups[-1], now.assignee) == (303, DESK, clerk if to_a_person else None)
+    assert not _give(admin, task)
+    product.engine.complete(task.id, {}, product.holder(DESK).actor)
+
+
+def test_what_is_wrong_is_told_and_a_task_that_has_its_people_stays_theirs(product: Product, admin: Browser) -> None:
+    task = _waiting(product, "asked", "ghost", users="=who", groups="=none")
+    address = _give(admin, task)
+    assert "ghost" in admin.get("/operations").text
+
+    for sent, field in (
+        ({"reason": WHY}, "position"),
+        ({"reason": WHY, "position": "governor@TH-XX"}, "position"),
+        ({"reason": WHY, "position": DESK, "person": SECOND}, "person"),
+        ({"position": DESK}, "reason"),
+    ):
+        refused = admin.post(address, sent)
+        assert (refused.status_code, re.findall(r'"field-error" id="(\w+)-error', refused.text)) == (422, [field])
+        assert sent.get("reason", "") in refused.text
+    for position in (DESK, "governor@TH-52"):
+        admin.post(address, {"reason": WHY, "position": position})
+
+    assert product.engine.task(task.id).candidate_groups == (DESK,)
+
+
+def test_the_task_of_a_closed_account_goes_back_to_its_position(product: Product, admin: Browser) -> None:
+    task = _waiting(product, "closed", SECOND, assignee="=who", groups=ADMIN)
+    assert not _give(admin, task)
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(Account).where(Account.person_id == SECOND).values(disabled_at=uow.now))
+
+    admin.post(_give(admin, task), {"position": DESK})
+
+    now = product.engine.task(task.id)
+    assert (now.assignee, now.candidate_groups) == (None, (ADMIN,))
+
+
+def test_no_administrator_says_who_does_a_step_of_the_law(product: Product, admin: Browser) -> None:
+    files = lawful()
+    by_value = files["plan.bpmn"].replace(GOVERNOR.encode(), b"=who", 1)
+    product.engine.deploy(files | {"plan.bpmn": by_value})
+    (task,) = product.engine.tasks(instance_id=_started(product, "plan"))
+
+    refused = admin.post(_give(admin, task), {"reason": WHY, "position": ADMIN})
+
+    assert (refused.status_code, product.engine.task(task.id).candidate_groups) == (422, ())
+
+
+def test_an_incident_reaches_administrators_and_its_like_once_an_hour(product: Product, admin: Browser) -> None:
+    def told() -> int:
+        _started(product, "failing", days=None)
+        with product.engine.reading() as read:
+            return sum(one.kind is MessageKind.STUCK for one in page(read.session, FIRST))
+
+    forking = process("failing").start().exclusive("long").flow_if("= days > 5").end("yes")
+    product.engine.deploy(forking.at("long").otherwise().end("no").file())
+
+    assert [told(), told()] == [1, 1]
+    product.clock.advance(hours=1)
+    assert told() == 2
+    assert "ติดขัด" in (said := product.browser(FIRST, ADMIN).get("/notifications").text)
+    assert "สูตร" in said
+
+
+def _with_new_steps(key: str, *, new: bool) -> Builder:
+    def step(built: Builder, name: str) -> Builder:
+        return built.user_task(name, name=f"ขั้น {name}", groups=DESK, form="decide")
+
+    built = step(process(key).start(), "ask")
+    if new:
+        step(step(built, "always").exclusive("much").flow_if("= much = true"), "sometimes").exclusive("joined")
+        built.at("much").otherwise().to("joined").at("joined")
+    step(built, "sign")
+    if new:
+        step(built, "later")
+    built.exclusive("again").flow_if("= again = true").to("ask")
+    return built.at("again").otherwise().end()
+
+
+def test_a_move_tells_of_new_steps_whose_place_a_run_has_passed(product: Product) -> None:
+    (old,) = product.engine.deploy(files_of(_with_new_steps("moving", new=False))).definitions
+    _early, late = _started(product, "moving"), _started(product, "moving")
+    product.engine.complete(product.engine.tasks(instance_id=late)[0].id, {})
+    product.engine.deploy(files_of(_with_new_steps("moving", new=True)))
+
+    shown = product.browser(FIRST, ADMIN).get(f"/processes/{old.id}/migrate").text
+
+    assert re.findall("data-passed.*?“ขั้น (\\w+)”", shown) == ["always", "sometimes"]
