@@ -163,6 +163,7 @@ class HandlerContext:
     headers: Mapping[str, str]
     after: FinishedTask | None = None  # where the work follows a person's step at once
     process: Process | None = None  # the version that runs
+    process_of: Callable[[int], Process] | None = None  # the version on which another run stands, by its id
 
 
 class BpmnError(Exception):

@@ -312,6 +312,23 @@ def test_units_and_offices_are_told_each_result_with_its_reason_and_what_follows
     assert said in year.told(office)
 
 
+@pytest.mark.parametrize(
+    ("reader", "plan", "reason", "theirs"),
+    [
+        (POSTPONED, RETURNED, "ตัวชี้วัดไม่ครบ", "โปรดประสาน"),
+        (POSTPONED, RETURNED, "งบประมาณไม่ตรงกับโครงการ", "โปรดประสาน"),
+        (POSTPONED, REJECTED, "ขัดกับแผนระดับชาติ", "โปรดประสาน"),
+        (LATE, POSTPONED, "รอผลการศึกษา", "แผนของท่านดำเนินต่อไปตามเดิม"),
+    ],
+)
+def test_a_cluster_and_its_provinces_hear_of_each_others_national_results(
+    year: Year, reader: str, plan: str, reason: str, theirs: str
+) -> None:
+    lines = [words(one, ".") for one in year.clerks.read(drafters(reader), "/notifications").find_class("note-row")]
+
+    assert [one for one in lines if all(part in one for part in (NAMES[plan], f"เหตุผล: {reason}", theirs))]
+
+
 def test_nobody_is_told_of_the_results_of_a_neighbour(year: Year) -> None:
     assert "ขัดกับแผนระดับชาติ" in year.told(f"governor@{REJECTED}")
     assert "ขัดกับแผนระดับชาติ" not in year.told(f"governor@{RETURNED}")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 
 from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
@@ -12,6 +13,7 @@ from tests.web.test_what_bodies_record import WHY, bodies, correct, corrections,
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, mark_all_read, notify
 from workflows.notifications.messages import overtake_arrivals
+from workflows.plans import agendas
 
 __all__ = ["bodies"]
 
@@ -98,7 +100,45 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
     assert "ไม่เห็นชอบ คณะรัฐมนตรี" in text_of(plan, "//*[@id='stage-review']")
     assert text_of(plan, "//p[@class='answer is-late']").endswith("เหตุผล: ขัดกับแผนชาติ")
     board = bodies.browser(NESDC).get(f"/cycles/{bodies.cycle}").text
+    assert text_of(board, "//*[@data-set-back]").endswith("เหตุผล: ขัดกับแผนชาติ")
     assert text_of(board, "//td[contains(@class, 'cell-rejected')]") == "ไม่เห็นชอบ คณะรัฐมนตรี"
+
+
+def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_had_asked(bodies: Bodies) -> None:
+    screened(bodies)
+    bodies.body("regional_review", "agree")
+    bodies.body("policy_resolution", "agree")
+    desk, cycle = bodies.browser(NESDC), f"/cycles/{bodies.cycle}"
+    assert "ทบทวนมติ" not in bodies.task("cabinet_resolution").name
+    bodies.body("cabinet_resolution", "reject", TH_50={"comment": "ซ้ำซ้อน"}, TH_52={"comment": "ขัดกับแผนชาติ"})
+    assert "ลำปาง · คณะรัฐมนตรี: ไม่เห็นชอบ · เหตุผล: ขัดกับแผนชาติ" in desk.get(cycle).text
+
+    def objects(unit: str, why: str) -> None:
+        assert bodies.send(bodies.task("answer_rejection", unit), {"v:outcome": "object", "v:comment": why}).location
+
+    objects("TH-52", "เป็นคนละพื้นที่")
+    assert bodies.task("cabinet_resolution").name.endswith(" (หน่วยงานขอให้ทบทวนมติ)")
+    assert "เหตุผล: ขัดกับแผนชาติ" not in desk.get(cycle).text
+    for office in ("governor@TH-52", NESDC, "cluster_office@NU1"):
+        assert "เหตุผล: เป็นคนละพื้นที่" in bodies.browser(office).get("/notifications").text
+    bodies.body("cabinet_resolution", "reject", TH_52={"comment": "ยืนยันมติเดิม"})
+    objects("TH-52", "มีข้อมูลใหม่")
+    listed = text_of(desk.get(f"{cycle}/decisions?body=cabinet").text, "//ol[@class='decided apart']/li")
+    said = re.findall(r"“(.*?)”", listed)
+    assert said == ["ซ้ำซ้อน", "ขัดกับแผนชาติ", "เป็นคนละพื้นที่", "ยืนยันมติเดิม", "มีข้อมูลใหม่"]
+    assert listed.count("คำตอบของหน่วยงาน ขอให้ทบทวนมติ") == 2
+
+    bodies.body("cabinet_resolution", "defer", TH_52={"comment": "รอข้อมูล", "observations": DOUBT})
+    assert bodies.open("TH-52") == ["answer_postponement"]
+    objects("TH-50", "ไม่ซ้ำซ้อน")
+    task = bodies.task("cabinet_resolution")
+    with bodies.engine.unit_of_work(bodies.actor(task)) as uow:
+        united, _parts = agendas.unite(uow, task.id, [one.id for one in agendas.beside(uow, task)])
+    assert united.name.endswith("(รวม 2 แผน) ขอให้ทบทวนมติ 2 แผน")
+    bodies.body("cabinet_resolution", "approve")
+    assert (bodies.open("TH-52"), bodies.document("TH-52").state) == ([], "submitted")
+    bodies.do("circulate", LETTER)
+    assert bodies.open("TH-52") == ["announce"]
 
 
 def test_a_unit_is_told_that_the_intake_was_closed_without_its_plan(bodies: Bodies) -> None:

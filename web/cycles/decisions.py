@@ -12,10 +12,11 @@ from web.core.route_guards import signed_in
 from web.core.visibility import sight
 from web.cycles.views import blueprint, frame_of, read_board
 from workflows.plans.cycles import get_cycle
+from workflows.plans.queries.answers import answer_to_rejection
 from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle
 from workflows.plans.queries.open_remarks import standings_by_decision
-from workflows.plans.states import Body
+from workflows.plans.states import Body, Outcome
 
 PAGE: Final = 100
 _LONGEST_ID: Final = 18
@@ -40,6 +41,11 @@ def decisions(code: str) -> str:
                 one.decision.id: circular_of(one.decision, circulars_to(read, one.instance_id))
                 for one in found[:PAGE]
                 if one.decision.body == Body.CABINET
+            },
+            answers={
+                one.decision.id: answer_to_rejection(read, one.instance_id, recorded_in=one.task_id)
+                for one in found[:PAGE]
+                if one.decision.outcome == Outcome.REJECT and one.instance_id
             },
             standings=standings_by_decision(
                 read.session, {one.unit for one in found}, [one.decision.id for one in found]

@@ -11,6 +11,7 @@ from flask_babel import ngettext
 from markupsafe import Markup
 
 from web.core.assets import icon
+from web.notifications.new_task_texts import say_reason
 from web.text import labels
 from web.text.formatting import came_late_words, short_date
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
@@ -94,7 +95,7 @@ def present_words(row: BoardRow) -> str:
 
 
 def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
-    """Return what is waited for because bodies have returned, refused or postponed plans, and of which units."""
+    """Return what is waited for after returns, refusals and postponements, and why each refused plan was refused."""
     awaited: dict[str, str] = {
         DocumentState.RETURNED: _("correction of what was returned"),
         REFUSED: _("the unit's answer to what was not approved"),
@@ -109,7 +110,12 @@ def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
             named = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
             what = _("Waiting for: %(step)s", step=step)
             lines.append(f"{what} ({count}) · {named}")
-    return lines
+    return lines + [_rejection_line(row, cell) for row in rows for cell in row.cells if cell.body]
+
+
+def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
+    said = [row.name, f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}"]
+    return " · ".join(filter(None, [*said, say_reason({"reason": cell.reason})]))
 
 
 def _owes_answer(row: BoardRow) -> bool:

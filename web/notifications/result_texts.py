@@ -11,7 +11,7 @@ from flask_babel import lazy_gettext as _l
 from web.notifications.new_task_texts import in_short
 from web.text import labels
 from web.text.formatting import weekday_date
-from workflows.plans.results import Closed, Next
+from workflows.plans.results import Beside, Closed, Next
 from workflows.plans.states import Body, DocumentState, InputState, Outcome
 from workflows.plans.values import day, number, text
 
@@ -43,6 +43,10 @@ _NEXT: dict[str, LazyString] = {
     Next.NEXT_BUNDLE: _l("The plan goes with a further bundle once it is handed in and screened; its due dates stay."),
     Next.NOTHING: _l("You need not do anything."),
 }
+_BESIDE: dict[str, LazyString] = {
+    Beside.CHECK_SHARED: _l("Please check with that unit whether projects that your plans share are affected."),
+    Beside.GO_ON: _l("Your own plan goes on as before; you need not do anything."),
+}
 
 
 def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
@@ -63,13 +67,13 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:
     """Return the result with what follows from it."""
-    edition = number(facts, "edition")
+    edition, beside = number(facts, "edition"), text(facts, "beside")
     said = [
         name_result(facts, unit, who=text(facts, "substitute")),
         _("(edition %(number)s)", number=edition) if edition else "",
         _left_open(facts),
         _NEXT[text(facts, "next")],
-        *_owed(facts),
+        *([_BESIDE[beside]] if beside else _owed(facts)),
     ]
     return " ".join(str(part) for part in said if part)
 

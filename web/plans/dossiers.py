@@ -15,12 +15,12 @@ from workflows.organization.roles import split_group
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import find_document
 from workflows.plans.movers import REVIEW
+from workflows.plans.queries.answers import answer_to_rejection
 from workflows.plans.queries.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
 from workflows.plans.showing import shown_by
 from workflows.plans.states import Body, Outcome
 from workflows.plans.visibility import seen_plans
 
-_LAST_STEPS: Final = 20  # of a plan, among which its objection is sought
 _TEMPLATE: Final = "plans/_panel_dossier.html"
 
 
@@ -69,6 +69,6 @@ def _objection(read: Reading, dossier: Dossier) -> str:
     """Return why a unit asks that an edition is looked at again; empty where it does not."""
     if not dossier.is_objected or dossier.instance_id is None:
         return ""
-    steps = read.history.latest(str(dossier.instance_id), limit=_LAST_STEPS, kinds=("task_completed",))
-    said = (step.details.get("comment") for step in steps if step.details.get("outcome") == Outcome.OBJECT)
-    return str(next(said, "") or "")
+    answer = answer_to_rejection(read, str(dossier.instance_id))
+    said = answer.details if answer is not None else {}
+    return str(said.get("comment") or "") if said.get("outcome") == Outcome.OBJECT else ""

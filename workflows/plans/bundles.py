@@ -16,11 +16,13 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.organization.geography import regions
 from workflows.plans.cycles import units_of
-from workflows.plans.models import STANDS, Cycle, Decision, Document
+from workflows.plans.models import STANDS, Cycle, Decision, Document, Step
 from workflows.plans.results import tell_intake_closed, withdraw_intake_closed
-from workflows.plans.review import agenda_items, documents_of, record_outcomes
-from workflows.plans.states import Body, DocumentState, Outcome, ReviewStage
+from workflows.plans.review import Answers, agenda_items, documents_of, record_outcomes
+from workflows.plans.states import Body, Outcome, ReviewStage, StepState
+from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import code, mapping, number, rows, text
+from workflows.plans.verdicts import last_outcomes
 
 NEXT: Final = "next"
 """The end of the key by which the desk hears that the next bundle is open."""
@@ -101,7 +103,10 @@ def form(session: Session, cycle: Cycle, documents: Iterable[Document], body: Bo
 
 
 def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[str, object]:
-    """Return the plans of a bundle that stand before a body, and whether this body may end one."""
+    """Return the plans of a bundle that stand before a body, and whether this body may end one.
+
+    A plan is `objected` where a rejection is the last word on it: one that was revised has been screened since.
+    """
     bundle = number(mapping(formed), "number")
     waiting = [
         document
@@ -109,7 +114,12 @@ def agenda(session: Session, cycle: Cycle, formed: object, body: Body) -> dict[s
         if document.bundle == bundle and document.review_stage == WAITS_FOR[body]
     ]
     usual = code(Outcome, cycle.cabinet_verb) if body is Body.CABINET else Outcome.APPROVE_WITH_OBSERVATIONS
-    return {"plans": agenda_items(session, waiting, usual), "ends": body == cycle.ending_body}
+    last = last_outcomes(session, waiting, besides=(Outcome.DEFER,))
+    plans = [
+        item | {"objected": last.get(document.id) == Outcome.REJECT}
+        for document, item in zip(waiting, agenda_items(session, waiting, usual), strict=True)
+    ]
+    return {"plans": plans, "ends": body == cycle.ending_body}
 
 
 def are_missing(session: Session, cycle: Cycle) -> bool:
@@ -118,28 +128,35 @@ def are_missing(session: Session, cycle: Cycle) -> bool:
 
 
 def record_meeting(
-    session: Session, cycle: Cycle, body: Body, decision: object, *, actor: Actor, now: dt.datetime
+    session: Session, cycle: Cycle, body: Body, decision: object, *, answers: Answers, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
     """Record what a body decided on each plan of its agenda.
 
     Returns:
-        `told`, what units hear at once; `settled`, the same of approved plans, which hear it by circular;
-        and `again`, the bundle of those that were postponed, if any: they come to the next meeting of the same body.
+        `told`, what units hear at once; `settled`, the same of plans that cabinet is done with, which hear it by
+        circular; and `again`, the bundle of those that were postponed, if any: for the next meeting of the same body.
     """
-    told = rows(record_outcomes(session, cycle, body, decision, actor=actor, now=now)["told"])
-    outcomes = {text(row, "plan_key"): mapping(row.get("review")) for row in told}
-    decided = [document for document in documents_of(session, cycle) if document.plan_key in outcomes]
-    postponed = [one for one in decided if outcomes[one.plan_key].get("outcome") == Outcome.DEFER]
-    for document in decided:
-        if outcomes[document.plan_key].get("outcome") == Outcome.REJECT:  # the unit revises it, objects, or lets it end
-            document.review_stage = ReviewStage.AWAITED
-            document.state = DocumentState.SUBMITTED
-    session.flush()
-    return {
-        "told": [row for row in told if mapping(row.get("review")).get("final") is not True],
-        "settled": [row for row in told if mapping(row.get("review")).get("final") is True],
-        "again": [form(session, cycle, postponed, body)] if postponed else [],
-    }
+    said = rows(record_outcomes(session, cycle, body, decision, answers=answers, actor=actor, now=now)["told"])
+    documents = {document.plan_key: document for document in documents_of(session, cycle)}
+    asked = _asked_to_answer(session, cycle)
+    told, settled, postponed = [], [], []
+    for row in said:
+        document, review = documents[text(row, "plan_key")], mapping(row.get("review"))
+        if body is not Body.CABINET or document.review_stage != ReviewStage.FINAL:
+            told.append(row)
+        else:
+            settled.append(row)
+            if document.id in asked:  # its task ends with the meeting, not with the circular
+                told.append({**row, "review": {**review, "final": False}})
+        if review.get("outcome") == Outcome.DEFER:
+            postponed.append(document)
+    return {"told": told, "settled": settled, "again": [form(session, cycle, postponed, body)] if postponed else []}
+
+
+def _asked_to_answer(session: Session, cycle: Cycle) -> set[int | None]:
+    """Return the plans whose units have not yet answered a postponement."""
+    asked = (Step.cycle_id == cycle.id, Step.state == StepState.OPEN, Step.element_id == ANSWERS_POSTPONEMENT)
+    return set(session.scalars(select(Step.document_id).where(*asked)))
 
 
 def _gathered(session: Session, cycle: Cycle, *stages: ReviewStage) -> list[Document]:

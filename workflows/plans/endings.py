@@ -15,9 +15,17 @@ from workflows.plans.models import Decision, Document
 from workflows.plans.parties import Parties
 from workflows.plans.results import tell_ended
 from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState, Outcome
+from workflows.plans.steps import ANSWERS_REJECTION
 
 _WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
 _ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED: Outcome.REJECT}
+
+
+def answers_rejections(context: engine.HandlerContext, document: Document) -> bool:
+    """Tell whether the diagram of a plan lets its unit answer a rejection, or ends the plan with it."""
+    if context.process_of is None or document.process_instance_id is None:
+        return True
+    return ANSWERS_REJECTION in context.process_of(document.process_instance_id).elements
 
 
 def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from functools import partial
 
 from sqlalchemy.orm import Session
 
@@ -360,7 +361,8 @@ class Handlers:
             ensure_said_by(context, body, documents.get_document(context.session, text(row, "plan_key")))
         own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
         recording = bundles.record_meeting if own_way else review.record_outcomes
-        return recording(context.session, _cycle(context), body, decision, actor=context.actor, now=context.now)
+        cycle, answers = _cycle(context), partial(endings.answers_rejections, context)
+        return recording(context.session, cycle, body, decision, answers=answers, actor=context.actor, now=context.now)
 
     def count_rest(self, context: HandlerContext) -> Answer:
         """Tell whether plans are left for a further bundle."""

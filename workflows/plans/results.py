@@ -42,6 +42,13 @@ class Next(StrEnum):
     NOTHING = "nothing"
 
 
+class Beside(StrEnum):
+    """What those have to do who write the plan of its cluster, or of its members."""
+
+    CHECK_SHARED = "check_shared"  # the plan may change, or may not come
+    GO_ON = "go_on"
+
+
 class Closed(StrEnum):
     """What was closed without those who are told."""
 
@@ -71,8 +78,9 @@ _BY_BODY: Final[Mapping[str, Next]] = {
 
 
 def tell_decided(session: Session, document: Document, decision: Decision) -> None:
-    """Tell a unit what a body has decided on its plan; of a national body the national desk too."""
-    then = _next(decision)
+    """Tell a unit what a body has decided on its plan; of a national body those who review or build on it too."""
+    has_ended = decision.outcome == Outcome.REJECT and document.state == DocumentState.REJECTED
+    then = Next.KEEP if has_ended else _next(decision)
     remarks = session.scalar(
         select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
     )
@@ -102,15 +110,16 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
     )
     if decision.body in NATIONAL and decision.subject == Subject.PLAN:
         told = said | {"next": Next.CIRCULATE if then is Next.ANNOUNCE else then}
-        _tell(session, document, [_DESK], told, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+        _tell_around(session, document, told, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
 
 
-def tell_objected(session: Session, document: Document, *, now: dt.datetime) -> None:
-    """Tell the others of a unit that those who write its plan ask for a rejection to be looked at again."""
+def tell_objected(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
+    """Tell those who heard of a rejection that the writers of the plan ask for it to be looked at again, and why."""
     if (rejection := last_rejection(session, document)) is not None:
         others = [one for one in _of_unit(document.level, document.unit) if one != drafters_of(document)]
-        said = {"outcome": Outcome.OBJECT, "next": Next.NEXT_MEETING}
+        said = {"outcome": Outcome.OBJECT, "reason": reason, "next": Next.NEXT_MEETING}
         _tell(session, document, others, said, key=f"objection:{rejection.id}", by="", now=now)
+        _tell_around(session, document, said, key=f"objection:{rejection.id}", by="", now=now)
 
 
 def tell_ended(
@@ -192,6 +201,15 @@ def _beside(session: Session, document: Document) -> list[str]:
         return [group("cluster_office", cluster)] if cluster else []
     members = select(CycleUnit.unit).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.cluster == document.unit)
     return [group("province_strategy", member) for member in session.scalars(members)]
+
+
+def _tell_around(
+    session: Session, document: Document, said: Mapping[str, object], *, key: str, by: str, now: dt.datetime
+) -> None:
+    """Tell the national desk, and those who write the plans beside one with what is theirs to do."""
+    _tell(session, document, [_DESK], said, key=key, by=by, now=now)
+    theirs = Beside.CHECK_SHARED if said["outcome"] in {Outcome.RETURN, Outcome.REJECT} else Beside.GO_ON
+    _tell(session, document, _beside(session, document), {**said, "beside": theirs}, key=key, by=by, now=now)
 
 
 def _tell(

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -20,6 +20,9 @@ from workflows.plans.results import tell_objected
 from workflows.plans.standing import DEFERRED, REFUSED, standings_of
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
+
+Answers = Callable[[Document], bool]
+"""Tells whether the diagram of a plan lets its unit answer a rejection; on earlier versions a plan ends with it."""
 
 _STATUS_NAMES = {
     ReviewStage.AWAITED: "ยังไม่ส่ง",
@@ -92,7 +95,7 @@ def log_arrival(
     document.review_stage = ReviewStage.FINAL if unchanged or ended else ReviewStage.ARRIVED
     if values.get("objection") is True:
         document.state = DocumentState.SUBMITTED
-        tell_objected(session, document, now=now)
+        tell_objected(session, document, text(values, "reason"), now=now)
     if unchanged:
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
@@ -101,7 +104,7 @@ def log_arrival(
     return {
         "edition": number(values, "edition"),
         "missing": list(missing) if isinstance(missing, Sequence) and not isinstance(missing, str) else [],
-        "unchanged": unchanged,
+        "unchanged": unchanged or ended,  # reviews of earlier versions screen whatever is not
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,
     }
@@ -144,7 +147,7 @@ def national_item(session: Session, cycle: Cycle) -> dict[str, object]:
 
 
 def record_outcomes(
-    session: Session, cycle: Cycle, body: Body, decision: object, *, actor: Actor, now: dt.datetime
+    session: Session, cycle: Cycle, body: Body, decision: object, *, answers: Answers, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
     """Record an outcome for each plan; returns what each plan is told, and what goes on to cabinet."""
     values = mapping(decision)
@@ -153,6 +156,8 @@ def record_outcomes(
     for row in rows(values.get("plans")):
         document = documents[text(row, "plan_key")]
         about = About(cycle=cycle, body=body, document=document, edition=_submitted_edition(session, document))
+        if row.get("decision") == Outcome.REJECT and not answers(document):
+            document.state = DocumentState.REJECTED
         kept = _record_one(session, about, row, values, actor=actor, now=now)
         final = body is Body.CABINET and kept.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
@@ -194,11 +199,10 @@ def _record_one(
     assert document is not None
     if kept.outcome in FORWARD:
         document.review_stage = _AFTER[about.body]
-    elif kept.outcome == Outcome.RETURN:
-        document.review_stage = ReviewStage.AWAITED
-    elif kept.outcome == Outcome.REJECT:
+    elif document.state == DocumentState.REJECTED:
         document.review_stage = ReviewStage.FINAL
-        document.state = DocumentState.REJECTED
+    elif kept.outcome in {Outcome.RETURN, Outcome.REJECT}:  # the unit corrects it, objects, or lets it end
+        document.review_stage = ReviewStage.AWAITED
     else:
         document.review_stage = _WAITS_AT[about.body]
     return kept

@@ -47,7 +47,9 @@ def verdicts_on(session: Session, document: Document, editions: Iterable[Edition
     return found
 
 
-def last_outcomes(session: Session, documents: Iterable[Document]) -> dict[int | None, str]:
+def last_outcomes(
+    session: Session, documents: Iterable[Document], *, besides: Iterable[Outcome] = ()
+) -> dict[int | None, str]:
     """Return what a national body has said last on each plan that is under review or back with its unit."""
     asked = [one.id for one in documents if one.state in (DocumentState.SUBMITTED, DocumentState.RETURNED)]
     if not asked:
@@ -55,7 +57,7 @@ def last_outcomes(session: Session, documents: Iterable[Document]) -> dict[int |
     stands = (
         Decision.document_id.in_(asked),
         Decision.body.in_(NATIONAL),
-        Decision.outcome != Outcome.RECALLED,
+        Decision.outcome.not_in((Outcome.RECALLED, *besides)),
         STANDS,
     )
     last = select(func.max(Decision.id)).where(*stands).group_by(Decision.document_id)

@@ -71,6 +71,7 @@ class BoardCell:
     task_name: str
     came_late: bool = False  # the date had passed before it came: the days are those since then
     body: str = ""  # that has not approved the plan
+    reason: str = ""  # why not
 
 
 @dataclass(frozen=True, slots=True)
@@ -170,7 +171,7 @@ class _Facts:
     finished: Mapping[tuple[int, str], _Finished]  # by document and stage
     dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
     reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
-    rejected: Mapping[int, str]  # who did not approve last, by document
+    rejected: Mapping[int, tuple[str, str]]  # who did not approve last, and why, by document
     closed: frozenset[str]  # the clusters that have closed their inputs
     kept: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
@@ -194,7 +195,7 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
     whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
     rejects = Decision.outcome == Outcome.REJECT
     decided = session.execute(
-        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body)
+        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
         .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
         .order_by(Decision.id)  # the latest counts
     ).all()
@@ -215,7 +216,7 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         finished=_finished(session, cycle, ids),
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
         reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
-        rejected={one.document_id: one.body for one in decided if one.outcome == Outcome.REJECT},
+        rejected={one.document_id: (one.body, one.comment) for one in decided if one.outcome == Outcome.REJECT},
         closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
         kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
         clusters={cluster.unit: cluster for cluster, _closed_at in clusters},
@@ -338,13 +339,12 @@ def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCe
 
 def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
     """Return the cell of the national review while no body has the plan: before it, after it, or sent back."""
+    if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
+        state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
+        body, reason = facts.rejected.get(document.id, ("", ""))
+        return BoardCell(stage.code, state, None, 0, None, stage.name, body=body, reason=reason)
     if document.state == DocumentState.RETURNED:
-        state = CellState.REFUSED if facts.standings[document.id] == REFUSED else CellState.RETURNED
-        return BoardCell(stage.code, state, None, 0, None, stage.name)
-    if document.state == DocumentState.REJECTED:
-        return BoardCell(
-            stage.code, CellState.REJECTED, None, 0, None, stage.name, body=facts.rejected.get(document.id, "")
-        )
+        return BoardCell(stage.code, CellState.RETURNED, None, 0, None, stage.name)
     is_over = document.state == DocumentState.APPROVED or document.state in FINAL_STATES
     if not is_over or document.id not in facts.reviewed:
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")

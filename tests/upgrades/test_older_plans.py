@@ -1,0 +1,75 @@
+"""Plans that run on the diagrams of a release are not stranded, whichever of plan and review was moved on."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from sqlalchemy import select
+
+from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
+from tests.acceptance.story import LETTER, Story
+from tests.acceptance.test_nobody_is_stranded import stuck
+from tests.upgrades.build import RELEASES
+from workflows.install import deploy_definitions
+from workflows.plans.models import Cycle
+from workflows.plans.states import CycleState
+
+PLAN, REVIEW = "provincial-plan", "national-review"
+ASKED = {"decision": "defer", "comment": "รอข้อมูล", "observations": "ชี้แจงงบประมาณ"}
+
+
+@pytest.fixture
+def story(sqlite_url: str, tmp_path: Path) -> Iterator[Story]:
+    with begun_story(sqlite_url, tmp_path, calendar=EveryDayWorks(), working_days=days_between) as story:
+        yield story
+
+
+def before_the_region(story: Story, *older: str) -> None:
+    for key in older:
+        story.engine.deploy({one.name: one.read_bytes() for one in (RELEASES / "1a77777/files" / f"{key}-1").iterdir()})
+    story.open_cycle("TH-52")
+    story.to_review("TH-52")
+    story.do("screen", {}, "approve", plan="TH-52")
+
+
+def cycle_state(story: Story) -> str:
+    with story.engine.reading() as read:
+        return read.session.scalars(select(Cycle.state)).one()
+
+
+def rejected(story: Story) -> None:
+    story.body("regional_review", "agree")
+    story.body("policy_resolution", "agree")
+    story.body("cabinet_resolution", "reject", TH_52={"comment": "ขัดกับแผนชาติ"})
+    story.do("circulate", LETTER)
+
+
+@pytest.mark.parametrize("older", [(PLAN,), (PLAN, REVIEW)], ids=" and ".join)
+def test_an_older_plan_comes_to_the_next_meeting_and_ends_with_a_rejection(story: Story, older: list[str]) -> None:
+    before_the_region(story, *older)
+
+    story.body("regional_review", "agree", TH_52=ASKED)
+    assert (story.open(), story.open("TH-52"), stuck(story)) == (["regional_review"], [], [])
+
+    rejected(story)
+    assert (story.document("TH-52").state, cycle_state(story)) == ("rejected", CycleState.CLOSED)
+
+
+def test_a_plan_that_was_moved_answers_a_rejection_though_the_review_was_not(story: Story) -> None:
+    before_the_region(story, PLAN, REVIEW)
+    deploy_definitions(story.engine)
+    (run,) = story.engine.instances(process_id=PLAN)
+    assert story.engine.migrate(story.engine.plan_migration(PLAN, run.version, run.version + 1), run.id).moves
+
+    rejected(story)
+    story.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")
+    assert (story.open(), stuck(story)) == (["close_intake", "screen"], [])
+
+    story.do("screen", {}, "approve", plan="TH-52")
+    story.body("regional_review", "agree", TH_52=ASKED)
+    assert story.open("TH-52") == ["answer_postponement"]
+    rejected(story)
+    story.do("answer_rejection", {}, "end", unit="TH-52", comment="จะเสนอในรอบหน้า")
+    assert (story.document("TH-52").state, cycle_state(story)) == ("rejected", CycleState.CLOSED)
