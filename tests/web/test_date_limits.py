@@ -7,6 +7,7 @@ import json
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
+from types import SimpleNamespace
 from typing import Any
 
 import pytest
@@ -24,6 +25,7 @@ from web.processes.editor.forms.names import rename
 from web.processes.editor.forms.settings import change_part, open_settings, submit_settings
 from web.processes.trials.forms import answered
 from web.task_forms import BoundForm, FieldType, TaskForm, parse_form
+from web.task_forms.answer_checks import Doubter
 from web.task_forms.date_limits import Days, KnownDay
 from web.task_forms.values import show_value
 from web.tasks.older_forms import schema_of
@@ -149,6 +151,28 @@ def test_the_form_of_a_run_from_before_the_limits_asks_about_them() -> None:
     assert said("plan-committee", stored, TODAY) == said("an-own-form", stored, tomorrow) == []
     assert said("plan-committee", stored, tomorrow) == said("plan-committee", stored, TODAY.replace(2016)) == [True]
     assert said("plan-committee", definitions.form("plan-committee") or b"", tomorrow) == [False]
+
+
+@pytest.mark.usefixtures("english")
+@pytest.mark.parametrize("release", ["0.1.0", "1a77777"])
+def test_no_impossible_day_passes_unnoticed_in_any_form_of_a_release(release: str) -> None:
+    stored = {path.stem: path for path in Path(__file__).parents[1].glob(f"fixtures/releases/{release}/files/*/*.form")}
+    ahead = {"consultation-meeting": 365, "review-screening": 365}  # days to come: a year ago is impossible
+    tried, unnoticed = set(), []
+    for name, path in stored.items():
+        schema = schema_of(name, path.read_bytes())
+        doubter = Doubter(schema, evaluate, lambda text, _scope: text, TODAY, Days())
+        for field in (one for entry in schema.walk() for one in (entry, *entry.children)):
+            if field.type is not FieldType.DATETIME or field.subtype == "time" or not definitions.form(name):
+                continue
+            near = TODAY - dt.timedelta(days=ahead.get(name, -1))  # else what has happened: tomorrow is
+            days = [TODAY.replace(2016), TODAY.replace(2132)] + [TODAY.replace(2032), near] * (name != "cycle-criteria")
+            node: Any = SimpleNamespace(id=field.key, field=field)
+            unnoticed += [(name, day) for day in days if doubter.about(node, day, {}) is None]
+            assert doubter.about(node, TODAY, {}) is None
+            tried.add(name)
+
+    assert (unnoticed, len(tried)) == ([], 17)
 
 
 def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> None:

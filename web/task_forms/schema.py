@@ -17,7 +17,7 @@ from web.task_forms.patterns import SafePattern, UnsafePattern
 MAX_FIELDS = 300
 MAX_DEPTH = 8
 CHOSEN = "chosen"  # part of the name under which a page keeps which button of an outcome was pressed last
-_NOT_PAST = (Limit(EARLIEST, TODAY),)
+NOT_PAST = (Limit(EARLIEST, TODAY),)
 _APART = 1_000  # more than a form has fields
 
 
@@ -263,7 +263,7 @@ class _Reader:
             pattern_message=_text(own, "patternMessage"),
             text_kind=_text(validate, "validationType") if validate.get("validationType") in {"email", "phone"} else "",
             subtype=_text(component, "subtype") or "date",
-            limits=read_limits(own) + (_NOT_PAST if component.get("disallowPassedDates") is True else ()),
+            limits=read_limits(own) + (NOT_PAST if component.get("disallowPassedDates") is True else ()),
             tells_day_off=own.get("dayOff") is True,
             options=_options(component, needs_reason if isinstance(needs_reason, list) else []),
             options_key=_text(component, "valuesKey"),

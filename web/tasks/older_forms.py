@@ -8,7 +8,7 @@ from functools import lru_cache
 from typing import Final
 
 from web.task_forms import FieldType, parse_form
-from web.task_forms.schema import Field, FormSchema
+from web.task_forms.schema import NOT_PAST, Field, FormSchema
 from workflows import definitions
 from workflows.plans.known_days import PLAN_DAY, PlanDay
 
@@ -17,7 +17,7 @@ _REFUSED_ANYWAY: Final = f"{PLAN_DAY}{PlanDay.NOTICE}"  # by the domain, in ever
 
 @lru_cache(maxsize=256)  # a form never changes within its version
 def schema_of(form_id: str, content: bytes) -> FormSchema:
-    """Return a stored form; one without any limit of a date gets those of the shipped form of its name.
+    """Return a stored form; one with no limits of dates but form-js's own gets those of the shipped one of its name.
 
     They only ask, and name no variable of the run: whatever could be answered before still can.
 
@@ -25,17 +25,23 @@ def schema_of(form_id: str, content: bytes) -> FormSchema:
         FormSchemaError: The stored form cannot be shown.
     """
     stored = parse_form(content)
-    dates = [field for field in stored.walk() if field.type is FieldType.DATETIME]
-    shipped = definitions.form(form_id) if dates and not any(field.limits for field in dates) else None
+    dates = _dates(stored)
+    is_older = dates and all(field.limits in {(), NOT_PAST} for field in dates)
+    shipped = definitions.form(form_id) if is_older else None
     if shipped is None:
         return stored
-    today = {field.key: field for field in parse_form(shipped).walk() if field.limits}
+    today = {field.key: field for field in _dates(parse_form(shipped))}
     return replace(stored, fields=tuple(_asking(field, today) for field in stored.fields))
+
+
+def _dates(schema: FormSchema) -> list[Field]:
+    """Return the date fields of a form, also those in the rows of its lists."""
+    return [one for field in schema.walk() for one in (field, *field.children) if one.type is FieldType.DATETIME]
 
 
 def _asking(field: Field, today: Mapping[str, Field]) -> Field:
     if field.type is not FieldType.DATETIME or field.key not in today:
         return replace(field, children=tuple(_asking(child, today) for child in field.children))
     lent = (one for one in today[field.key].limits if not one.day.startswith("=") and one.day != _REFUSED_ANYWAY)
-    limits = tuple(replace(one, asks=True, say="") for one in lent)
+    limits = field.limits + tuple(replace(one, asks=True, say="") for one in lent)
     return replace(field, limits=limits, tells_day_off=today[field.key].tells_day_off)
