@@ -9,14 +9,13 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, flaws, served, sign_in
+from tests.support.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 INVITED = [f"สำนักงานสมมติที่ {number} จังหวัดลำพูน" for number in range(1, 9)]
 SAID = "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน และใช้ข้อมูลฐานปีล่าสุด"
-COPY = """async kinds => navigator.clipboard.write([new ClipboardItem(
-  Object.fromEntries(Object.entries(kinds).map(([kind, text]) => [kind, new Blob([text], {type: kind})])))])"""
 
 
 @pytest.fixture
@@ -43,10 +42,9 @@ def take(product: Product, page: Page, address: str, key: str, element: str) -> 
     page.goto(f"{address}/tasks/{task}")
 
 
-def paste(page: Page, kinds: dict[str, str]) -> None:
-    page.evaluate(COPY, kinds)
+def paste(page: Page, flavours: Flavours) -> None:
     with page.expect_navigation():
-        page.keyboard.press("Control+V")
+        press_paste(page, flavours)
 
 
 def keys(page: Page, *pressed: str) -> None:
@@ -56,23 +54,29 @@ def keys(page: Page, *pressed: str) -> None:
 
 def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
     key, page, complaints = to_the_meeting(product), desk, Complaints(desk)
-    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
     came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 1))
     with served(product.app) as address:
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         take(product, page, address, key, "hold_meeting")
 
         came.first.locator(":checked").focus()
-        paste(page, {"text/plain": f"{INVITED[4]}\tไม่มา\r\n{INVITED[2]}\tผู้แทน\r\n"})
+        paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"]]))
         expect(came.nth(4).locator(":checked")).to_have_value("absent")
         keys(page, "ArrowDown", "ArrowRight")
         expect(came.nth(1).locator(":checked")).to_have_value("represented")
 
-        cells = f"<td><p>ประชาชน</p></td><td><p>&nbsp;</p></td><td><p>แหล่งน้ำ</p></td><td><p>{SAID}</p>"
-        word = f"<table><tr>{cells}<p>ข้อ ๒</p></td></tr>{f'<tr>{cells}</td></tr>' * 9}</table>"
+        row, lines = ["ประชาชน", "", "แหล่งน้ำ", SAID], f'{SAID}\nข้อ ๒ "ด่วน"'
         said.first.locator("textarea").focus()
-        paste(page, {"text/html": word, "text/plain": "ประชาชน"})
-        expect(said.first.locator("textarea")).to_have_value(f"{SAID}\nข้อ ๒")
+        press_paste(page, from_excel([[lines]]))
+        expect(said.first.locator("textarea")).to_have_value(lines)
+        keys(page, "Control+A", "Delete")
+        first = [["ภาคส่วน", "ผู้ให้ความเห็น", "เรื่อง", "ความเห็น"], [*row[:3], f"1.\t{SAID}\n2.\tข้อ ๒"], *[row] * 4]
+        paste(page, from_word("ความเห็นช่วงเช้า", first, "", [row] * 3))
+        expect(said.first.locator("textarea")).to_have_value(f"1. {SAID}\n2. ข้อ ๒")
+        expect(page.locator("[data-filled]")).to_contain_text("ความเห็นช่วงเช้า")
+        expect(said).to_have_count(8)
+        paste(page, from_excel([[*row[:3], lines], row]))
+        expect(said.nth(8).locator("textarea")).to_have_value(lines)
         said.nth(9).locator("textarea").focus()
         for _more in range(2):
             keys(page, "Control+Enter", "End", "Tab", "Tab")

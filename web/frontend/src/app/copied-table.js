@@ -2,9 +2,30 @@
 
 // Word's plain text does not tell the end of a paragraph from that of a row, its HTML does.
 export function copiedTable(clipboard) {
-  const page = new DOMParser().parseFromString(clipboard.getData("text/html").replace(/<style[^]*?<\/style>|\sstyle=(?:"[^"]*"|'[^']*')/gi, ""), "text/html");
-  const table = page.querySelector("table");
-  if (!table || table.querySelectorAll("td, th").length < 2) return "";
+  const page = pageOf(clipboard);
+  return page.querySelectorAll("td, th").length < 2 ? "" : linesOf(page.body).join("\n");
+}
+
+// One cell of Excel; its plain text has quotation marks that nobody has typed.
+export function copiedCell(clipboard) {
+  if (!clipboard.getData("text/plain").startsWith('"')) return "";
+  const { body } = pageOf(clipboard);
+  return body.querySelectorAll("td, th").length === 1 ? textOf(body) : "";
+}
+
+function pageOf(clipboard) {
+  return new DOMParser().parseFromString(clipboard.getData("text/html").replace(/<style[^]*?<\/style>|\sstyle=(?:"[^"]*"|'[^']*')/gi, ""), "text/html");
+}
+
+// Further tables, and what stands between them, are lines too: the server tells what has no place.
+function linesOf(node) {
+  if (node.rows) return rowsOf(node);
+  if (node.querySelector?.("table")) return [...node.childNodes].flatMap(linesOf);
+  const text = node.nodeType === Node.COMMENT_NODE ? "" : textOf(node);
+  return text ? [quoted(text)] : [];
+}
+
+function rowsOf(table) {
   const above = []; // by column: a cell that is merged downwards holds for each of its rows
   return [...table.rows].map((row) => {
     const own = [...row.cells];
@@ -23,12 +44,16 @@ export function copiedTable(clipboard) {
         cells.push(column ? "" : text);
       }
     }
-    return cells.map((text) => (/["\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text)).join("\t");
-  }).join("\n");
+    return cells.map(quoted).join("\t");
+  });
+}
+
+function quoted(text) {
+  return /["\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 function textOf(cell) {
   const END = "\u0000";
-  for (const end of cell.querySelectorAll("br, p, li, div")) end.after(END);
+  for (const end of cell.querySelectorAll?.("br, p, li, div") ?? []) end.after(END);
   return cell.textContent.split(END).map((line) => line.replace(/\s+/g, " ").trim()).join("\n").trim();
 }
