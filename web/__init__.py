@@ -54,6 +54,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.request_limits import install_intake
     from web.core.route_guards import enforce_access, opens
     from web.core.security_headers import install_security_headers
+    from web.core.sent_forms import page_of_forms
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
@@ -63,6 +64,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         MAX_CONTENT_LENGTH=settings.upload_limit,
         MAX_FORM_MEMORY_SIZE=2 * 1024 * 1024,
         WTF_CSRF_TIME_LIMIT=None,  # the token lives as long as the session: a page may stay open over lunch
+        WTF_CSRF_SSL_STRICT=False,  # `FormTokens` does that check
         BABEL_DEFAULT_LOCALE="th",
         BABEL_DEFAULT_TIMEZONE="Asia/Bangkok",
     )
@@ -87,6 +89,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         demo_mode=settings.demo,
         fitting_positions=fitting_positions,
         refused_page=refused_page,
+        page_of_forms=page_of_forms,
     )
     app.context_processor(lambda: {"locale": select_locale()})
 

@@ -99,6 +99,15 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -
 
     assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **secure).status_code == 400
     assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **ours).status_code == 303
+    for status, headers in (
+        (303, {"Origin": "https://plans.example"}),
+        (303, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}),
+        (400, {"Origin": "https://other.example", "Sec-Fetch-Site": "same-origin"}),
+        (400, {"Origin": "null", "Sec-Fetch-Site": "same-site"}),
+        (400, {}),
+    ):
+        without_referer = secure | {"headers": headers}
+        assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **without_referer).status_code == status
 
 
 @pytest.mark.parametrize(

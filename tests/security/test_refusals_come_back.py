@@ -14,6 +14,7 @@ from tests.support.identities import identities
 from tests.support.wall_requests import address_of
 from tests.support.walls import Walls
 from web.core.access_terms import Route
+from web.core.sent_forms import SENT_FROM
 from web.rights.table import ROUTES
 from workflows.plans.errors import PlanClosed
 
@@ -51,8 +52,8 @@ def test_no_refused_command_ends_on_the_page_of_errors(walls: Walls, monkeypatch
             return _view(**arguments)  # type: ignore[operator]
 
         monkeypatch.setitem(views, route.endpoint, refuses)
-        # The worst case: the page before answered this very form, so its address may be none that can be opened.
-        answer = walls.ask(who, "POST", address, {"typed": TYPED}, headers={"Referer": f"http://localhost{address}"})
+        # The worst case: no `Referer`, and the form names an address that may be none that can be opened.
+        answer = walls.ask(who, "POST", address, {"typed": TYPED, SENT_FROM: address})
         told = html.fromstring(answer.text).xpath("string(//*[@data-refused])")
         is_kept = (TYPED in told) != route.endpoint.startswith(WITH_SECRETS)
         if answer.status_code != 409 or "การจัดทำแผนนี้สิ้นสุดแล้ว" not in told or not is_kept:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from functools import wraps
 from pathlib import Path
@@ -12,7 +13,10 @@ from flask import url_for
 from lxml import html
 from lxml.html import HtmlElement
 
+import web
 from tests.support.product import Product
+from tests.web.test_date_limits import parts
+from tests.web.test_shown_editions import PLANNER
 from web.core.refusal_words import Refusal
 from web.core.sent_forms import SentForm
 from web.refused.refilling import refilled
@@ -27,6 +31,7 @@ PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>
 </form></details></main>"""
 SENT = [("row", "2"), ("seen", "old"), ("why", "\r\nหนึ่ง\x0bสอง\x01 </textarea>"), ("title", "mine"), ("kind", "b")]
 WHY = "\n\nหนึ่ง\nสอง </textarea>"  # browsers drop the first line end
+POSTED = re.compile(r'<form [^\n]*?method="post".*?</form>', re.DOTALL)
 
 
 @pytest.fixture
@@ -44,7 +49,7 @@ def back(product: Product, refusal: Refusal, action: str = "/a") -> HtmlElement:
 def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_has_saved(product: Product) -> None:
     page = back(product, Refusal("ไม่ได้"))
     neighbour, form = page.forms
-    sent = {"row": "2", "seen": "old", "why": WHY, "title": "mine", "kind": "b", "proof_from": "/page?tab=1"}
+    sent = {"row": "2", "seen": "old", "why": WHY, "title": "mine", "kind": "b"}
     assert (dict(form.form_values()), neighbour.fields["why"]) == (sent, "")
     assert "แผน.pdf" in page.xpath("string(//details[@open]//*[@data-refused])")
     assert page.xpath("//a/@href | //*[@id='refused-typed']") == ["/page?tab=2"]
@@ -66,10 +71,11 @@ def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, mo
         address = url_for("staffing.create_office", unit="TH-52")
     views = product.app.view_functions
     monkeypatch.setitem(views, "staffing.create_office", wraps(views["staffing.create_office"])(refuses))
-    typed = {"v:kind": "agency", "v:name_th": "สำนักงานคลัง"}
+    (form,) = html.fromstring(admin.get(address).text).xpath("//form[.//*[@name='v:name_th']]")
+    typed = dict(form.form_values()) | {"v:kind": "agency", "v:name_th": "สำนักงานคลัง"}
 
     for _time in range(2):
-        answer = admin.post(address, typed, headers={"Referer": f"http://localhost{address}"})
+        answer = admin.post(address, typed)
         page = html.fromstring(answer.text)
         (field,) = page.xpath("//*[contains(@class, 'has-error')]")
         assert answer.status_code == 422
@@ -81,3 +87,39 @@ def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, mo
 
     foreign = admin.post(address, typed | {"proof_from": ""}, headers={"Referer": "http://elsewhere.example/"})
     assert "data-refused" not in foreign.text
+    for elsewhere in ("//elsewhere.example/", "http://elsewhere.example/", "/\\elsewhere.example"):
+        foreign = admin.post(address, typed | {"proof_from": elsewhere})
+        assert (foreign.status_code, "elsewhere.example" in foreign.text) == (422, False)
+    before_an_upgrade = admin.post(
+        address, typed | {"proof_from": ""}, headers={"Referer": f"http://localhost{address}"}
+    )
+    assert "data-refused" in before_an_upgrade.text
+
+
+def test_every_form_that_is_posted_says_where_it_stands() -> None:
+    templates = {path: path.read_text() for path in (Path(web.__file__).parent / "templates").rglob("*.html")}
+    posted = [(path.name, form) for path, text in templates.items() for form in POSTED.findall(text)]
+
+    assert len(posted) > 150
+    assert [name for name, form in posted if not re.search(r"{{ (csrf|hidden|preview)\(", form)] == []
+    assert [path.name for path, text in templates.items() if 'name="csrf_token"' in text] == ["ui.html"]
+
+
+def test_a_form_of_the_position_before_comes_back_with_its_text_and_the_way_on(product: Product) -> None:
+    person = product.holder("system_admin@TH").actor.id
+    admin, today = product.browser(person, "system_admin@TH"), product.day(0)
+    appointed = {"act": "appoint", "v:person": person} | parts("start", today)
+    assert admin.post(f"/positions/{PLANNER}", appointed).status_code == 303
+    with product.app.test_request_context():
+        address = url_for("staffing.create_office", unit="TH-52")
+    (form,) = html.fromstring(admin.get(address).text).xpath("//form[.//*[@name='v:name_th']]")
+    admin.post("/capacity", {"capacity": PLANNER})  # in another tab
+
+    answer = admin.post(address, dict(form.form_values()) | {"v:name_th": "สำนักงานคลัง"})
+
+    page = html.fromstring(answer.text)
+    (button,) = page.xpath("//*[@data-refused]//button")
+    way_on = page.get_element_by_id(button.get("form"))
+    assert (answer.status_code, page.get_element_by_id("refused-typed").text) == (403, "สำนักงานคลัง")
+    going = admin.post(way_on.get("action"), dict(way_on.form_values()) | {"capacity": button.get("value")})
+    assert (going.location, admin.get(going.location).status_code) == (address, 200)

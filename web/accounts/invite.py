@@ -26,6 +26,7 @@ from web.accounts.slips import slip_of
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.hosts import opens_here_only
 from web.core.route_guards import background, requires_role
+from web.core.sent_forms import CARRIED
 from web.text.areas import area_choices
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.titles import unit_name
@@ -115,7 +116,7 @@ def ask_about_address() -> str | None:
     """
     if ANYWAY in request.form or not opens_here_only(_site()):
         return None
-    kept = [(name, value) for name, value in request.form.items(multi=True) if name != "csrf_token"]
+    kept = [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED]
     act = request.full_path.rstrip("?")
     return render_template("accounts/here_only.html", address=_site(), kept=kept, act=act, anyway=ANYWAY)
 

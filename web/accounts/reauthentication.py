@@ -9,7 +9,6 @@ import datetime as dt
 from collections.abc import Callable
 from functools import wraps
 from typing import Any, TypeVar
-from urllib.parse import urlsplit
 
 from flask import redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -25,7 +24,7 @@ from web.core.composition import composition, reading, transact
 from web.core.cpu_slots import computing
 from web.core.encryption import SealBroken, present_sealer
 from web.core.preferences import own_page
-from web.core.sent_forms import CARRIED, PROOF, SENT_FROM
+from web.core.sent_forms import CARRIED, PROOF, sent_from
 
 View = TypeVar("View", bound=Callable[..., Any])
 
@@ -81,7 +80,6 @@ def confirm_page(problem: str, wanted: str, *, holds_act: bool = False) -> str:
         wanted=wanted,
         act=request.full_path.rstrip("?") if holds_act else "",
         kept=[one for one in request.form.items(multi=True) if one[0] not in CARRIED] if holds_act else (),
-        sent_from=SENT_FROM,
         proof=PROOF if holds_act else "code" if has_factor else "password",
     )
 
@@ -148,8 +146,7 @@ def _page() -> str:
     """Return the page on which the person is: the one asked for, or the one that sent the form."""
     if request.method == "GET":
         return request.full_path.rstrip("?")
-    sent_by = urlsplit(request.form.get(SENT_FROM) or request.referrer or "")
-    return own_page(f"{sent_by.path}?{sent_by.query}".rstrip("?"), url_for("own_sessions.show"))
+    return own_page(sent_from(), url_for("own_sessions.show"))
 
 
 def _check_password(password: str) -> str:

@@ -19,6 +19,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading, transact, trying
+from web.core.sent_forms import SENT_FROM
 from web.text.formatting import clock_time, short_date
 from web.text.template_texts import language
 from workflows.effects import Effect, Effects, Fate, Further, due_before, effects_of, run_on
@@ -32,7 +33,7 @@ MARK: Final = "effects"
 """The field by which a form carries what its page has shown."""
 _LOOKS: Final = ("effects_find", "effects_page")
 """The buttons that only look on."""
-_OWN_FIELDS: Final = frozenset({"csrf_token", MARK, "effects_sought", *_LOOKS})
+_OWN_FIELDS: Final = frozenset({"csrf_token", SENT_FROM, MARK, "effects_sought", *_LOOKS})
 
 
 _BECOMES: Final[Mapping[Fate, LazyString]] = {

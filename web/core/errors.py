@@ -30,7 +30,7 @@ from engine import (
 )
 from web.core.composition import has_saved
 from web.core.config.settings import MOST_DISCARDED
-from web.core.sent_forms import find_sent_form
+from web.core.sent_forms import find_sent_form, page_of_forms
 from web.text.formatting import file_size
 from web.text.typed_text import TooMuchText
 from workflows.errors import DomainError
@@ -264,7 +264,7 @@ def _on_http(error: HTTPException) -> Response:
         answer = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
         answer.headers[PROBLEM] = "session"
         return answer
-    if error.code in _REFUSED and (page := _page_of_form(error, error.code)):
+    if error.code in _REFUSED | _DENIED and request.endpoint is not None and (page := _page_of_form(error, error.code)):
         return page
     return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
 
@@ -316,7 +316,7 @@ def error_page(
     else:
         is_signed_out = status == HTTPStatus.UNAUTHORIZED
         goes_again = is_ours or (is_signed_out and text is None) or too_long is not None
-        is_refused = status in _REFUSED or (status in _DENIED and request.referrer is not None)
+        is_refused = status in _REFUSED or (status in _DENIED and request.method == "POST" and page_of_forms() != "")
         sent = find_sent_form() if goes_again or is_signed_out or is_refused else None
         page = _rendered(
             "error.html",

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from flask_babel import Babel
 from flask_login import LoginManager
-from flask_wtf import CSRFProtect
+
+from web.core.form_tokens import FormTokens
 
 babel = Babel()
-csrf = CSRFProtect()
+csrf = FormTokens()
 login_manager = LoginManager()

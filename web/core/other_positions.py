@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from urllib.parse import urlsplit
 
 from flask import current_app, request
 from flask_login import current_user
@@ -11,6 +10,7 @@ from flask_login import current_user
 from web.core.identity import Capacity
 from web.core.preferences import here, own_page
 from web.core.route_guards import Kind, access_of
+from web.core.sent_forms import sent_from
 
 
 def fitting_positions() -> Sequence[Capacity]:
@@ -31,5 +31,4 @@ def refused_page() -> str:
     """Return the address of what was refused; of a form that was sent, the page on which it stands."""
     if request.method == "GET":
         return here()
-    came_from = urlsplit(request.referrer or "")
-    return own_page(came_from._replace(scheme="", netloc="", fragment="").geturl(), "/")
+    return own_page(sent_from(), "/")

@@ -5,18 +5,20 @@ from __future__ import annotations
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
+from urllib.parse import quote
 
 from flask import request, session
 from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
+from web.core.preferences import local_address
 from workflows.thai import tidy
 
 PROOF = "proof"
 """The field of a password or code with which a form is sent again, see `web.accounts.reauthentication`."""
 SENT_FROM = "proof_from"
-"""The field with the page on which that form stood first."""
+"""The field in which every form names the page on which it stood first; the macro `csrf` writes it."""
 CARRIED = frozenset({"csrf_token", PROOF, SENT_FROM})
 """What a page that keeps a form for sending it again never keeps."""
 _NOT_KEPT = frozenset(
@@ -56,6 +58,33 @@ class SentForm:
 def is_written(value: str) -> bool:
     """Tell whether an entry reads as written by a person: no code of a choice, no token."""
     return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
+
+
+def sent_from() -> str:
+    """Return the address within this site at which the form of this request stood; nothing where none is known.
+
+    The form says it itself. Only for one that does not, of a page from before an upgrade, the browser is asked.
+    """
+    return _local(request.form.get(SENT_FROM) or request.referrer)
+
+
+def page_of_forms() -> str:
+    """Return where the forms stand that are rendered now: a page that answers a form stands for that form's page."""
+    if request.headers.get("HX-Request"):
+        return _local(request.headers.get("HX-Current-URL"))
+    if request.method != "POST":
+        return _local(request.script_root + quote(request.path) + _query()) or request.script_root + "/"
+    return sent_from() if "form" in request.__dict__ else ""  # what was turned away unread stays unread
+
+
+def _query() -> str:
+    return f"?{quote(request.query_string, safe='%&=+:,/@')}" if request.query_string else ""
+
+
+def _local(address: str | None) -> str:
+    if address and address.startswith(request.host_url):
+        address = address.removeprefix(request.host_url.rstrip("/"))
+    return local_address(address, "").partition("#")[0]
 
 
 def find_sent_form() -> SentForm | None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
@@ -12,8 +13,9 @@ from flask import get_template_attribute
 from lxml import html
 from lxml.html import HtmlElement
 
+from web.core.identity import Capacity
 from web.core.refusal_words import Refusal
-from web.core.sent_forms import CARRIED, SENT_FROM, SentForm, is_written
+from web.core.sent_forms import CARRIED, SentForm, is_written
 from web.text.typed_text import with_plain_lines
 
 _PARTS: Final = "refused.html"
@@ -25,7 +27,17 @@ Controls = Mapping[str, Sequence[HtmlElement]]
 Entries = Mapping[str, Sequence[str]]
 
 
-def refilled(page: str, address: str, action: str, sent: SentForm, refusal: Refusal) -> str:
+@dataclass(frozen=True, slots=True)
+class WayOn:
+    """The person's other positions in which what was refused may be allowed, and the page to open in them."""
+
+    positions: Sequence[Capacity]
+    page: str
+
+
+def refilled(
+    page: str, address: str, action: str, sent: SentForm, refusal: Refusal, *, way_on: WayOn | None = None
+) -> str:
     """Return the page at `address` as the answer to the form that was sent to `action`.
 
     What has no place in it any more, or would hide what somebody else has saved, stands under the refusal.
@@ -42,11 +54,13 @@ def refilled(page: str, address: str, action: str, sent: SentForm, refusal: Refu
         _untick(controls, entries)
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
-    summary = _part("summary", refusal.words, field, list(_told(root, controls, entries, left)), files)
+    summary = _part("summary", refusal.words, field, list(_told(root, controls, entries, left)), files, way_on)
     if form is not None and any(_is_typed(one) for same in controls.values() for one in same) and _reveal(form):
         form.insert(0, summary)
     else:
         root.get_element_by_id("messages").append(summary)
+    if way_on is not None:  # forms cannot stand in forms: its buttons name it
+        root.get_element_by_id("messages").append(_part("other_position", way_on))
     return str(html.tostring(root, encoding="unicode", doctype="<!DOCTYPE html>"))
 
 
@@ -58,8 +72,6 @@ def _keep_addresses(root: HtmlElement, address: str) -> None:
     for form in root.iter("form"):
         if form.get("method") != "dialog" and form.get("action", "")[:1] in {"", "#"}:
             form.set("action", address + form.get("action", ""))
-        if form.get("method") == "post":
-            form.append(html.Element("input", type="hidden", name=SENT_FROM, value=address))
 
 
 def _form_of(root: HtmlElement, action: str, entries: Entries) -> HtmlElement | None:

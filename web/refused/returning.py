@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from http import HTTPStatus
-from urllib.parse import quote, urlsplit
+from urllib.parse import quote
 
 import structlog
 from flask import Flask, Response, current_app, make_response, request, url_for
@@ -14,11 +14,10 @@ from werkzeug.exceptions import HTTPException
 from engine import NotAuthorized, NotFound
 from web.core.errors import COMES_BACK
 from web.core.inner_requests import inner_request
-from web.core.other_positions import fitting_positions
-from web.core.preferences import local_address
+from web.core.other_positions import fitting_positions, refused_page
 from web.core.refusal_words import refusal_of
-from web.core.sent_forms import SENT_FROM, SentForm, find_sent_form
-from web.refused.refilling import refilled
+from web.core.sent_forms import SentForm, find_sent_form, sent_from
+from web.refused.refilling import WayOn, refilled
 from web.rights.table import routes_by_key
 from workflows.errors import DomainError
 
@@ -32,17 +31,18 @@ def register(app: Flask) -> None:
 
 def _come_back(error: Exception, status: int) -> Response | None:
     """Return the page of a refused form; None where no page of ours has sent it, or its script shows the answer."""
-    came_from = request.form.get(SENT_FROM) or request.referrer or ""
-    if not came_from.startswith(("/", request.host_url)) or request.headers.get("HX-Request"):
+    came_from = sent_from()
+    if not came_from or request.headers.get("HX-Request"):
         return None
-    if status == HTTPStatus.FORBIDDEN and fitting_positions():
-        return None  # the page of that refusal leads on in another position
     try:
+        refusal = refusal_of(error, status)
+        positions = fitting_positions() if status in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND} else ()
+        way_on = WayOn(positions, refused_page()) if positions else None
         for address in dict.fromkeys(_pages(came_from)):
             if page := _opened(address):
                 sent = find_sent_form() or SentForm((), {})
                 action = request.script_root + request.full_path.rstrip("?")
-                return make_response(refilled(page, address, action, sent, refusal_of(error, status)), status)
+                return make_response(refilled(page, address, action, sent, refusal, way_on=way_on), status)
     except Exception:  # the page of errors needs no database, and shows what was typed too
         log.exception("error_page_failed")
     return None
@@ -50,8 +50,7 @@ def _come_back(error: Exception, status: int) -> Response | None:
 
 def _pages(came_from: str) -> Iterator[str]:
     """Yield where the form may stand, the nearest first: a page that answered a form has that form's address."""
-    parts = urlsplit(came_from)
-    yield local_address(f"{parts.path}?{parts.query}".rstrip("?"), url_for("tasks.inbox"))
+    yield came_from
     path = request.path
     while path:
         yield request.script_root + quote(path)
