@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
 from workflows.notifications.gathering import is_newest, open_gatherings
-from workflows.notifications.kinds import MessageKind
+from workflows.notifications.kinds import Arrival, MessageKind
 from workflows.notifications.models import ARRIVED, Delivery, Notification
 from workflows.notifications.planning import plan
 from workflows.notifications.preferences import NOWHERE, NewTasks, Reach, reach_of
@@ -219,7 +219,9 @@ def _arrival(notice: Notice, together: Mapping[str, dt.datetime], now: dt.dateti
     """Return what the row of a new task has beside: the task with which it ends, and with which others it stands."""
     if notice.kind is not MessageKind.NEW_TASK:
         return {"task_id": None, "gathered_at": None}
-    return {"task_id": int(str(notice.facts["task_id"])), "gathered_at": together.get(notice.person_id, now)}
+    is_event = notice.facts.get("how") in {Arrival.RETURNED, Arrival.REJECTED}  # its reason must not go under in a sum
+    since = None if is_event else together.get(notice.person_id, now)
+    return {"task_id": int(str(notice.facts["task_id"])), "gathered_at": since}
 
 
 def _hears_of_tasks(reach: Reach) -> bool:
