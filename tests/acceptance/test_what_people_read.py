@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from sqlalchemy import update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
@@ -16,6 +17,7 @@ from tests.support.product import NESDC, Product
 from tests.support.reading import alike, lines_of, words_of
 from workflows.notifications import Message, MessageKind, mark_all_read, page
 from workflows.organization import geography
+from workflows.plans.models import CycleDue
 
 PLANNERS, GOVERNOR, HEAD = "province_strategy@TH-52", "governor@TH-52", "province_office_head@TH-52"
 TEAM, FARMS = "central_team@TH", "agency@TH-52-AGRI"
@@ -64,6 +66,16 @@ def everywhere(story: Bodies, stage: str) -> list[str]:
 
 def cell(story: Bodies, stage: str) -> str:
     return part(story, f"/cycles/{story.cycle}", rf'<a href="[^"]*TH-52#stage-{stage}".*?</a>')
+
+
+def with_state(story: Bodies, state: str) -> set[str]:
+    """Return the units that the list of plans and the board of the cycle both show for a filter."""
+    pages = (
+        story.browser(NESDC).get(f"{address}?state={state}").text for address in ("/plans", f"/cycles/{story.cycle}")
+    )
+    listed, on_the_board = (set(re.findall(rf'href="/plans/{story.cycle}/([\w-]+)"', page)) for page in pages)
+    assert listed == on_the_board
+    return listed
 
 
 def test_in_the_cycle_of_a_country_no_two_tasks_read_alike_and_each_is_found(story: Bodies) -> None:
@@ -115,7 +127,7 @@ def test_page_board_list_batch_export_and_messages_say_the_same_of_a_returned_pl
     late = "เกินกำหนด 1 วันทำการ"
     said = [*everywhere(story, "draft"), part(story, "/notifications", r"<main.*?</main>", PLANNERS)]
     assert [words for words in said if late not in words] == []
-    assert "ส่งกลับแก้ไข" in cell(story, "review")
+    assert ["ส่งกลับแก้ไข" in words for words in everywhere(story, "review")[1:]] == [True] * 3
     assert re.search(r"ลำปาง[^\n]*,1,", story.browser(NESDC).get("/deadlines/late.csv").text)
     batch = words_of(story.page(story.task("close_intake")).text)
     assert re.search(r"ลำปาง.{0,90}ส่งแล้ว ถูกส่งกลับแก้ไข", batch), batch
@@ -136,12 +148,19 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     pages = ("/tasks?tab=takeable", f"/tasks/{task.id}", "/notifications", "/deadlines")
     shown = [path, listed, *(part(story, address, r"<main.*?</main>", PLANNERS) for address in pages)]
     assert [one for one in shown if words not in one] == []
-    assert "1 งาน · พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
+    assert "2 วัน พ้นกำหนดก่อนงานมาถึง 1 งาน" in part(story, "/deadlines", r"<main.*?</main>")
     assert "ในจำนวนนี้ 1 งานพ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines", r"<main.*?</main>")
     (cycle,) = set(re.findall(r'href="(/cycles/FY[\w-]+)"', story.browser(NESDC).get("/cycles").text))
     counts = part(story, cycle, r'<p class="cluster board-counts.*?</p>')
     assert "เกินกำหนด 2 หน่วยงาน" in counts  # Chiang Mai and the cluster, by their own committees
     assert "พ้นกำหนดก่อนงานมาถึง 1 หน่วยงาน" in counts
+    assert [with_state(story, state) for state in ("late", "came_late")] == [{"NU1", "TH-50"}, {"TH-52"}]
+    country = part(story, "/deadlines/map", r"<main.*?</main>")
+    assert all(said in country for said in ("1 จังหวัด", "จังหวัดเชียงใหม่", "ลำปาง: พ้นกำหนดก่อนงานมาถึง"))
+    assert re.search(r"ลำปาง,0,0,\d+,1\s", story.browser(NESDC).get("/deadlines/map.csv").text)
+    month = story.browser(NESDC).get("/deadlines/calendar.csv").text.splitlines()
+    assert [line.rpartition(",")[2] for line in month if task.name in line] == ["พ้นกำหนดก่อนงานมาถึง"]
+    assert "ในจำนวนนี้ 1 งานพ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines/calendar", r"<main.*?</main>")
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own
@@ -150,6 +169,24 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
 
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
     assert re.findall(r"\d+", cell(story, "work_plan")) == ["2"]
+
+
+def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_list(story: Bodies) -> None:
+    story.open_cycle("TH-50", "TH-52")
+    story.to_review("TH-50")
+    story.to_committee("TH-52")
+    story.do("committee_resolution", MEETING, "approve", unit="TH-52")
+    with story.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(CycleDue).values(due=uow.now + dt.timedelta(hours=1)))
+    story.pass_days(1)
+    story.do("sign_submission", LETTER, "sign", unit="TH-52")
+    assert [with_state(story, state) for state in ("late", "came_late")] == [{"TH-50"}, {"TH-52"}]
+
+    story.do("screen", {}, "approve", plan="TH-50")
+    story.do("screen", {}, "approve", plan="TH-52")
+    if "close_intake" in story.open():
+        story.do("close_intake", {}, "close")
+    assert [with_state(story, state) for state in ("late", "came_late")] == [set(), {"TH-50", "TH-52"}]
 
 
 def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opinions(story: Bodies) -> None:

@@ -73,6 +73,7 @@ def calendar() -> str:
             days=[day for day in grid if day.is_inside and (day.due or day.day_off or day.is_today)],
             due=sum(day.count for day in days.values()),
             late=sum(day.late for day in days.values()),
+            came_late=sum(day.came_late for day in days.values()),
             chosen=chosen,
             opened=opened,
             whose=_whose(read, (*opened, *steps)),

@@ -43,14 +43,15 @@ def country() -> str:
         board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off_of(read.session))
         rows = {row.place.code: row for row in board.rows}
         listed = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
-        listed.sort(key=lambda row: (-row.worst, -row.late, row.place.code))
+        listed.sort(key=lambda row: (-row.worst, -row.own_late, -row.came_late, row.place.code))
         return render_template(
             "deadlines/country.html",
             asked=asked,
             choices=choices(whole, asked),
             shapes=[_shape(code, extent, rows) for code in provinces()],
             rows=listed,
-            late=[row for row in listed if row.late],
+            late=[row for row in listed if row.own_late],
+            came_late=sum(1 for row in listed if row.came_late and not row.own_late),
             kind_of=kind_of,
             place_name=place_name,
             place_title=place_title,
@@ -63,8 +64,8 @@ def kind_of(row: Row | None) -> str:
     """Return how late a province is, in the steps of the map's key."""
     if row is None or not row.open:
         return "none"
-    if not row.late:
-        return "on-time"
+    if not row.own_late:
+        return "came-late" if row.came_late else "on-time"
     if row.worst <= WEEK:
         return "week"
     return "month" if row.worst <= MONTH else "longer"

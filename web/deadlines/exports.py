@@ -17,7 +17,7 @@ from web.deadlines.filters import Asked, days_off_of, own_extent
 from web.deadlines.list_rows import lines_of
 from web.deadlines.views import blueprint, place_title
 from web.text import labels
-from web.text.formatting import bangkok_date, month_name
+from web.text.formatting import bangkok_date, came_late_words, month_name
 from workflows.deadlines import (
     Extent,
     Lateness,
@@ -85,7 +85,8 @@ def _calendar(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
     rows = [
         (
             bangkok_date(step.due), step.name, _title(subjects, step.business_key),
-            labels.label(labels.CLOCK_STATES, step.state.value), _("late") if step.is_late else "",
+            labels.label(labels.CLOCK_STATES, step.state.value),
+            came_late_words(0) if step.came_late else _("late") if step.is_late else "",
         )
         for step in found
     ]  # fmt: skip
@@ -100,13 +101,12 @@ def _title(subjects: Mapping[str, Subject], key: str) -> str:
 def _map(read: Reading, extent: Extent, _asked: Asked) -> Sheet:
     board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off_of(read.session))
     rows = [
-        (place_title(row.place), row.worst, row.late, row.open)
+        (place_title(row.place), row.worst, row.own_late, row.open, row.came_late)
         for row in board.rows
         if row.place.kind is UnitKind.PROVINCE
     ]
-    return Sheet(
-        _("Lateness by province"), (_("Province"), _("Working days late"), _("Late steps"), _("Open steps")), rows
-    )
+    headings = (_("Province"), _("Working days late"), _("Late steps"), _("Open steps"), came_late_words(0))
+    return Sheet(_("Lateness by province"), headings, rows)
 
 
 def _rates(read: Reading, extent: Extent, _asked: Asked) -> Sheet:

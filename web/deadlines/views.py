@@ -145,5 +145,5 @@ def _regions(rows: Sequence[Row], asked: Asked) -> Iterator[Group]:
 
 def _worst(board: DeadlineBoard) -> Row | None:
     """Return the unit that is late by the most working days."""
-    late = [row for row in board.rows if row.late]
+    late = [row for row in board.rows if row.own_late]
     return max(late, key=lambda row: row.worst, default=None)

@@ -53,20 +53,22 @@ class BoardWords:
                 yield None
             else:
                 count = cell.late if cell.lateness is Lateness.LATE else cell.open
-                yield _say(self._language, column, cell.lateness, cell.working_days, count, came_late=cell.came_late)
+                yield _say(self._language, column, cell.lateness, cell.working_days, count, cell.after_date)
 
 
 @lru_cache(maxsize=20_000)
-def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, *, came_late: bool) -> Said:
+def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int) -> Said:
     head = icon(*_ICONS[lateness]) + _days(lateness, days)
     query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
-    steps = str(ngettext("%(num)d step", "%(num)d steps", count))
-    return Said(
-        KINDS[Lateness.SOON if came_late else lateness],
-        head,
-        " · ".join([steps, came_late_words(0)]) if came_late else steps,
-        query,
-    )
+    own = count - came_late
+    steps = [_steps(own)] if own else []
+    if came_late:
+        steps.append(f"{came_late_words(0)} {_steps(came_late)}")
+    return Said(KINDS[lateness if own else Lateness.SOON], head, " · ".join(steps), query)
+
+
+def _steps(count: int) -> str:
+    return str(ngettext("%(num)d step", "%(num)d steps", count))
 
 
 def _days(lateness: Lateness, days: int) -> str:

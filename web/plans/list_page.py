@@ -15,7 +15,8 @@ from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import STAGE_NAMES
 
-LATE = "late"
+LATE, CAME_LATE = "late", "came_late"
+LATENESS = (LATE, CAME_LATE)
 """Beside the states of plans, what the filter may ask for."""
 
 
@@ -39,7 +40,7 @@ class Wish:
             cycle=query.get("cycle", "")[:50],
             region=region,
             cluster=cluster,
-            state=state if state == LATE or state in set(DocumentState) else "",
+            state=state if state in {*LATENESS, *DocumentState} else "",
             text=clean_text(query.get("q", ""))[:100],
             page=int(page) if page.isdecimal() and len(page) < 5 else 1,  # noqa: PLR2004  # more pages than there are
         )
@@ -67,9 +68,10 @@ class Wish:
             cycle=self.cycle,
             region=self.region,
             cluster=self.cluster,
-            state="" if self.state == LATE else self.state,
+            state="" if self.state in LATENESS else self.state,
             text=self.text,
             late=self.state == LATE,
+            came_late=self.state == CAME_LATE,
         )
 
 

@@ -7,7 +7,7 @@ from flask_login import current_user
 
 from web.core.composition import reading
 from web.core.route_guards import signed_in
-from web.plans.list_page import LATE, Wish, read_list
+from web.plans.list_page import LATENESS, Wish, read_list
 from web.plans.page import ALL, build_view, render_page, visible_document
 from web.plans.runs import chosen_run, runs_of
 from web.text.ladders import present_names
@@ -27,7 +27,7 @@ def index() -> str:
         return render_template(
             "plans/index.html",
             view=read_list(read, Wish.from_query(request.args)),
-            states=[LATE, *DocumentState],
+            states=[*LATENESS, *DocumentState],
         )
 
 

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import bindparam, case, func, select
+from sqlalchemy import bindparam, case, func, null, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import DaysOff, day_of, late_from
@@ -75,9 +75,14 @@ class Row:
         return sum(cell.after_date for cell in self.cells.values())
 
     @property
+    def own_late(self) -> int:
+        """How many of them passed while the task was there."""
+        return self.late - self.came_late
+
+    @property
     def worst(self) -> int:
-        """By how many working days the latest step is late."""
-        return max((cell.working_days for cell in self.cells.values() if cell.lateness is Lateness.LATE), default=0)
+        """By how many working days the latest of those is late."""
+        return max((cell.working_days for cell in self.cells.values() if cell.late > cell.after_date), default=0)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +113,7 @@ _OPEN: Final = select(
     func.sum(case((CAME_LATE, 1), else_=0)).label("came_late"),
     func.min(_C.due).label("due"),
     func.min(case((CAME_LATE, _C.started_at), else_=_C.due)).label("since"),
+    func.min(case((~CAME_LATE, _C.due), else_=null())).label("own_due"),
 ).where(RUNNING)
 
 
@@ -118,6 +124,7 @@ class _Sum:
     came_late: int
     due: dt.datetime
     since: dt.datetime
+    own_due: dt.datetime | None  # the first of those that came in time
 
 
 def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_off_of: DaysOffOf) -> DeadlineBoard:
@@ -137,6 +144,7 @@ def deadline_board(session: Session, extent: Extent, *, now: dt.datetime, days_o
             known.came_late += more.came_late
             known.due = min(known.due, more.due)
             known.since = min(known.since, more.since)
+            known.own_due = min(filter(None, (known.own_due, more.own_due)), default=None)
     rows = tuple(
         Row(
             place,
@@ -157,7 +165,8 @@ def standing(due: dt.datetime, came: dt.datetime, now: dt.datetime, days_off: Da
 
 
 def _cell(column: str, found: _Sum, now: dt.datetime, days_off: DaysOff) -> Cell:
-    lateness, days = standing(found.due, found.since, now, days_off)
+    since = found.own_due if found.own_due is not None and found.own_due < now else found.since
+    lateness, days = standing(found.due, since, now, days_off)
     return Cell(column, lateness, days, found.due, found.open, found.late, found.came_late)
 
 

@@ -10,7 +10,7 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of, moment_of
-from workflows.clocks.models import Clock
+from workflows.clocks.models import CAME_LATE, Clock
 from workflows.clocks.states import ClockState
 from workflows.deadlines.extent import Extent
 
@@ -18,6 +18,7 @@ MOST_NAMED: Final = 300
 """Due dates of a month that are named on its page; where there are more, a day is opened for them."""
 
 _C: Final = Clock.__table__.c
+_CAME_LATE: Final = CAME_LATE.label("came_late")
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,6 +29,7 @@ class DueDay:
     count: int = 0
     open: int = 0
     late: int = 0
+    came_late: int = 0  # it came after the day: that is neither late nor open
 
 
 @dataclass(frozen=True, slots=True)
@@ -41,6 +43,7 @@ class DueStep:
     due: dt.datetime
     state: ClockState
     is_late: bool
+    came_late: bool = False  # it came after its date, and is not called late
 
     @property
     def is_open(self) -> bool:
@@ -58,16 +61,19 @@ def due_days(
     session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime
 ) -> dict[dt.date, DueDay]:
     """Return the days from `first` until before `end` on which something is or was due; cancelled ones count not."""
-    sums = (
-        select(_C.due, _C.state, func.count()).where(*_between(session, extent, first, end)).group_by(_C.due, _C.state)
-    )
+    alike = (_C.due, _C.state, _CAME_LATE)
+    sums = select(*alike, func.count()).where(*_between(session, extent, first, end)).group_by(*alike)
     days: dict[dt.date, DueDay] = {}
-    for due, state, count in session.connection().execute(sums):
+    for due, state, came_late, count in session.connection().execute(sums):
         day = day_of(due)
         known = days.get(day, DueDay(day))
-        open_, late = _standing(ClockState(state), due, now)
+        open_, late = (False, False) if came_late else _standing(ClockState(state), due, now)
         days[day] = replace(
-            known, count=known.count + count, open=known.open + count * open_, late=known.late + count * late
+            known,
+            count=known.count + count,
+            open=known.open + count * open_,
+            late=known.late + count * late,
+            came_late=known.came_late + count * came_late,
         )
     return days
 
@@ -76,7 +82,7 @@ def steps_due(
     session: Session, extent: Extent, first: dt.date, end: dt.date, *, now: dt.datetime, limit: int = MOST_NAMED
 ) -> tuple[DueStep, ...]:
     """Return what is due from `first` until before `end`, by date, at most `limit`."""
-    wanted = select(_C.id, _C.business_key, _C.name, _C.unit, _C.due, _C.state)
+    wanted = select(_C.id, _C.business_key, _C.name, _C.unit, _C.due, _C.state, _CAME_LATE)
     found = wanted.where(*_between(session, extent, first, end)).order_by(_C.due, _C.unit, _C.id).limit(limit)
     return tuple(_step(row, now) for row in session.connection().execute(found))
 
@@ -94,7 +100,8 @@ def _between(session: Session, extent: Extent, first: dt.date, end: dt.date) -> 
 def _step(row: Any, now: dt.datetime) -> DueStep:
     state = ClockState(row.state)
     _open, late = _standing(state, row.due, now)
-    return DueStep(row.id, row.business_key or "", row.name, row.unit, row.due, state, late)
+    key, came_late = row.business_key or "", row.came_late
+    return DueStep(row.id, key, row.name, row.unit, row.due, state, late and not came_late, came_late)
 
 
 def _standing(state: ClockState, due: dt.datetime, now: dt.datetime) -> tuple[bool, bool]:

@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import ColumnElement, ScalarSelect, and_, case, func, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, and_, case, false, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, late_from
@@ -39,6 +39,7 @@ _OPEN_INTAKE: Final = and_(
     Step.element_id == "close_intake",
 )
 """The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
+_BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
 _TAKES_INPUTS: Final = and_(
     Document.level == Level.CLUSTER,
     Document.opened_at.is_not(None),
@@ -97,8 +98,8 @@ def pending_of(session: Session, documents: Sequence[Document]) -> dict[int, lis
     return found
 
 
-def is_overdue(now: dt.datetime) -> ColumnElement[bool]:
-    """Return the condition of `Document` that something of `pending_of` is past its date."""
+def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement[bool]:
+    """Return the condition of `Document` that something of `pending_of` is past its date, if asked by own fault."""
     task = select(Step.id).where(
         Step.cycle_id == Document.cycle_id,
         Step.state == StepState.OPEN,
@@ -110,7 +111,14 @@ def is_overdue(now: dt.datetime) -> ColumnElement[bool]:
     is_gathered = and_(Document.review_stage == ReviewStage.SCREENED, Document.bundle == 0)
     owed = func.coalesce(case((is_gathered, closing)), _due_of(step))
     review = and_(Document.state == DocumentState.SUBMITTED, owed < now)
-    return or_(task.exists(), review, and_(_TAKES_INPUTS, _due_of(INTAKE) < now))
+    intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
+    if by_own_fault:
+        decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _BY_THE_NATION)
+        sent = func.coalesce(Document.submitted_at, Document.opened_at)
+        task = task.where(Step.opened_at <= Step.due)
+        review = and_(review, sent <= owed, func.coalesce(decided.scalar_subquery(), sent) <= owed)
+        intake = and_(intake, Document.opened_at <= _due_of(INTAKE))
+    return func.coalesce(or_(task.exists(), review, intake), false())  # what has no date is not late
 
 
 def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
@@ -212,7 +220,7 @@ def _last_decided(session: Session, documents: Sequence[Document]) -> dict[int |
     """Return when a national body decided last on each plan."""
     said = (
         select(Decision.document_id, Decision.at)
-        .where(Decision.document_id.in_([one.id for one in documents]), Decision.body.in_(sorted(NATIONAL)), STANDS)
+        .where(Decision.document_id.in_([one.id for one in documents]), _BY_THE_NATION)
         .order_by(Decision.id)
     )
     return {row.document_id: row.at for row in session.execute(said)}

@@ -18,12 +18,12 @@ from workflows.plans.visibility import Sight, seen_plans
 NATION = Sight("TH")
 
 
-def wait_for(session: Session, document: Document, name: str, *, due_in: int | None) -> None:
+def wait_for(session: Session, document: Document, name: str, *, due_in: int | None, came_in: int = -5) -> None:
     session.add(
         Step(
             cycle_id=document.cycle_id, document_id=document.id, process_id="p", element_id=name, stage="draft",
             task_id=f"{document.unit}-{name}", name=name, groups=f"province_strategy@{document.unit}", due_step="",
-            state=StepState.OPEN, opened_at=NOW, original_due=None,
+            state=StepState.OPEN, opened_at=NOW + dt.timedelta(days=came_in), original_due=None,
             due=None if due_in is None else NOW + dt.timedelta(days=due_in),
         )
     )  # fmt: skip
@@ -64,6 +64,7 @@ def test_each_sees_their_own_and_in_their_order(
         (PlanFilter(cycle="FY2570-REV", state="planned"), ["NU1", "TH-50", "TH-52"]),
         (PlanFilter(state="announced"), []),
         (PlanFilter(late=True), ["TH-50"]),
+        (PlanFilter(came_late=True), ["NU1"]),
     ],
 )
 def test_the_list_is_cut_to_what_is_asked(
@@ -71,6 +72,8 @@ def test_the_list_is_cut_to_what_is_asked(
 ) -> None:
     wait_for(session, plans["TH-50"], "late", due_in=-1)
     wait_for(session, plans["TH-52"], "soon", due_in=1)
+    for unit in ("NU1", "TH-50"):
+        wait_for(session, plans[unit], "came late", due_in=-3, came_in=-2)
 
     assert [row.plan.unit for row in list_plans(session, NATION, wish, now=NOW).rows] == seen
 

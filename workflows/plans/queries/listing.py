@@ -23,7 +23,11 @@ LAST_PAGE = 1_000
 
 @dataclass(frozen=True, slots=True)
 class PlanFilter:
-    """What is asked for; empty is everything. `late` are plans that wait for something whose date has passed."""
+    """What is asked for; empty is everything.
+
+    `late` are plans that wait for something whose date has passed since it came; `came_late` those of which all that is
+    past its date was so before it came. The board of a cycle tells them apart alike.
+    """
 
     cycle: str = ""
     region: str = ""
@@ -31,6 +35,7 @@ class PlanFilter:
     state: str = ""
     text: str = ""
     late: bool = False
+    came_late: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,7 +44,7 @@ class PlanRow:
 
     plan: PlanSummary
     cycle_name: str
-    waiting: Pending | None  # what is due first
+    waiting: Pending | None  # what is late by its own fault, else what is due first
     others: int  # how much is open beside it
     since: dt.datetime | dt.date | None  # the plan stands so, where nothing is waited for
 
@@ -92,13 +97,18 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),
             cycle_name=cycle.name,
-            waiting=next(iter(pending[document.id]), None),
+            waiting=_most_pressing(pending[document.id], now),
             others=max(0, sum(one.count for one in pending[document.id]) - 1),
             since=document.announced_on or document.submitted_at or document.opened_at,
         )
         for document, cycle, unit in found
     )
     return PlanList(rows, total, page, pages)
+
+
+def _most_pressing(pending: Sequence[Pending], now: dt.datetime) -> Pending | None:
+    late = (one for one in pending if one.due is not None and one.due < now and not one.came_late)
+    return next(late, next(iter(pending), None))
 
 
 def _counted_by_cycle(session: Session, conditions: Sequence[ColumnElement[bool]]) -> list[tuple[int, int]]:
@@ -172,5 +182,7 @@ def _conditions(session: Session, wish: PlanFilter, now: dt.datetime) -> list[Co
     if wish.text:
         conditions.append(Document.plan_key.in_(find_subjects(session.connection(), wish.text)))
     if wish.late:
-        conditions.append(is_overdue(now))
+        conditions.append(is_overdue(now, by_own_fault=True))
+    if wish.came_late:
+        conditions += [is_overdue(now), ~is_overdue(now, by_own_fault=True)]
     return conditions
