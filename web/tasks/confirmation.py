@@ -91,8 +91,10 @@ def _next_tasks(read: Reading, task: Task) -> str:
 def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:
     """Return the tasks of the units to which a national body has sent plans back: they are none of its own run."""
     others = [one.plan_key for one in decided if one.plan_key != task.business_key]
+    if not others:
+        return []
     back = select(Document).where(Document.plan_key.in_(others), Document.state == DocumentState.RETURNED)
-    plans = read.session.scalars(back.order_by(Document.unit)).all() if others else []
+    plans = read.session.scalars(back.order_by(Document.unit)).all()
     if not plans:
         return []
     waits = pending_of(read.session, plans).values()

@@ -128,7 +128,8 @@ def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -
 
 def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
     """Return those of some positions in which somebody may act at a moment."""
-    return frozenset(holder.position for holder in holders_of_any(session, groups, at))
+    session.flush()
+    return frozenset(row["position"] for row in _FILLED.rows(session.connection(), set(groups), {"at": at}))
 
 
 def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt.datetime) -> bool:
@@ -209,6 +210,14 @@ _ACTED_GROUP: Final = Prepared(
 )
 _NAME: Final = Prepared(select(Person.name).where(Person.id == bindparam("person")))
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
+_FILLED: Final = PreparedOfSome(
+    lambda positions: union_all(
+        select(Holding.position).join(Person, Person.id == Holding.person_id)
+        .where(Holding.position.in_(positions), _held(_AT)),
+        select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
+        .where(ActingOrder.position.in_(positions), _acted(_AT)),
+    )
+)  # fmt: skip
 _OWN_CAPACITIES: Final = Prepared(
     select(
         Holding.person_id.label("person"), Person.name, Holding.position, Holding.valid_from, Holding.valid_to, RENAMED

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Task
+from engine import Prepared, Task
 from workflows.organization.roles import split_group
 from workflows.plans.documents import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
@@ -19,6 +19,8 @@ SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "c
 WRITING: Final = ("draft", "consolidate", "consultation")
 """The stages in which the office that drafts writes what is signed next."""
 
+_PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
+
 
 def wrote(session: Session, task: Task, person: str) -> bool:
     """Tell whether somebody has written what they would sign with a task, in whatever position they did.
@@ -28,10 +30,10 @@ def wrote(session: Session, task: Task, person: str) -> bool:
     """
     if SIGNERS.isdisjoint(split_group(group)[0] for group in task.candidate_groups):
         return False
-    of_task = select(Step.document_id).where(Step.task_id == task.id)
-    document = session.scalar(select(Document).where(Document.id.in_(of_task)))
-    if document is None:
+    plan = _PLAN_OF.scalar(session.connection(), {"task": task.id})
+    if plan is None:
         return False
+    document = session.get_one(Document, plan)
     last = select(Step.actor).where(
         Step.document_id == document.id, Step.state == StepState.DONE, Step.stage.in_(WRITING),
         Step.groups == drafters_of(document),

@@ -5,20 +5,25 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Sequence
+from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, Prepared
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import Body, DocumentState, EditionState, Level
 from workflows.plans.values import day, mapping, text
 
+_OF_KEY: Final = Prepared(select(Document.id).where(Document.plan_key == bindparam("key")))
+
 
 def find_document(session: Session, plan_key: str) -> Document | None:
-    """Return a plan by its key, None where there is none."""
-    return session.scalar(select(Document).where(Document.plan_key == plan_key))
+    """Return a plan by its key, None where there is none; asked of every task, also of those that belong to no plan."""
+    session.flush()
+    found = _OF_KEY.scalar(session.connection(), {"key": plan_key})
+    return None if found is None else session.get(Document, found)
 
 
 def get_document(session: Session, plan_key: str) -> Document:
