@@ -54,7 +54,7 @@ def _checked(verb: Callable[..., Any]) -> Callable[..., Any]:
     def checked(*given: object, **named: object) -> object:
         known = kinds()
         for name, value in (*zip(parameters, given, strict=False), *named.items()):
-            if wanted := known.get(name):
+            if (wanted := known.get(name)) and not isinstance(value, wanted):
                 expect(name, value, wanted)
         return verb(*given, **named)
 

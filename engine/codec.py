@@ -13,6 +13,7 @@ import math
 from collections.abc import Callable, Mapping, Sequence
 from decimal import Decimal
 from functools import cache
+from itertools import repeat
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
@@ -22,7 +23,9 @@ from engine.errors import InvalidVariables
 
 _MAX_DEPTH: Final = 200
 _INT64: Final = 2**63
-_PLAIN: Final = frozenset({str, bool, int, type(None)})
+_TEXT: Final = frozenset({str})
+_AS_THEY_ARE: Final = frozenset({str, bool, type(None)})
+_PLAIN: Final = _AS_THEY_ARE | {int}
 _DECIMAL, _INT, _DATE, _TIME, _MOMENT, _DURATION, _MAP = (
     "$decimal",
     "$int",
@@ -52,7 +55,7 @@ def dumps(value: object) -> bytes:
     Raises:
         InvalidVariables: A value cannot be stored exactly; the message names where it stands.
     """
-    return _pack(to_json(value), 0)
+    return _pack(_to_json(value, "", 0), 0)
 
 
 def dumps_canonical(value: object) -> bytes:
@@ -61,7 +64,7 @@ def dumps_canonical(value: object) -> bytes:
     Raises:
         InvalidVariables: A value cannot be stored exactly.
     """
-    return _pack(to_json(value), orjson.OPT_SORT_KEYS)
+    return _pack(_to_json(value, "", 0), orjson.OPT_SORT_KEYS)
 
 
 def loads(data: bytes | str) -> Any:
@@ -86,7 +89,8 @@ def dumps_variables(variables: Mapping[str, object]) -> bytes:
 def fields_of(record: Any) -> dict[str, Any]:
     """Return the fields of a data class by name, their values as they are: to be encoded, not to be changed."""
     kind: Any = type(record)
-    return {name: getattr(record, name) for name in _field_names(kind)}
+    names = _field_names(kind)
+    return dict(zip(names, map(getattr, repeat(record), names), strict=True))
 
 
 @cache
@@ -130,9 +134,7 @@ def _to_json(value: Any, path: str, depth: int) -> object:  # noqa: PLR0911 (one
     if kind is dict:
         return _object(value, path, depth)
     if kind is list or kind is tuple:
-        if _is_plain(value):
-            return value
-        return [_to_json(item, f"{path}[{at}]", depth + 1) for at, item in enumerate(value)]
+        return value if _is_plain(value) else _list(value, path, depth)
     if kind is float:
         return _finite(value)
     if kind in _ENCODERS:
@@ -149,18 +151,25 @@ def _is_plain(values: Sequence[Any]) -> bool:
     return int not in kinds or all(-_INT64 <= value < _INT64 for value in values if type(value) is int)
 
 
+def _list(values: Sequence[object], path: str, depth: int) -> list[object]:
+    packed = list(values)
+    for at, item in enumerate(values):
+        if type(item) not in _AS_THEY_ARE:
+            packed[at] = _to_json(item, f"{path}[{at}]", depth + 1)
+    return packed
+
+
 def _object(value: Mapping[str, object], path: str, depth: int) -> object:
-    escape = False
-    packed: dict[str, object] = {}
-    for key, item in value.items():
-        if type(key) is not str:
+    if not _TEXT.issuperset(map(type, value)):
+        for key in value:
             if not isinstance(key, str):
                 raise InvalidVariables(f"Expected text as a key in {path!r}, but got {key!r}.", path=path)
-            return _object({str(name): item for name, item in value.items()}, path, depth)
-        escape = escape or key[:1] == "$"
-        kind = type(item)
-        simple = kind is str or kind is bool or item is None  # most are
-        packed[key] = item if simple else _to_json(item, f"{path}.{key}", depth + 1)
+        value = {str(name): item for name, item in value.items()}
+    packed = dict(value)
+    for key, item in value.items():
+        if type(item) not in _AS_THEY_ARE:  # most are
+            packed[key] = _to_json(item, f"{path}.{key}", depth + 1)
+    escape = "$" in "".join(packed) and any(key.startswith("$") for key in packed)
     return {_MAP: list(packed.items())} if escape else packed
 
 

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine.errors import InvalidArgument
+from engine.events import Event, InstanceEvent, TaskEvent
 from engine.ports import Actor
 
 
@@ -38,8 +39,13 @@ def attest(session: Session, kind: str, details: Mapping[str, object], *, by: Ac
 
     Outside of these there is no such run, and no line: `History.attest` names one.
     """
-    if isinstance(session, HostSession) and session.place is not None:
-        session.attested += (_Attested(session.place, kind, details, by),)
+    if not isinstance(session, HostSession):
+        return
+    place = session.place
+    if isinstance(place, InstanceEvent):
+        place = Place(int(place.instance_id), place.element_id if isinstance(place, TaskEvent) else None)
+    if isinstance(place, Place):
+        session.attested += (_Attested(place, kind, details, by),)
 
 
 class HostSession(Session):
@@ -50,7 +56,7 @@ class HostSession(Session):
     """
 
     is_lent = False  # to a handler, whose rollback would take along the act that led to it
-    place: Place | None = None
+    place: Place | Event | None = None  # where a handler works, or what a listener hears of
     attested: tuple[_Attested, ...] = ()
 
     def __init__(self, connection: Connection, now: dt.datetime | None = None) -> None:

@@ -17,7 +17,7 @@ from engine import codec
 from engine.audit.trail import Line, digest
 from engine.config import EngineConfig
 from engine.errors import ConcurrentUpdate, InstanceNotActive
-from engine.events import Event, InstanceEvent, TaskEvent
+from engine.events import Event
 from engine.execution.host_session import HostSession, Place
 from engine.execution.model_cache import Deployed, ModelCache
 from engine.execution.rows import Columns
@@ -98,8 +98,9 @@ class Transaction:
         """Let listeners ask about a task that will end together with what is read next, where there is a network."""
         if self.locks_rows:
             for listener in self.ports.listeners:
-                if isinstance(listener, AsksOfTasks):
-                    listener.ask_of(self.session, task_id)
+                # Not `isinstance`: of a protocol it takes longer than the journey that is saved.
+                if (ask := getattr(listener, AsksOfTasks.ask_of.__name__, None)) is not None:
+                    ask(self.session, task_id)
 
     @contextmanager
     def acting(self, actor: Actor) -> Iterator[None]:
@@ -150,19 +151,18 @@ class Transaction:
 
     def _tell(self, kind: type, events: Sequence[Event]) -> None:
         """Tell the listeners what happened, one fact after another; of many alike some hear in one piece."""
-        for listener in self.ports.listeners:
-            if len(events) > 1 and isinstance(listener, HearsMany) and listener.hears_many(kind):
-                listener.hear_many(self.session, events, self.now)
-                continue
-            session = self._host_session()
-            for event in events:
-                if isinstance(event, InstanceEvent):
-                    step = event.element_id if isinstance(event, TaskEvent) else None
-                    session.place = Place(int(event.instance_id), step)
-                try:
-                    listener(session, event, self.now)
-                finally:
+        session, now, are_many = self._host_session(), self.now, len(events) > 1
+        try:
+            for listener in self.ports.listeners:
+                if are_many and isinstance(listener, HearsMany) and listener.hears_many(kind):
                     session.place = None
+                    listener.hear_many(session, events, now)
+                    continue
+                for event in events:
+                    session.place = event
+                    listener(session, event, now)
+        finally:
+            session.place = None
 
     def forget_events(self) -> None:
         """Drop what was noted by a step that is thrown away."""

@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import lru_cache
+from itertools import chain
 from operator import itemgetter
 from typing import TYPE_CHECKING, Any, Final
 
@@ -102,20 +103,26 @@ class Prepared:
                 if otherwise is not None and changed != 1:
                     raise otherwise()
             return
-        together = _TOGETHER if self._inserts_values else 1  # rows to be inserted go several at once
-        form = None
+        if len(values) > 1:
+            self._put_several(connection, raw, values, otherwise)
+            return
+        form = self._form(connection, values[0])
         try:
-            for at in range(0, len(values), together):
-                some = values[at : at + together]
-                if form is None or len(some) != together:
-                    form = self._form(connection, some[0], len(some))
-                parameters = form.parameters(some[0])
-                if len(some) > 1:
-                    parameters = [value for each in some for value in form.parameters(each)]
-                raw.later(form.sql, parameters, form.tables, otherwise)
+            raw.later(form.sql, form.parameters(values[0]), form.tables, otherwise)
         except connection.dialect.loaded_dbapi.Error as error:
-            assert form is not None
             raise _wrapped(connection, form.sql, error) from error
+
+    def _put_several(
+        self, connection: Connection, raw: Any, values: Sequence[Values], otherwise: Callable[[], Exception] | None
+    ) -> None:
+        together = _TOGETHER if self._inserts_values else 1  # rows to be inserted go several at once
+        for at in range(0, len(values), together):
+            some = values[at : at + together]
+            form = self._form(connection, some[0], len(some))
+            try:
+                raw.later(form.sql, list(chain.from_iterable(map(form.parameters, some))), form.tables, otherwise)
+            except connection.dialect.loaded_dbapi.Error as error:
+                raise _wrapped(connection, form.sql, error) from error
 
     def ahead(self, connection: Connection, values: Values) -> None:
         """Ask this along with the next question, because it will be asked with the same values soon.

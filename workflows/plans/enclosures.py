@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import Final
+from typing import Final, NamedTuple
 
 from sqlalchemy import func, or_, select
 from sqlalchemy.orm import Session
@@ -26,8 +26,7 @@ class Demand(StrEnum):
     FREE = "free"  # as one likes
 
 
-@dataclass(frozen=True, slots=True)
-class SendingStep:
+class SendingStep(NamedTuple):
     """A step by which an edition goes on."""
 
     process_id: str
