@@ -65,7 +65,8 @@ def apply_results(instance: Instance, token: Token) -> None:
         mapped = _apply_outputs(instance, token, token.results or {})
         if token.results and token.wrapper is not None and token.wrapper.task_spec.collects:
             # The collection of the whole, and its completion condition, read what this body brought.
-            token.scope.values.update({name: token.results[name] for name in token.results.keys() - set(mapped)})
+            brought = (name for name in token.results.keys() - set(mapped) if not token.scope.is_lent(name))
+            token.scope.values.update({name: token.results[name] for name in brought})
     token.results = None
 
 

@@ -42,7 +42,12 @@ class CallActivity(WorkNode):
 
     @override
     def triggered(self, token: Token, results: Variables) -> None:
-        """Take what the child hands back: through the outputs, or all of it where the diagram says so."""
+        """Take what the child hands back: through the outputs, or all of it where the diagram says so.
+
+        A multi-instance reads also of a child that hands nothing on, where the caller has no value of that name.
+        """
+        if not self._takes and token.wrapper is not None and token.wrapper.task_spec.collects:
+            token.scope.values.update({name: value for name, value in results.items() if token.scope.get(name) is None})
         token.workflow.top_workflow.complete(token, results if self._takes else None)
 
     def told(self, token: Token, results: Variables) -> None:
