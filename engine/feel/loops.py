@@ -23,6 +23,8 @@ _ITEM: Final = "item"
 
 def path(node: tree.Path, build: Build) -> Closure:
     """A member of a context, of each context of a list, or a property; null where there is none."""
+    if isinstance(node.base, tree.Path):
+        return _long_path(node, build)
     base, name = build(node.base), node.name
 
     def run(scope: Scope) -> Value:
@@ -32,6 +34,32 @@ def path(node: tree.Path, build: Build) -> Closure:
         return member(value, name, scope.run)
 
     return run
+
+
+def _long_path(node: tree.Node, build: Build) -> Closure:
+    names: tuple[str, ...] = ()
+    while isinstance(node, tree.Path):
+        node, names = node.base, (node.name, *names)
+    base = build(node)
+    return lambda scope: _along(base(scope), names, scope.run)
+
+
+def _along(value: Value, names: tuple[str, ...], run: Run) -> Value:
+    """Follow a path; where a context lacks a name, the stops that follow may belong to one that it has: `row.a.b`."""
+    done = 0
+    while done < len(names) and value is not None:
+        if type(value) is list:
+            run.spend(len(value) * (len(names) - done))
+            return [_along(item, names[done:], run) for item in value]
+        name, last = names[done], done + 1
+        if type(value) is dict:
+            while name not in value and last < len(names):
+                name, last = f"{name}.{names[last]}", last + 1
+            value = value.get(name)
+        else:
+            value = member(value, name, run)
+        done = last
+    return value
 
 
 def member(value: Value, name: str, run: Run) -> Value:
