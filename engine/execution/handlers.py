@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from asyncio import CancelledError
 from collections.abc import AsyncIterable, Awaitable, Coroutine, Mapping
 from contextlib import AbstractContextManager
 from dataclasses import replace
@@ -98,7 +99,7 @@ class HandlerCalls:
             if error.connection_invalidated:
                 raise
             raise _failed(element_id, work_type, error) from error
-        except Exception as error:  # the host's code may fail in any way; every way becomes an incident
+        except (Exception, CancelledError) as error:  # the host's code may fail in any way, in `asyncio.run` too
             raise _failed(element_id, work_type, error) from error
         answer = _answer(element_id, work_type, result)
         self._called.append((work_type, replace(context, variables={**variables, **answer})))
@@ -131,12 +132,12 @@ def _expect_storable(element_id: str, work_type: str, variables: Variables) -> N
         raise StepFailed(element_id, error.code, f"{error.message} The handler of {work_type!r} made it.") from error
 
 
-def _failed(element_id: str, work_type: str, error: Exception) -> StepFailed:
+def _failed(element_id: str, work_type: str, error: BaseException) -> StepFailed:
     log.warning("handler_failed", extra={"element_id": element_id, "work_type": work_type}, exc_info=error)
     return StepFailed(element_id, "handler_error", failure_words(error))
 
 
-def failure_words(error: Exception) -> str:
+def failure_words(error: BaseException) -> str:
     """Say what failed, for an incident; of the database only what it misses, since its words quote values."""
     words = what_is_missing(error) if isinstance(error, DBAPIError) else str(error)
     return type(error).__name__ if words is None else f"{type(error).__name__}: {words}"

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import datetime as dt
 
 import pytest
@@ -153,6 +154,10 @@ def throws_an_object(_work: object) -> None:
     raise BpmnError("late", variables={"why": object()})
 
 
+def is_cancelled(_work: object) -> None:
+    raise asyncio.CancelledError
+
+
 def raises_odd_words(_work: object) -> None:
     raise ValueError("no \0 nor \ud800")
 
@@ -168,6 +173,7 @@ def raises_odd_words(_work: object) -> None:
         (lambda _work: {1: 2}, "invalid_variables", "names of variables"),
         (throws_an_object, "invalid_variables", "why is a object"),
         (lambda _work: 1 / 0, "handler_error", "ZeroDivisionError"),
+        (is_cancelled, "handler_error", "CancelledError"),
         (raises_odd_words, "handler_error", "no ? nor ?"),
         (lambda work: work.session.rollback(), "handler_error", "rolls back"),
     ],
