@@ -217,8 +217,7 @@ def _cycle(value: Any, now: dt.datetime, zone: dt.tzinfo) -> Cycle:
             own = zone_of(start)
             found = Cycle(_moment(start, zone), period, 0, left, zone=None if own is None else own.key)
         case [start, end]:
-            first = _moment(start, zone)
-            found = Cycle(first, _spelled(_moment(end, zone) - first), 0, left)
+            found = _from_to(_moment(start, zone), _moment(end, zone), zone_of(start), left)
         case _:
             raise UnreadableTimer(f"Expected a repetition such as R3/PT1H, but got {value!r}.")
     if duration(found.period).after(now, zone) <= now:
@@ -237,6 +236,15 @@ def _ending(end: dt.datetime, period: str, now: dt.datetime, zone: dt.tzinfo) ->
             return 1  # before the calendar began
 
     return Cycle(end, period, 0, None, -bisect.bisect_left(_MOST_PERIODS, 1, key=is_past), until=end)
+
+
+def _from_to(first: dt.datetime, last: dt.datetime, own: ZoneInfo | None, left: int | None) -> Cycle:
+    """Repeat what lies between two moments: days, where both are the same time of day in the zone of the first."""
+    if own is not None:
+        days, rest = divmod(last.astimezone(own) - first.astimezone(own), dt.timedelta(days=1))  # by the wall clock
+        if days > 0 and not rest:
+            return Cycle(first, f"P{days}D", 0, left, zone=own.key)
+    return Cycle(first, _spelled(last - first), 0, left)
 
 
 def _spelled(length: dt.timedelta) -> str:
