@@ -29,6 +29,7 @@ _RETRIEVAL: Final = bpmn("correlationPropertyRetrievalExpression")
 _PROPERTY_REF: Final = bpmn("correlationPropertyRef")
 _BINDING: Final = bpmn("correlationPropertyBinding")
 _MESSAGE_PATH: Final = bpmn("messagePath")
+_OF_OPERATION: Final = (bpmn("inMessageRef"), bpmn("outMessageRef"))
 _EXPRESSION: Final = re.compile(r"[/@$#=(\[{]")  # what no words for people have in them
 _VARIABLE: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 _THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
@@ -51,6 +52,7 @@ class Correlation:
         self._context = context
         self._keys: dict[str, _Key] = {}
         self._of_message: dict[str, tuple[_Key, Expression]] = {}
+        self._exchanged: set[str] | None = None
         self._used = {reference(text_of(each)) for each in root.iter(_PROPERTY_REF)}
         paths = {str(xml.get("id")): self._paths(xml) for xml in root.iterchildren(PROPERTY)}
         for xml in root.iter(KEY):
@@ -101,11 +103,20 @@ class Correlation:
         if found:
             return found
         texts = " ".join(text_of(each) for each in xml.iter(_MESSAGE_PATH))
-        if xml.get("id") in self._used and _EXPRESSION.search(texts):
+        if xml.get("id") in self._used and _EXPRESSION.search(texts) and self._is_exchanged(xml):
             self._context.leave(xml, xml.get("id"))
-        else:  # it says in words what is in the message
+        else:  # it says in words what is in the message, or speaks of one that nobody sends or waits for
             self._context.report(rules.WITHOUT_EFFECT, xml, xml.get("id"), name=local(str(xml.tag)))
         return None
+
+    def _is_exchanged(self, xml: etree._Element) -> bool:
+        """Tell whether a step, a message flow or an operation names a message that a property is read from."""
+        if self._exchanged is None:
+            others = (each for each in xml.getroottree().iter("*") if each.tag != _RETRIEVAL)
+            self._exchanged = {
+                reference(each.text if each.tag in _OF_OPERATION else each.get("messageRef")) for each in others
+            }
+        return any(reference(each.get("messageRef")) in self._exchanged for each in xml.iterchildren(_RETRIEVAL))
 
     def _read_key(self, xml: etree._Element, paths: Mapping[str, dict[str, Expression] | None]) -> None:
         key_id = str(xml.get("id") or xml.get("name") or "")

@@ -10,6 +10,7 @@ from dataclasses import replace
 
 from lxml import etree
 
+from engine.bpmn import rules
 from engine.bpmn import vocabulary as v
 from engine.bpmn.data_items import Association, Data, LoopData
 from engine.bpmn.model import Element, Expression, Mapping_, MultiInstance
@@ -78,6 +79,11 @@ def apply_data(element: Element, data: Data, context: ParseContext) -> Element:
     if repeated is not None and element.id in data.loops:
         loop = data.loops[element.id]
         data.name_items(loop)
+        if _goes_over_other(repeated, loop, associations, data):
+            facts = {"name": "loopDataInputRef", "setting": "loopCharacteristics"}
+            context.problems.append(
+                rules.SAID_OTHERWISE.problem(element_id=element.id, file=context.file, line=element.line, **facts)
+            )
         repeated, associations = _repeat(repeated, loop, associations, data)
     inputs: list[Mapping_] = []
     outputs: list[Mapping_] = []
@@ -164,14 +170,24 @@ def _repeat(
     target = emptied[0].target if emptied else said.results
     collection = repeated.input_collection or source
     item = data.variable(said.item) if said.item and collection is not None else None
+    results = repeated.output_collection or (data.variable(target) if target else None)
+    result = _read(said.result, data) if said.result and (results or target) else None
     found = replace(
         repeated,
         input_collection=collection,
         input_element=repeated.input_element or item,
-        output_collection=repeated.output_collection or (data.variable(target) if target else None),
-        output_element=repeated.output_element or (_read(said.result, data) if said.result else None),
+        output_collection=results,
+        output_element=repeated.output_element or result,
     )
     return found, [one for one in associations if one not in filled and one not in emptied]
+
+
+def _goes_over_other(repeated: MultiInstance, said: LoopData, associations: list[Association], data: Data) -> bool:
+    """Tell whether the standard's words name other items than the setting of this engine does."""
+    if repeated.input_collection is None or not said.collection:
+        return False
+    theirs = _repeat(replace(repeated, input_collection=None), said, associations, data)[0].input_collection
+    return theirs is not None and theirs.text.strip() != repeated.input_collection.text.strip()
 
 
 def _sources(associations: list[Association], data: Data) -> Iterator[Expression]:

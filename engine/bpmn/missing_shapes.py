@@ -31,8 +31,6 @@ def tell_undrawn(root: etree._Element, processes: Iterable[Process], context: Pa
         if not process.executable or process.global_task:
             continue
         missing = [element for element in process.elements.values() if element.id not in drawn]
-        if len(missing) == len(process.elements):
-            continue  # a process of another page, or a pool that is drawn empty
         unseen = [element.id for element in missing if not _is_inside(element.scope, hidden, process)]
         lines = [flow for flow in process.flows.values() if flow.id not in drawn]
         unseen += [flow.id for flow in lines if {flow.source, flow.target} <= drawn]

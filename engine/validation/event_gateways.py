@@ -50,7 +50,9 @@ def _check_target(gateway: Element, target: Element, report: Report) -> None:
     awaited = target.kind is ElementKind.INTERMEDIATE_CATCH_EVENT and target.event_kind in _AWAITED
     if not awaited and target.kind is not ElementKind.RECEIVE_TASK:
         report(c.EVENT_GATEWAY_SUCCESSOR, gateway, target=target.id)
-    if len(target.incoming) > 1:
+    if len(target.incoming) > 1 and gateway.instantiate:  # a run would begin there, and wait there, too
+        report(c.INSTANTIATE, target, kind=target.kind, what="a flow into it")
+    elif len(target.incoming) > 1:
         report(c.EVENT_GATEWAY_SHARED, gateway, target=target.id)
     if target.boundary:
         report(c.EVENT_GATEWAY_PLAIN, gateway, target=target.id, what="boundary events")

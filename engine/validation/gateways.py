@@ -9,13 +9,11 @@ from collections.abc import Iterable
 from typing import Final
 
 from engine.bpmn.model import Element, Process, Unread
-from engine.bpmn.rules import BAD_ATTRIBUTE
 from engine.bpmn.vocabulary import GATEWAYS
 from engine.validation.catalogue import structure as c
 from engine.validation.report import Report
 
 _DIRECTION: Final = "gatewayDirection"
-_DIRECTIONS: Final = ("", "Unspecified", "Converging", "Diverging", "Mixed")
 
 
 def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -> None:
@@ -24,10 +22,7 @@ def check_gateways(process: Process, unread: Iterable[Unread], report: Report) -
     for element in process.elements.values():
         if element.kind not in GATEWAYS:
             continue
-        if said.get(element.id, "") not in _DIRECTIONS:
-            facts = {"attribute": _DIRECTION, "expected": " or ".join(filter(None, _DIRECTIONS))}
-            report(BAD_ATTRIBUTE, element, value=said[element.id], **facts)
-        elif len(element.incoming) == len(element.outgoing) == 1:
+        if len(element.incoming) == len(element.outgoing) == 1:
             report(c.GATEWAY_IDLE, element)
         elif not _fits(said.get(element.id, ""), element):
             counts = {"incoming": len(element.incoming), "outgoing": len(element.outgoing)}
@@ -44,4 +39,4 @@ def _fits(direction: str, element: Element) -> bool:
         case "Mixed":
             return merges and splits
         case _:
-            return True
+            return direction in ("", "Unspecified")

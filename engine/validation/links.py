@@ -1,4 +1,4 @@
-"""Links are pairs: each throw event leads to one catch event in its scope, each catch event has a throw event."""
+"""Links are pairs: each throw event leads to one catch event in its scope."""
 
 from __future__ import annotations
 
@@ -35,6 +35,8 @@ def _report_alone(element: Element, report: Report) -> None:
     definition, name = link_of(element), link_name(element)
     assert definition is not None
     meant = ", ".join(filter(None, (definition.reference, *definition.sources)))
+    if name and not meant and element.kind is ElementKind.INTERMEDIATE_CATCH_EVENT:
+        return  # nothing jumps here, which is told as of any element that no token reaches
     if name or meant:
         report(c.LINK_DANGLING, element, name=f"{name} ({meant})" if name and meant else name or meant)
     else:

@@ -6,6 +6,7 @@ from collections.abc import Iterator
 from typing import Final
 
 from engine.bpmn.model import AdHoc, Element, EventDefinition, EventKind, MultiInstance
+from engine.bpmn.rules import WITHOUT_EFFECT
 from engine.validation.catalogue import settings as c
 from engine.validation.numbers import is_whole_number
 from engine.validation.report import Report
@@ -36,8 +37,8 @@ def _check_multi_instance(element: Element, report: Report) -> None:
         report(c.CARDINALITY, element, value=loop.cardinality.text)
     if loop.input_collection is not None and loop.cardinality is not None:
         report(c.MULTI_INSTANCE_BOTH, element)
-    if loop.input_collection is None and loop.input_element is not None:
-        report(c.MULTI_INSTANCE_PAIR, element, one="The input element", other="an input collection")
+    if loop.input_collection is None and loop.cardinality is not None and loop.input_element is not None:
+        report(WITHOUT_EFFECT, element, name="inputElement")
 
 
 def _check_results(element: Element, collects: MultiInstance | AdHoc, report: Report) -> None:

@@ -82,7 +82,10 @@ def _check_event_sub_process(element: Element, report: Report) -> None:
 
 def _check_ad_hoc(around: Element, elements: Sequence[Element], report: Report) -> None:
     for element in elements:
-        if element.kind in (ElementKind.START_EVENT, ElementKind.END_EVENT):
+        ends_all = any(event.kind in (EventKind.TERMINATE, EventKind.CANCEL) for event in element.events)
+        if element.kind is ElementKind.END_EVENT and element.incoming and not ends_all:
+            report(c.AD_HOC_END, element)
+        elif element.kind in (ElementKind.START_EVENT, ElementKind.END_EVENT):
             report(c.AD_HOC_CONTENT, element, kind=element.kind)
     if not any(begins_alone(element) for element in elements):
         report(c.AD_HOC_EMPTY, around)

@@ -109,7 +109,7 @@ HARMLESS_VALUES: Final[Mapping[str, frozenset[str]]] = {
     "parallelMultiple": frozenset({"false", "0"}),
     "triggeredByEvent": frozenset({"false", "0"}),
     "waitForCompletion": frozenset({"true", "1"}),
-    "method": frozenset({"", "##Compensate"}),
+    "method": frozenset({"", "##Compensate", "##compensate", "Compensate", "compensate"}),
     "scriptLanguage": frozenset({"feel", "FEEL", "text/feel"}),
     "scriptFormat": frozenset({"feel", "FEEL", "text/feel"}),
     "default": frozenset({""}),
@@ -200,6 +200,7 @@ _FOREIGN_RULES: Final[Mapping[str, Rule]] = {
 _NAMESPACE_RULES: Final = {ZEEBE: c.MISPLACED_SETTING, SAANPHAEN: c.MISPLACED_SETTING, BPMN: c.NOT_EXECUTED}
 _ATTRIBUTE_RULES: Final[Mapping[str, Rule]] = {
     "scriptFormat": c.FOREIGN_SCRIPT,
+    "protocol": WITHOUT_EFFECT,  # by which the partners of a transaction would agree
 }
 
 

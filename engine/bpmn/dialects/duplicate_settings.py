@@ -34,6 +34,15 @@ _SAME: Final[Mapping[str, frozenset[str]]] = {
 }
 """What other engines call the same, by the setting of this one."""
 
+_EQUALS: Final = {
+    "topic": "type",
+    "collection": "inputCollection",
+    "elementVariable": "inputElement",
+    **{name: name for name in _SAME["assignmentDefinition"]},
+}
+"""Attributes that have one equal in the setting: the same words in another place mean something else."""
+_HANDS_ALL: Final = {"in": "propagateAllParentVariables", "out": "propagateAllChildVariables"}
+
 _SAYS_NOTHING: Final = frozenset({"external", "external-worker", "dmn", "latest", "true", "false"})
 _PART_OF: Final = frozenset({bpmn("messageEventDefinition"), bpmn("signalEventDefinition")})
 _CALLED: Final = "calledElement"
@@ -45,7 +54,6 @@ def give_way(foreign: Foreign) -> None:
         return
     for setting in _own_settings(foreign.xml, foreign.context):
         name = local(str(setting.tag))
-        known = [text for text in _texts(setting) if text]
         others = {each: foreign.take(each) or "" for each in foreign.names() if each in _SAME.get(name, ())}
         if others.get("collection"):
             others["collection"] = as_variable(others["collection"])
@@ -56,7 +64,7 @@ def give_way(foreign: Foreign) -> None:
             if local(str(child.tag)) in _SAME.get(name, ()):
                 said[local(str(child.tag))] = list(_texts(child))
                 drop(child)
-        differing = [each for each, texts in said.items() if not _is_known(texts, known)]
+        differing = [each for each, texts in said.items() if not _is_known(texts, _ours(setting, each))]
         if differing:
             foreign.says_otherwise(differing[0], name)
 
@@ -92,6 +100,14 @@ def _own_settings(xml: etree._Element, context: ParseContext) -> list[etree._Ele
     holder = None if around is None else around.find(EXTENSION_ELEMENTS)
     found = () if holder is None else holder.iterchildren("*")
     return [each for each in found if namespace(str(each.tag)) == ZEEBE and each not in context.made]
+
+
+def _ours(setting: etree._Element, theirs: str) -> list[str]:
+    """Return what a setting of this engine says in the place of another engine's attribute or element."""
+    if theirs in _EQUALS:
+        return [str(setting.get(_EQUALS[theirs], ""))]
+    hands_all = theirs in _HANDS_ALL and setting.get(_HANDS_ALL[theirs]) != "false"
+    return [*filter(None, _texts(setting)), *(["all"] if hands_all else [])]
 
 
 def _texts(xml: etree._Element) -> Iterator[str]:

@@ -194,9 +194,14 @@ def is_text(xml: etree._Element, *attributes: str) -> bool:
     return len(xml) == 0 and {local(str(name)) for name in xml.attrib} <= {"id", "type", *attributes}
 
 
+def parts_of_role(role: etree._Element) -> list[etree._Element]:
+    """Return all that is in a resource role, but notes for people and holders of extensions."""
+    return [each for each in role.iterdescendants("*") if each.tag not in (bpmn("documentation"), EXTENSION_ELEMENTS)]
+
+
 def only_expression(role: etree._Element) -> str:
     """Return the text of the one expression by which a resource role names people; empty where there is more in it."""
-    inner = list(role.iterdescendants("*"))
+    inner = parts_of_role(role)
     if [local(str(each.tag)) for each in inner[:1]] != ["resourceAssignmentExpression"] or len(inner) != 2:  # noqa: PLR2004
         return ""
     if not is_formal(inner[1]):

@@ -18,11 +18,12 @@ NAME: Final = re.compile(r"[^\W\d]\w*(\.[^\W\d]\w*)*")
 def take_loop(foreign: Foreign, activity: Foreign) -> None:
     """Take over what a multi-instance goes, and the names that each run of its activity sees."""
     collection = foreign.peek("collection")
-    if collection is None or not (is_worked_out(collection) or NAME.fullmatch(collection.strip())):
+    if collection is not None and not (is_worked_out(collection) or NAME.fullmatch(collection.strip())):
         return
     foreign.take("collection")
-    source = as_variable(collection)
-    foreign.put("loopCharacteristics", inputCollection=source, inputElement=foreign.take("elementVariable"))
+    source = None if collection is None else as_variable(collection)
+    if source is not None or foreign.says("elementVariable"):
+        foreign.put("loopCharacteristics", inputCollection=source, inputElement=foreign.take("elementVariable"))
     index = foreign.take("elementIndexVariable")
     if index:
         activity.map_input("=loopCounter - 1", index)

@@ -8,7 +8,7 @@ from typing import Final
 
 from lxml import etree
 
-from engine.bpmn.dialects.editing import Foreign, drop, holds_only, is_formal, only_expression
+from engine.bpmn.dialects.editing import Foreign, drop, is_formal, only_expression, parts_of_role
 from engine.bpmn.parse_context import is_marked, text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
@@ -42,7 +42,7 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
         users += found[0]
         groups += found[1]
         drop(xml)
-    for xml in list(foreign.xml.iterchildren(*_PERFORMERS, bpmn("potentialOwner"))):
+    for xml in list(foreign.xml.iterchildren(*_PERFORMERS, bpmn("potentialOwner"), bpmn("resourceRole"))):
         if _only_describes(xml):
             foreign.without_effect(local(str(xml.tag)))
             drop(xml)
@@ -71,7 +71,9 @@ def _add(foreign: Foreign, setting: str, names: list[str]) -> None:
 def _resource(role: etree._Element, resources: Mapping[str, str]) -> str:
     """Return the name of the resource that a role refers to; empty where there is more in it."""
     named = role.find(bpmn("resourceRef"))
-    if named is None or not holds_only(role, "resourceRef") or named.attrib or set(role.attrib) - {"id", "name"}:
+    if named is None or any(part.tag != named.tag for part in parts_of_role(role)):
+        return ""
+    if named.attrib or set(role.attrib) - {"id", "name"}:
         return ""
     return resources.get(reference(text_of(named)), "")
 

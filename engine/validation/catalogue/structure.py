@@ -58,6 +58,13 @@ AD_HOC_CONTENT = Rule(
     "Remove the event, or use an embedded sub-process.",
     clause="10.3.5",
 )
+AD_HOC_END = Rule(
+    "ad_hoc_end",
+    "An ad-hoc sub-process has no end event: here this one works as it does anywhere, for what has led to it.",
+    "Remove the event, or use an embedded sub-process.",
+    _WARNING,
+    clause="10.3.5",
+)
 AD_HOC_EMPTY = Rule(
     "ad_hoc_empty",
     "Expected something that can be chosen in the ad-hoc sub-process, but there is nothing without a flow into it.",
@@ -224,6 +231,7 @@ EVENT_GATEWAY_SHARED = Rule(
     "event_gateway_shared",
     "What follows an event-based gateway has only that one incoming flow, but {target} has more.",
     "Draw a second event.",
+    _WARNING,
     clause="10.6.6",
 )
 EVENT_GATEWAY_ONE = Rule(

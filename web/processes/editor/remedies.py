@@ -133,6 +133,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "instantiate_event": _draw("begun"),
     "parallel_event_gateway": _clean("eventGatewayType"),
     "ad_hoc_content": _REMOVE,
+    "ad_hoc_end": _REMOVE,
     "ad_hoc_empty": _draw("step"),
     "gateway_idle": _draw("dissolve"),
     "gateway_direction": _clean("gatewayDirection"),
@@ -287,7 +288,6 @@ _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
 }
 """The fields of expressions by the place that a finding names; mappings have lists of their own."""
 _SETTINGS: Final = {
-    "The input element": "inputElement",
     "The output element": "outputElement",
     "The output collection": "outputCollection",
 }
