@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.slow]
 KNOWN = Known(
     processes=frozenset({"known", "plan", *ORDER}), decisions=frozenset({"known"}), messages=messages() | {"own"}
 )
-NOT_IN_THE_EDITOR = {"files", "none", "law"}  # the change of a law is named in test_what_approval_asks.py
+NOT_IN_THE_EDITOR = {"files", "none", "law"}  # these are healed in tests/web/test_file_remedies.py
 # Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.
 PRESS = """async ([xml, problem, answers]) => {
   const { modeler, mend } = window.saanphaenEditor;

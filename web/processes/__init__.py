@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-# Each of these adds its pages to the blueprint as it is imported.
 import web.processes.drafts.approvers
 import web.processes.drafts.comments
+
+# Each of these adds its pages to the blueprint as it is imported.
+import web.processes.drafts.files
 import web.processes.drafts.presence
 import web.processes.drafts.views
 import web.processes.editor.conflicts

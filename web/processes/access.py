@@ -37,6 +37,11 @@ ROUTES: Final = under(
     Route("GET", "processes.drafts", _l("The drafts of processes"), page_lines(ADMINISTRATORS)),
     Route("POST", "processes.begin_draft", _l("Begin a draft"), page_lines(ADMINISTRATORS)),
     Route("GET", "processes.draft", _l("A draft with what the check says"), managed_lines()),
+    Route("GET", "processes.draft_files", _l("The files of a draft"), managed_lines()),
+    Route(
+        "POST", "processes.change_draft_files", _l("Replace a file of a draft, or take it out"),
+        managed_lines(answer=Answer.CHECKED),
+    ),
     Route("GET", "processes.held_back", _l("Running plans that could not go over to a draft"), managed_lines()),
     Route("GET", "processes.edit_draft", _l("The editor of diagrams"), managed_lines()),
     Route("GET", "processes.draft_steps", _l("The steps of a draft as a list"), managed_lines()),

@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import PureWindowsPath
 
 from flask_babel import gettext as _
 from werkzeug.datastructures import FileStorage
 
-from engine import EngineConfig
+from engine import EngineConfig, in_utf_8, with_layout
 from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpacked
+from web.processes.text.diagrams import diagrams_in
 from web.task_forms import FormError
 
 LONGEST_NAME = 200
@@ -48,6 +49,15 @@ def read_upload(sent: Iterable[FileStorage], *, seen: int, config: EngineConfig)
     if not upload.files and not upload.errors:
         upload.errors.append(_wrong(_("Choose the diagram (.bpmn) and the forms (.form) that belong to it.")))
     return upload
+
+
+def drawn_in(files: Mapping[str, bytes]) -> dict[str, bytes]:
+    """Return the diagrams among some files as the editor opens them: drawn, and in UTF-8.
+
+    Raises:
+        DeploymentRejected: One cannot be read.
+    """
+    return {name: in_utf_8(with_layout(files[name], name), name) for name in diagrams_in(files)}
 
 
 def _files(sent: Iterable[FileStorage], upload: Upload, largest: int) -> Iterator[tuple[str, bytes]]:

@@ -21,8 +21,6 @@ from engine import (
     LimitExceeded,
     NotAuthorized,
     UnitOfWork,
-    in_utf_8,
-    with_layout,
 )
 from web.core.approvals import approve_draft
 from web.core.composition import composition, reading, transact
@@ -33,10 +31,9 @@ from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.drafts.page import draft_page, list_page
-from web.processes.drafts.uploads import read_upload
+from web.processes.drafts.uploads import drawn_in, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from web.processes.drafts.words import refusal_words
-from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import told_all
 from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
 from web.text.typed_text import whole
@@ -69,7 +66,7 @@ def begin_draft() -> Response | tuple[str, int]:
     if sent and upload.errors:
         return list_page(upload.errors[0].message), 422
     try:
-        drawn = {name: in_utf_8(with_layout(upload.files[name], name), name) for name in diagrams_in(upload.files)}
+        drawn = drawn_in(upload.files)
     except DeploymentRejected as unreadable:
         return list_page(told_all(unreadable.problems)[0].message), 422
 

@@ -24,7 +24,7 @@ class Act(StrEnum):
     MEND = "mend"  # does what is named
     FILES = "files"  # leads to the files of the draft
     LAW = "law"  # leads to the proposal, where a change of the law is named
-    NONE = "none"  # no button: it goes when the other findings go
+    NONE = "none"  # no button: there is nothing to mend by it
 
 
 @dataclass(frozen=True, slots=True)
@@ -247,7 +247,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_avoided": Remedy(Act.LAW),
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
-    "step_with_basis_gone": Remedy(Act.LAW),
+    "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
@@ -293,6 +293,11 @@ _SETTINGS: Final = {
 }
 """What files call the settings that findings say in words."""
 _MAPPING: Final = re.compile(r"(input|output) mapping(?: to (.*))?", re.DOTALL)
+
+
+def is_of_a_file(rule: str) -> bool:
+    """Tell whether what a rule finds is mended by another file only."""
+    return REMEDIES.get(rule) is _FILES
 
 
 def with_remedies(problems: Iterable[ToldProblem]) -> list[dict[str, object]]:

@@ -3,7 +3,7 @@ const WORDS = { field: "Open the field", mapping: "Open the field", change: "Cho
 const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Draw the end", start: "Draw the beginning", "way out": "End instead of going round", twin: "Make one of the two", dissolve: "Take it out", outcome: "Draw its way" };
 
 /** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
-export function startFindings({ modeler, place, mend, files }) {
+export function startFindings({ modeler, place, mend, draft, files }) {
   const [list, count] = ["[data-findings]", "[data-findings-count]"].map((name) => place.querySelector(name));
   const shapes = modeler.get("elementRegistry");
   const board = modeler.get("canvas");
@@ -28,7 +28,7 @@ export function startFindings({ modeler, place, mend, files }) {
     const { act, of } = problem.button;
     if (act === "files" || act === "law" || !isHere) {
       const link = Object.assign(document.createElement("a"), { className: "btn btn-sm btn-quiet", textContent: translate(act === "law" ? WORDS.law : WORDS.files) });
-      link.href = act === "law" || isHere || !/\.(bpmn|xml)$/i.test(problem.file) ? files : `?file=${encodeURIComponent(problem.file)}`;
+      link.href = act === "law" ? draft : act === "files" || !/\.(bpmn|xml)$/i.test(problem.file) ? files : `?file=${encodeURIComponent(problem.file)}`;
       return link;
     }
     if (act === "connect") return choice(problem);

@@ -52,7 +52,7 @@ async function start() {
   if (warnings.length) console.warn("the diagram was read with remarks", warnings);
   openView(modeler);
 
-  const { save, copy, meanwhile, edit, files } = place.dataset;
+  const { save, copy, meanwhile, edit, draft, files } = place.dataset;
   let mend;
   let saved = () => {};
   const showLanes = startLanes({ modeler, place, roles: settings.choices.roles, editable: settings.editable });
@@ -82,7 +82,7 @@ async function start() {
       if (modeler.get("canvas").viewbox().inner.height > modeler.get("canvas").viewbox().height) modeler.get("canvas").scrollToElement(lane);
     });
   }
-  const show = startFindings({ modeler, place, mend, files });
+  const show = startFindings({ modeler, place, mend, draft, files });
   show(settings.problems, settings.file);
   startTools(modeler, place, settings.file);
   startComments({ modeler, place, dialog: document.querySelector("#draft-comments"), saved });

@@ -1,0 +1,61 @@
+"""The files of a draft: what no editor can mend is replaced by a mended file, or taken out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import DeploymentRejected, InvalidArgument, LimitExceeded
+from web.core.composition import composition, reading, transact
+from web.core.request_limits import takes_files
+from web.core.route_guards import requires_role
+from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.drafts.uploads import drawn_in, read_upload
+from web.processes.editor.remedies import is_of_a_file
+from web.processes.text.findings import told_all
+
+blueprint.add_app_template_global(is_of_a_file)
+
+
+@blueprint.get("/processes/drafts/<int:draft_id>/files")
+@requires_role(ADMINISTRATOR)
+def draft_files(draft_id: int) -> str:
+    """List the files of a draft with what the check says."""
+    return _page(draft_id)
+
+
+@blueprint.post("/processes/drafts/<int:draft_id>/files")
+@requires_role(ADMINISTRATOR)
+@takes_files
+def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
+    """Take one file out, or put files in: each in the place of the one with its name."""
+    changes: Mapping[str, bytes | None] = {request.form.get("remove", ""): None}
+    if "remove" not in request.form:
+        upload = read_upload(request.files.getlist("files"), seen=0, config=composition().engine.config)
+        if upload.errors:
+            return _page(draft_id, upload.errors[0].message), 422
+        try:
+            changes = {**upload.files, **drawn_in(upload.files)}
+        except DeploymentRejected as unreadable:
+            return _page(draft_id, told_all(unreadable.problems)[0].message), 422
+    revision = request.form.get("revision", 0, type=int)
+    try:
+        transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))
+    except (InvalidArgument, LimitExceeded):
+        return _page(
+            draft_id, _("A draft keeps a diagram or a decision, and has at most 200 files, none too large.")
+        ), 422
+    flash(_("The files are changed, and checked again."), "done")
+    return redirect(url_for("processes.draft_files", draft_id=draft_id), code=303)
+
+
+def _page(draft_id: int, refused: str = "") -> str:
+    with reading() as read:
+        draft, files = read.drafts.get(draft_id), read.drafts.files(draft_id)
+        problems = told_all(read.drafts.problems(draft_id), files)
+        return render_template(
+            "processes/draft_files.html", draft=draft, files=files, problems=problems, refused=refused
+        )
