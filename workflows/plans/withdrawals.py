@@ -3,23 +3,22 @@
 from __future__ import annotations
 
 import datetime as dt
+from contextlib import suppress
 from dataclasses import dataclass
 from enum import StrEnum
-from typing import TYPE_CHECKING
 
 from sqlalchemy import or_, select
 from sqlalchemy.orm import Session
 
+from engine import TaskNotActive, UnitOfWork
 from workflows.calendar import day_of
 from workflows.errors import DomainError
 from workflows.plans import commands
 from workflows.plans.cycles import get_cycle
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, Document, Step
+from workflows.plans.reissues import following
 from workflows.plans.states import StepState
-
-if TYPE_CHECKING:
-    from engine import UnitOfWork
 
 CUT_OFF = "cluster_inputs"
 
@@ -74,6 +73,9 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
     date = session.get(CycleDue, row.due_id, with_for_update=True) if row is not None else None
     if row is None or date is None or date.cycle_id != cycle.id:
         raise PlanNotFound(f"Expected a re-issue {reissue_id} of {code}, but there is none.")
+    for task in following(session, cycle, date.step, date.unit):
+        with suppress(TaskNotActive):  # whoever is just finishing one is waited for, and then counts
+            uow.tasks.hold(task.task_id)
     if (followed := followed_by(session, row, date)) is not None:
         raise DateFollowed(followed)
     first = session.scalar(select(CycleReissue.id).where(CycleReissue.due_id == date.id).order_by(CycleReissue.id))
