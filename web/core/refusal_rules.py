@@ -13,6 +13,7 @@ RULES: Final[Mapping[str, LazyString]] = {
         "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
     ),
     "input_too_late": _l("The cluster has signed: this input cannot go into this edition. Keep it for the next one."),
+    "nothing_sent": _l("No edition has been sent to be decided on. Return the plan, so that its writers send one."),
     "reason_required": _l("This outcome needs its reason."),
     "note_required": _l("This change needs its reason. Write it, and send again."),
     "calendar_refused": _l("Every step needs its date. Fill in those that are missing."),

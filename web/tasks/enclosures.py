@@ -14,12 +14,12 @@ from web.task_forms.bound import Control
 from web.tasks.newer_drafts import newer_than
 from web.text import labels
 from workflows.errors import DomainError
-from workflows.plans.documents import find_document, find_edition, last_edition
+from workflows.plans.documents import files_of, find_document, find_edition, last_edition
 from workflows.plans.doubles import named_twice, rival_books
 from workflows.plans.enclosures import Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
 from workflows.plans.sendings import reason_asked, stays_in_consultation
-from workflows.plans.states import FileRole
+from workflows.plans.states import EditionState, FileRole
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,6 +148,7 @@ def _newer(read: Reading, document: Document, edition: Edition) -> str:
 def _doubles(read: Reading, edition: Edition) -> str:
     if names := named_twice(read.session, edition):
         return told_twice(names)
-    books = ", ".join(rival_books(read.session, edition))
+    is_draft = edition.state == EditionState.DRAFT
+    books = ", ".join(rival_books(files_of(read.session, edition))) if is_draft else ""
     told = _("This edition holds several plan documents: %(names)s. All go on; take an old one out first.", names=books)
     return str(told) if books else ""

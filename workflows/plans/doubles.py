@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 
 from sqlalchemy.orm import Session
 
 from workflows.errors import DomainError
 from workflows.plans.documents import files_of
-from workflows.plans.models import Edition
+from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
 
 
@@ -31,13 +31,11 @@ def named_twice(session: Session, edition: Edition) -> list[str]:
     return [name for (_role, name), count in counted.items() if count > 1]
 
 
-def rival_books(session: Session, edition: Edition) -> list[str]:
-    """Return the plan books of a draft that are of the same type as another: volumes, or an old one left behind."""
-    if edition.state != EditionState.DRAFT:
-        return []
-    books = [file for file in files_of(session, edition) if file.role == FileRole.PLAN]
+def rival_books(files: Iterable[PlanFile]) -> tuple[str, ...]:
+    """Return the plan books of an edition that are of the same type as another: volumes, or an old one left behind."""
+    books = [file for file in files if file.role == FileRole.PLAN]
     types = Counter(file.media_type for file in books)
-    return [file.name for file in books if types[file.media_type] > 1]
+    return tuple(file.name for file in books if types[file.media_type] > 1)
 
 
 def ensure_named_once(session: Session, edition: Edition) -> None:

@@ -95,6 +95,12 @@ class InputTooLate(DomainError):
     code = "input_too_late"
 
 
+class NothingSent(DomainError):
+    """Expected an edition to decide on, but its writers have sent none; return the plan to them."""
+
+    code = "nothing_sent"
+
+
 class IntakeOpen(DomainError):
     """Expected a closed intake of a cycle under way, but plans are taken in already, or all are there."""
 

@@ -10,10 +10,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.files.errors import FileRefused
-from workflows.plans.documents import files_of, find_edition, seal
+from workflows.plans.documents import files_of, find_edition, hold, seal
 from workflows.plans.doubles import ensure_named_once
 from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep, ensure_enclosed
-from workflows.plans.errors import ReasonRequired
+from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.papers import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, Outcome, StepState, Subject
@@ -31,6 +31,7 @@ def send_on(
         EnclosuresMissing: It lacks what the step asks for.
         ReasonRequired: A body has returned it, or there is a newer one, and nobody says why it goes on.
     """
+    hold(session, edition)  # what is checked is what is sealed
     if not files_of(session, edition):
         raise FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
     ensure_named_once(session, edition)
@@ -138,6 +139,16 @@ def sent_last(session: Session, document: Document) -> int | None:
     return session.scalar(select(Edition.number).where(*sealed).order_by(Edition.number.desc()).limit(1))
 
 
+def ensure_sent(session: Session, document: Document) -> None:
+    """Refuse a decision on a plan that a repair has led past its draft: its files could still be exchanged.
+
+    Raises:
+        NothingSent: No edition is sealed, and none went on before editions were.
+    """
+    if sent_last(session, document) is None and session.scalar(_sent_by_writers(document).limit(1)) is None:
+        raise NothingSent
+
+
 def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
     """Return the last decision by which a body has returned an edition, or not approved it; None where none has."""
     return session.scalar(_returns(document).where(Decision.edition_number == edition.number).limit(1))
@@ -150,13 +161,7 @@ def standing_return(session: Session, document: Document) -> Decision | None:
         return None  # a unit that objects, or lets its plan end, sends nothing
     sent = select(Sending.id).where(Sending.document_id == document.id, Sending.answers == last.id).limit(1)
     # Before sendings were kept, the path says that it went on.
-    by_writers = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
-    done = select(Step.id).where(
-        Step.document_id == document.id,
-        Step.state == StepState.DONE,
-        Step.done_at > last.at,
-        or_(*by_writers),
-    )
+    done = _sent_by_writers(document).where(Step.done_at > last.at)
     went_on = session.scalar(sent) or session.scalar(done.limit(1))
     return None if went_on else last
 
@@ -175,6 +180,11 @@ def _is_a_returned_copy(session: Session, document: Document, edition: Edition) 
 
 def _reason(event: engine.events.TaskCompleted) -> str:
     return (event.comment or "").strip() or text(event.variables, "comment")
+
+
+def _sent_by_writers(document: Document) -> Select[int]:
+    steps = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
+    return select(Step.id).where(Step.document_id == document.id, Step.state == StepState.DONE, or_(*steps))
 
 
 def _returns(document: Document) -> Select[Decision]:

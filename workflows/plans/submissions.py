@@ -13,13 +13,13 @@ from workflows.plans.consultations import consulted_in, disposition_of, put_befo
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
 from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
-from workflows.plans.enclosures import INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
+from workflows.plans.enclosures import DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.papers import DECIDED, papers_of
-from workflows.plans.sendings import hand_in, send_on, sent_last, stays_in_consultation
+from workflows.plans.sendings import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
@@ -45,6 +45,8 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     if check is not None:
         check(session, event, now)
     _send_on(session, event, now)
+    if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
+        ensure_sent(session, document)
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)
 

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
+from workflows.plans.doubles import rival_books
 from workflows.plans.files import sealed_until, with_successors
 from workflows.plans.models import (
     ClusterInput,
@@ -64,6 +65,7 @@ class EditionView:
     capacity: str
     files: tuple[FileView, ...]
     missing: tuple[str, ...]
+    rival_books: tuple[str, ...] = ()  # the names of its plan books, where one may have been meant to replace another
 
 
 @dataclass(frozen=True, slots=True)
@@ -184,6 +186,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             capacity=edition.capacity,
             files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
             missing=missing_of(asked, (file for file in files if file.edition_id in {edition.id, None})),
+            rival_books=rival_books(file for file in files if file.edition_id == edition.id),
         )
         for edition in found
     )
