@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Locator, Page, expect
+from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.browser import SIZES, Complaints, overflow, served, violations
+from tests.support.browser import SIZES, Complaints, overflow, served, sign_in, violations
 from tests.support.product import Product
 from workflows.plans.models import Decision, Document, Edition, Opinion
 
@@ -21,6 +21,7 @@ PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำน�
 COMMITTEE = "เลขานุการ ก.บ.จ. จังหวัดลำพูน"
 GOVERNOR = "ผู้ว่าราชการจังหวัดลำพูน"
 AGENCY = "สำนักงานเกษตรและสหกรณ์จังหวัดลำพูน"
+SCREENER = "ทีมบูรณาการกลาง"
 NETWORK = "เครือข่ายลุ่มน้ำกวง (สมมติ)"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
@@ -76,24 +77,41 @@ class Desk:
 
 
 class Exchange:
-    """The planner's second window: a page on which files of the draft can still be taken out, open since before."""
+    """A planner at another desk, with windows that still offer to take files out of the draft: open since before."""
 
-    def __init__(self, desk: Desk, key: str) -> None:
-        self._page = desk.page.context.new_page()
-        self._documents = f"{desk._address}/plans/{key}?tab=documents"
+    def __init__(self, context: BrowserContext, address: str, key: str) -> None:
+        self._context, self._address = context, address
+        self._documents = f"{address}/plans/{key}?tab=documents"
+        self._windows: list[Page] = []
 
-    def open(self) -> None:
+    def open(self, windows: int = 1) -> None:
         """Look at the draft while it is one."""
-        self._page.goto(self._documents)
+        for used in self._context.pages:
+            used.close()
+        self._windows = [self._context.new_page() for _window in range(windows)]
+        sign_in(self._windows[0], self._address, PLANNER)
+        for page in self._windows:
+            page.goto(self._documents)
 
-    def fails(self, edition: int) -> None:
+    def fails(self, edition: int) -> Page:
         """Try to take the plan book out of an edition that was sent on: it stays, in words, and no page offers it."""
-        hashed = self._page.locator(f"#edition-{edition} > .hash-fold code").text_content()
-        self._page.locator(f"#edition-{edition} .remove-file button[type=submit]").first.click()
-        expect(self._page.get_by_text("จึงเปลี่ยนไฟล์ไม่ได้")).to_be_visible()
-        sealed = self._page.locator(f"#edition-{edition}")
+        page = self._windows.pop()
+        sealed = page.locator(f"#edition-{edition}")
+        hashed = sealed.locator("> .hash-fold code").text_content()
+        sealed.locator(".remove-file button[type=submit]").first.click()
+        expect(page.get_by_text("จึงเปลี่ยนไฟล์ไม่ได้")).to_be_visible()
         expect(sealed.locator("> .hash-fold code")).to_have_text(hashed or "")
         expect(sealed.locator(".remove-file")).to_have_count(0)
+        return page
+
+    def goes_to_the_next(self, edition: int, old: str, new: str) -> None:
+        """Try to put another book in its place: that begins the next edition, and says so."""
+        page = self.fails(edition)
+        page.locator("details.upload > summary").click()
+        page.get_by_label("ใช้แทนไฟล์เดิม").select_option(label=f"{old} (เล่มแผน)")
+        Desk(page, self._address).upload(new)
+        expect(page.get_by_text(f"ใช้ “{new}” แทน “{old}” ในฉบับที่ {edition + 1} แล้ว")).to_be_visible()
+        expect(page.locator(f"#edition-{edition}").get_by_role("link", name=old, exact=True)).to_be_visible()
 
 
 def write_date(form: Locator, legend: str, day: dt.date) -> None:
@@ -119,21 +137,30 @@ def desk(product: Product, chromium: Browser) -> Iterator[Desk]:
     context.close()
 
 
-def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, desk: Desk) -> None:
+@pytest.fixture
+def other_desk(chromium: Browser) -> Iterator[BrowserContext]:
+    with chromium.new_context(locale="th-TH") as context:
+        yield context
+
+
+def test_from_the_work_plan_to_the_submission_with_a_return(
+    product: Product, desk: Desk, other_desk: BrowserContext
+) -> None:
     complaints = Complaints(desk.page)
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
 
     _collect(desk)
     assert product.open(key) == ["analysis"]
     _analyse(desk)
-    exchange = Exchange(desk, key)
+    exchange = Exchange(other_desk, desk._address, key)
     _draft(desk, exchange)
     _consult(product, desk, exchange)
     assert product.open(key) == ["committee_resolution"]
-    _return(product, desk)
+    _return(product, desk, exchange)
     _amend(desk, exchange)
-    _decide(product, desk)
-    _submit(product, desk)
+    _decide(product, desk, exchange)
+    _submit(product, desk, exchange)
+    _screen(desk, exchange)
 
     _check_records(product, key)
     _check_plan_page(desk, key)
@@ -184,7 +211,6 @@ def _draft(desk: Desk, exchange: Exchange) -> None:
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("1")
     exchange.open()
     desk.send("ส่งร่าง")
-    exchange.fails(1)
 
 
 def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
@@ -196,6 +222,7 @@ def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
     desk.send("เสนอลงนามหนังสือเชิญ")
 
     form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
+    exchange.fails(1)
     form.get_by_label("เลขที่หนังสือเชิญ").fill("ลพ 0017.2/ว 812")
     write_date(form, "ลงวันที่", product.day())
     desk.send("ลงนาม")
@@ -221,11 +248,12 @@ def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
     expect(form.get_by_label("ฉบับที่ปรับแล้ว")).to_have_value("2")
     exchange.open()
     desk.send("ส่งร่างที่ปรับ")
-    exchange.fails(2)
 
 
-def _return(product: Product, desk: Desk) -> None:
+def _return(product: Product, desk: Desk, exchange: Exchange) -> None:
     form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    exchange.fails(2)
+    expect(form).to_contain_text("เล่มแผนมากกว่าหนึ่งไฟล์: ร่างแผนพัฒนาจังหวัดลำพูน.pdf, ร่างที่ปรับแล้ว.pdf")
     form.get_by_label("ประชุมครั้งที่").fill("1/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_label("เหตุผลหรือความเห็น").fill("ตัวชี้วัดไม่มีข้อมูลฐาน")
@@ -250,13 +278,13 @@ def _amend(desk: Desk, exchange: Exchange) -> None:
     desk.page.get_by_label("ใช้แทนไฟล์เดิม").select_option(label="ร่างที่ปรับแล้ว.pdf (เล่มแผน)")
     desk.upload("ร่างหลังมติ.pdf")
     expect(third).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
-    exchange.open()
+    exchange.open(windows=3)
     desk.send("ส่งร่างที่แก้ไข")
-    exchange.fails(3)
 
 
-def _decide(product: Product, desk: Desk) -> None:
+def _decide(product: Product, desk: Desk, exchange: Exchange) -> None:
     form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    exchange.fails(3)
     form.get_by_label("ประชุมครั้งที่").fill("2/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_role("button", name="ส่งกลับแก้ไข", exact=True).click()  # without the reason that it needs
@@ -267,7 +295,7 @@ def _decide(product: Product, desk: Desk) -> None:
     desk.send("เห็นชอบโดยมีข้อสังเกต")
 
 
-def _submit(product: Product, desk: Desk) -> None:
+def _submit(product: Product, desk: Desk, exchange: Exchange) -> None:
     form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
     expect(form).to_contain_text("ท่านกำลังพิจารณาฉบับที่ 3")
     expect(form).to_contain_text("ยังขาด: รายงานการประชุม, รายงานผลการสำรวจ")
@@ -278,7 +306,20 @@ def _submit(product: Product, desk: Desk) -> None:
     form = desk.page.locator("form[data-draft]")
     expect(form.get_by_label("เลขที่หนังสือนำส่ง")).to_have_value("ลพ 0017.2/1570")
     form.get_by_label("เหตุผลหรือความเห็น").fill("รายงานอยู่ในภาคผนวกของเล่มแผน")
+    exchange.goes_to_the_next(3, "ร่างหลังมติ.pdf", "เล่มที่สลับ.pdf")
+    form.get_by_role("button", name="ลงนาม", exact=True).click()
+    expect(desk.page.get_by_role("alert")).to_contain_text("มีร่างที่ใหม่กว่าคือฉบับที่ 4")
+    expect(form.get_by_label("เหตุผลหรือความเห็น")).to_have_value("รายงานอยู่ในภาคผนวกของเล่มแผน")
     desk.send("ลงนาม")
+
+
+def _screen(desk: Desk, exchange: Exchange) -> None:
+    """What was handed in is what the screener gets."""
+    desk.sit_down(SCREENER).take("กลั่นกรองแผน")
+    exchange.fails(3)
+    desk.page.reload()
+    before = desk.page.locator(".edition-before a[download]")
+    expect(before).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
 
 
 def _check_records(product: Product, key: str) -> None:
@@ -300,7 +341,7 @@ def _check_records(product: Product, key: str) -> None:
         ("governor", "sign", 3),
     ]
     assert {decision.edition_hash for decision in decisions[1:]} == {editions[3].hash}
-    assert {edition.state for edition in editions.values()} == {"submitted", "decided"}
+    assert [editions[number].state for number in (1, 2, 3, 4)] == ["submitted", "decided", "decided", "draft"]
     assert (opinion.disposition, opinion.reason) == ("accepted", "ปรับลำดับโครงการในบทที่ 3 แล้ว")
     assert len(product.engine.tasks(business_key=key, element_id="return_data")) == 0
 
