@@ -50,7 +50,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.navigation import rail
     from web.core.other_positions import fitting_positions, refused_page
     from web.core.people_picker import blueprint as picking
-    from web.core.preferences import install_preferences, select_locale
+    from web.core.preferences import babel_locale, install_preferences, select_locale
     from web.core.request_limits import install_intake
     from web.core.route_guards import enforce_access, opens
     from web.core.security_headers import install_security_headers
@@ -77,7 +77,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     follow_requests(app)
     install_security_headers(app)
     install_errors(app)
-    babel.init_app(app, locale_selector=select_locale)
+    babel.init_app(app, locale_selector=babel_locale)
     install_intake(app)
     csrf.init_app(app)
     install_assets(app)

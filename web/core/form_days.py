@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection
-from functools import cache
 from typing import Final
 
 from flask_babel import LazyString, ngettext
@@ -45,22 +44,36 @@ def day_names() -> dict[str, str]:
 
 def days_of_task(read: Reading, task: Task, *, plans: Collection[str] = ()) -> Days:
     """Return the days of a task's form; nothing is read until a limit asks."""
-    days = cache(lambda: TaskDays(read.session, task, today=bangkok_date(read.now), plans=plans))
+    return Days(_OfTask(read, task, plans).known, days_off(read, unit_of(task.candidate_groups)))
 
-    @cache
-    def known(name: str) -> KnownDay | None:
+
+class _OfTask:
+    """The days of one task, each read once."""
+
+    def __init__(self, read: Reading, task: Task, plans: Collection[str]) -> None:
+        self._read, self._task, self._plans = read, task, plans
+        self._found: dict[str, KnownDay | None] = {}
+        self._days: TaskDays | None = None
+
+    def known(self, name: str) -> KnownDay | None:
+        """Return the day that a limit names; None where it names none, or that day is not there yet."""
+        if name not in self._found:
+            self._found[name] = self._find(name)
+        return self._found[name]
+
+    def _find(self, name: str) -> KnownDay | None:
         what = day_names().get(name)
         if what is None:
             return None
+        if self._days is None:
+            self._days = TaskDays(self._read.session, self._task, today=bangkok_date(self._read.now), plans=self._plans)
         kind = name.partition(":")[2]
-        day = days().due(kind) if name.startswith(CYCLE_DUE) else days().of(PlanDay(kind))
+        day = self._days.due(kind) if name.startswith(CYCLE_DUE) else self._days.of(PlanDay(kind))
         if day is None:
             return None
-        cycle = days().cycle
+        cycle = self._days.cycle
         is_notice = cycle is not None and name == f"{PLAN_DAY}{PlanDay.NOTICE}"
         return KnownDay(day, what, told_notice(cycle.notice_days, day) if cycle and is_notice else "")
-
-    return Days(known, days_off(read, unit_of(task.candidate_groups)))
 
 
 def days_off(read: Reading, unit: str = NATION) -> Callable[[dt.date], str]:

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from functools import cache
 from typing import Final
 from urllib.parse import unquote, urlsplit
 
+from babel import Locale
 from flask import Blueprint, Flask, current_app, redirect, request, session, url_for
 from flask_wtf.csrf import generate_csrf
 from werkzeug.exceptions import HTTPException
@@ -22,6 +24,16 @@ def select_locale() -> str:
     """Return the language of this browser; Thai unless it chose another."""
     chosen = session.get("language")
     return chosen if chosen in LANGUAGES else LANGUAGES[0]
+
+
+def babel_locale() -> Locale:
+    """Return the same for Flask-Babel, which would look among its files with every request for what a code means."""
+    return _locale(select_locale())
+
+
+@cache
+def _locale(language: str) -> Locale:
+    return Locale(language)
 
 
 def shortcuts_on() -> bool:

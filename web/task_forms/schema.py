@@ -118,7 +118,7 @@ class Field:
     @property
     def name(self) -> str:
         """The HTML name: any key is allowed, so it is quoted and set apart from our own fields."""
-        return f"v:{self.scope}{quote(self.key, safe='')}"
+        return f"v:{self.scope}{_quoted(self.key)}"
 
     @property
     def html_id(self) -> str:
@@ -360,6 +360,11 @@ def _pattern(validate: Mapping[str, object]) -> SafePattern | None:
         return SafePattern.compile(text)
     except UnsafePattern as error:
         raise FormSchemaError(str(error)) from error
+
+
+@lru_cache(maxsize=4096)  # the keys of the forms in use
+def _quoted(key: str) -> str:
+    return quote(key, safe="")
 
 
 def _walk(fields: tuple[Field, ...]) -> Iterator[Field]:

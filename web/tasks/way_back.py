@@ -34,4 +34,5 @@ def back_asked(query: Mapping[str, str]) -> dict[str, str]:
 
 def back_sent() -> dict[str, str]:
     """Return the list that the sent form names."""
-    return {name: request.form[f"back_{name}"] for name in BACK if request.form.get(f"back_{name}")}
+    form = request.form
+    return {name: form[key] for name in BACK if (key := f"back_{name}") in form and form[key]}
