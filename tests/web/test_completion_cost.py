@@ -1,0 +1,47 @@
+"""What makes a completion slow is counted, not timed: statements, of which one by the ORM costs ten prepared ones."""
+
+from __future__ import annotations
+
+from sqlalchemy import Connection
+
+from engine import Prepared
+from web.cli.bench import http, installation
+from web.cli.bench.clients import complete
+from web.cli.bench.served import InProcess, in_this_process
+from web.cli.bench.stores import sqlite_store
+
+PLACE = "TH-52"
+MOST_STATEMENTS = (
+    36  # of a whole request, some asked ahead and counted twice; whoever needs more runs `make bench` first
+)
+
+
+def calls_of(monkeypatch, kind, method):
+    """Return the list that gets the first argument of each call; a listener would change the way that statements go."""
+    calls, real = [], getattr(kind, method)
+
+    def counted(self, first, *rest, **named):
+        calls.append(first)
+        return real(self, first, *rest, **named)
+
+    monkeypatch.setattr(kind, method, counted)
+    return calls
+
+
+def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(monkeypatch) -> None:
+    statements, unprepared = calls_of(monkeypatch, Prepared, "_form"), calls_of(monkeypatch, Connection, "execute")
+    with sqlite_store() as store, installation.installed(url := store.database(), "bench-approval") as engine:
+        http._prepare(engine, [PLACE], 2)
+        with in_this_process(url) as client:
+            for person in (installation.planner(PLACE), installation.governor(PLACE)):
+                browser = InProcess(0, client=client)
+                browser.sign_in(person.id.lower(), http._PASSWORD)
+                first, second = http._open_tasks(engine, person.capacity, 2)
+                complete(browser, first)  # fills what is kept
+                statements.clear()
+                unprepared.clear()
+
+                complete(browser, second)
+
+                assert [str(statement) for statement in unprepared] == []
+                assert 20 < len(statements) <= MOST_STATEMENTS
