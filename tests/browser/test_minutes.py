@@ -83,7 +83,10 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
             page.keyboard.insert_text("ถนน")
             keys(page, "Tab")
             page.keyboard.insert_text(SAID)
-        page.get_by_label("สรุปผลการประชุม").fill("ที่ประชุมเห็นพ้อง")
+        summary = page.get_by_label("สรุปผลการประชุม")
+        summary.focus()
+        press_paste(page, from_excel([["เรื่อง", "มติ"], ["แหล่งน้ำ", "เห็นพ้อง\nให้เร่งรัด"]]))
+        expect(summary).to_have_value("เรื่อง\tมติ\nแหล่งน้ำ\tเห็นพ้อง ให้เร่งรัด")
         assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 60, "one line for a row"
         assert flaws(page) == []
         with page.expect_navigation():

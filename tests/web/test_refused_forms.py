@@ -101,6 +101,7 @@ def test_every_form_that_is_posted_says_where_it_stands() -> None:
     posted = [(path.name, form) for path, text in templates.items() for form in POSTED.findall(text)]
 
     assert len(posted) > 150
+    # `hidden` holds `csrf`; a form's `preview` has no button, and only a script sends it.
     assert [name for name, form in posted if not re.search(r"{{ (csrf|hidden|preview)\(", form)] == []
     assert [path.name for path, text in templates.items() if 'name="csrf_token"' in text] == ["ui.html"]
 

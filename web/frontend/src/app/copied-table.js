@@ -3,14 +3,17 @@
 // Word's plain text does not tell the end of a paragraph from that of a row, its HTML does.
 export function copiedTable(clipboard) {
   const page = pageOf(clipboard);
-  return page.querySelectorAll("td, th").length < 2 ? "" : linesOf(page.body).join("\n");
+  return page.querySelectorAll("td, th").length < 2 ? "" : linesOf(page.body).map((cells) => cells.map(quoted).join("\t")).join("\n");
 }
 
-// One cell of Excel; its plain text has quotation marks that nobody has typed.
-export function copiedCell(clipboard) {
-  if (!clipboard.getData("text/plain").startsWith('"')) return "";
+// For a long text, where a cell has several lines: Excel's plain text has quotation marks that nobody has typed, and
+// the lines of a cell would tear its row apart, so they stand side by side. Nothing where the plain text will do.
+export function copiedText(clipboard) {
   const { body } = pageOf(clipboard);
-  return body.querySelectorAll("td, th").length === 1 ? textOf(body) : "";
+  const lines = body.querySelector("table") ? linesOf(body) : [];
+  if (!lines.flat().some((text) => text.includes("\n"))) return "";
+  if (body.querySelectorAll("td, th").length < 2 && !clipboard.getData("text/plain").startsWith('"')) return "";
+  return lines.map((cells) => (cells.length > 1 ? cells.join("\t").replaceAll("\n", " ") : cells[0])).join("\n").trimEnd();
 }
 
 function pageOf(clipboard) {
@@ -22,7 +25,7 @@ function linesOf(node) {
   if (node.rows) return rowsOf(node);
   if (node.querySelector?.("table")) return [...node.childNodes].flatMap(linesOf);
   const text = node.nodeType === Node.COMMENT_NODE ? "" : textOf(node);
-  return text ? [quoted(text)] : [];
+  return text ? [[text]] : [];
 }
 
 function rowsOf(table) {
@@ -44,7 +47,7 @@ function rowsOf(table) {
         cells.push(column ? "" : text);
       }
     }
-    return cells.map(quoted).join("\t");
+    return cells;
   });
 }
 

@@ -1,6 +1,6 @@
 // Adds, moves and removes rows of a list in a form; the row to copy comes from the server in a <template>. Lines of a
 // table that are pasted into a field of the list go to the box for them, and from there into their rows.
-import { copiedCell, copiedTable } from "./copied-table.js";
+import { copiedTable, copiedText } from "./copied-table.js";
 
 export const INPUTS = "input:not([type=hidden]), select, textarea";
 const ROW = "__row__";
@@ -15,11 +15,11 @@ export function startLists() {
     if (up) moveUp(up);
   });
   document.addEventListener("paste", pasteLines);
-  document.addEventListener("paste", pasteCell);
+  document.addEventListener("paste", pasteText);
 }
 
-function pasteCell(event) {
-  const text = event.target.matches?.("textarea:not([data-paste] *)") && event.clipboardData && copiedCell(event.clipboardData);
+function pasteText(event) {
+  const text = !event.defaultPrevented && event.target.matches?.("textarea:not([data-paste] *)") && event.clipboardData && copiedText(event.clipboardData);
   if (text && document.execCommand("insertText", false, text)) event.preventDefault(); // so Ctrl+Z takes it back
 }
 
