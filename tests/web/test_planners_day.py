@@ -75,4 +75,10 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bod
     assert report('//*[@id="unresolved"]').startswith("ฉบับที่ส่งคือฉบับที่ 2 แต่")
     consulted = report('//*[@aria-labelledby="consultations-title"]')
     assert "เชิญเมื่อ 2 มีนาคม 2569 ให้ประชุมวันที่ 9 มีนาคม 2569" in consulted
-    assert "ลงนามหนังสือเชิญประชุม" in consulted
+    story.do("screen", {}, "return", plan=LAMPANG, comment="แก้สาระสำคัญ")
+    story.pass_days(1)
+    story.do("correct", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)
+    story.consult(LAMPANG)
+    signed = '//*[@aria-labelledby="consultations-title"]/dl[{}]/dt[. = "ลงนามหนังสือเชิญประชุม"]/following::dd[1]'
+    for number, day in ((1, "2 มี.ค. 69"), (2, "3 มี.ค. 69")):
+        assert report(signed.format(number)).startswith(day)

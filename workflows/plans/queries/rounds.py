@@ -71,6 +71,7 @@ class ConsultationView:
     channel: str
     letter_number: str
     summary: str
+    opened_at: dt.datetime
     closed_at: dt.datetime | None
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
@@ -112,6 +113,7 @@ def _consultation(
         channel=row.channel,
         letter_number=row.letter_number,
         summary=row.summary,
+        opened_at=row.opened_at,
         closed_at=row.closed_at,
         notice=notice,
         left_out=left_out,
