@@ -208,10 +208,10 @@ def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_
         return text_of(shown, "//*[@role='note']")
 
     assert "ขัดกับแผนชาติ" not in reject_and("object", "เป็นคนละพื้นที่")
-    assert "การประชุมครั้งถัดไปของ คณะรัฐมนตรี" in confirmed[0]
+    assert "การประชุมครั้งถัดไปของคณะรัฐมนตรี" in confirmed[0]
     assert told(bodies, "governor@TH-52")[-1] == (None, "object", "next_meeting")
     assert "ลำปาง ขอให้ทบทวนมติไม่เห็นชอบแผน" in bodies.browser("governor@TH-52").get("/notifications").text
-    assert "คณะรัฐมนตรี มีมติไม่เห็นชอบแผน" in reject_and("revise", "")
+    assert "คณะรัฐมนตรีมีมติไม่เห็นชอบแผน" in reject_and("revise", "")
 
     task = bodies.task("correct", "TH-52")
     assert "การประชุมครั้งถัดไป" not in confirmed[1]

@@ -128,7 +128,10 @@ def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_h
     assert said == ["ซ้ำซ้อน", "ขัดกับแผนชาติ", "เป็นคนละพื้นที่", "ยืนยันมติเดิม", "มีข้อมูลใหม่"]
     assert listed.count("คำตอบของหน่วยงาน ขอให้ทบทวนมติ") == 2
 
-    bodies.body("cabinet_resolution", "defer", TH_52={"comment": "รอข้อมูล", "observations": DOUBT})
+    bodies.body("cabinet_resolution", "defer", TH_52={"comment": "รอข้อมูล", "observations": f"1. {DOUBT}"})
+    assert text_of(desk.get(f"{cycle}/decisions").text, "//li[@class='own-marker']").startswith(f"1. {DOUBT}")
+    assert "คณะรัฐมนตรีพิจารณาแผนของจังหวัดลำปาง ผลคือ" in desk.get("/notifications").text
+    assert "ก.น.บ. พิจารณาแผนของจังหวัดลำปาง ผลคือ" in desk.get("/notifications").text
     assert bodies.open("TH-52") == ["answer_postponement"]
     objects("TH-50", "ไม่ซ้ำซ้อน")
     task = bodies.task("cabinet_resolution")

@@ -14,7 +14,7 @@ from web.core.errors import TEXTS
 from web.core.form_days import told_notice
 from web.core.page_forms import last_administrator_words
 from web.core.refusal_rules import RULES
-from web.text.labels import BODIES, label
+from web.text.labels import BODIES, closed_up, label
 from workflows.errors import DomainError
 from workflows.plans.values import as_day
 
@@ -70,14 +70,13 @@ def own_words(refused: DomainError | EngineError) -> str:
     if refused.code == "administrator_needed":
         return last_administrator_words()
     if refused.code == "not_the_ending_body":
-        body = label(BODIES, refused.facts["ending_body"])
-        return str(
-            _(
-                "In this cycle only %(body)s can end a plan by not approving it. "
-                "Send the plan back, or pass it on with your opinion.",
-                body=body,
-            )
+        body = str(refused.facts["ending_body"])
+        told = _(
+            "In this cycle only %(body)s can end a plan by not approving it. "
+            "Send the plan back, or pass it on with your opinion.",
+            body=label(BODIES, body),
         )
+        return closed_up(told, body)
     return str(RULES.get(refused.code, ""))
 
 

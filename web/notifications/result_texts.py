@@ -59,10 +59,12 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
     said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
     said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
     if outcome == Outcome.RECALLED:
-        return str(_("%(body)s has taken back its result on the plan of %(unit)s.", **said))
-    if facts.get("corrected"):
-        return str(_("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said))
-    return str(_("%(body)s on the plan of %(unit)s: “%(outcome)s”.", **said))
+        told = _("%(body)s has taken back its result on the plan of %(unit)s.", **said)
+    elif facts.get("corrected"):
+        told = _("%(body)s has corrected its record on the plan of %(unit)s: “%(outcome)s”.", **said)
+    else:
+        told = _("%(body)s on the plan of %(unit)s: “%(outcome)s”.", **said)
+    return str(told) if who else labels.closed_up(told, body)
 
 
 def say_result(facts: Mapping[str, object], unit: str) -> str:

@@ -105,7 +105,8 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         )
     if rejection := next((stage.rejection for stage in page.stages if stage.rejection), None):
         said = {"body": labels.label(labels.BODIES, rejection.body), "date": long_date(rejection.day)}
-        return str(_("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said))
+        ended = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said)
+        return labels.closed_up(ended, rejection.body)
     state, handed_in = page.summary.state, long_date(page.submitted_at)
     ends: dict[str, str] = {
         DocumentState.PLANNED: _("Not begun yet."),

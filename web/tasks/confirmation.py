@@ -74,7 +74,8 @@ def _asked_again(read: Reading, task: Task) -> str:
     rejection = last_rejection(read.session, document) if document is not None else None
     if rejection is None:
         return ""
-    return str(_("the next meeting of %(body)s", body=labels.label(labels.BODIES, rejection.body)))
+    meeting = _("the next meeting of %(body)s", body=labels.label(labels.BODIES, rejection.body))
+    return labels.closed_up(meeting, rejection.body)
 
 
 def _next_tasks(read: Reading, task: Task) -> str:

@@ -21,6 +21,7 @@ from web.text.template_texts import install_texts, language
 from web.text.typed_text import as_typed, told_too_long
 from workflows import calendar
 from workflows.calendar import BANGKOK, buddhist_year, came_late, end_of
+from workflows.plans.values import has_marker
 
 _ONE_WORD = re.compile(r"[^\s\x00-\x1f\x7f\\]+")
 _BARE_HOST = re.compile(r"[\w-]+(?:\.[\w-]+)+(?:/[^\s\\]*)?")
@@ -283,6 +284,7 @@ def install_formatting(app: Flask) -> None:
         clock_time=clock_time,
         number=number,
         as_typed=as_typed,
+        has_marker=has_marker,
         file_size=file_size,
         thai_digits=thai_digits,
         fiscal_year=fiscal_year,

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 
 from flask_babel import LazyString, ngettext
@@ -329,3 +330,11 @@ def cycle_date_words(date: CycleDate) -> str:
     if distance.number < 0:
         return str(_("%(days)s before “%(step)s”", days=days, step=step))
     return str(_("%(days)s after “%(step)s”", days=days, step=step))
+
+
+def closed_up(sentence: str, body: str) -> str:
+    """Return a sentence without blanks around the Thai name of a body in it; an abbreviation keeps them."""
+    name = str(label(BODIES, body))
+    if re.fullmatch(r"[ก-๎]+", name.partition(" ")[0]):
+        sentence = sentence.replace(f" {name}", name)
+    return sentence.replace(f"{name} ", name) if re.fullmatch(r"[ก-๎]+", name.rpartition(" ")[2]) else sentence

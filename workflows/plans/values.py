@@ -96,6 +96,11 @@ def lines(value: object) -> list[str]:
     return [point.strip(_AROUND) for point in points]
 
 
+def has_marker(point: str) -> bool:
+    """Tell whether a point begins with a number or bullet of its own, so that a list needs to give it none."""
+    return any(mark.match(point.lstrip()) for mark in (_NUMBER, _BULLET))
+
+
 def _is_below(line: str, point: str) -> bool:
     """Tell whether a line begins a sub-point of a numbered point: 2.5 below 1 is an amount."""
     found = _SUB_POINT.match(line)
