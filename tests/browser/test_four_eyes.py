@@ -17,7 +17,7 @@ pytestmark = pytest.mark.browser
 
 def _approve(page: Page, proposal: str) -> None:
     page.goto(proposal)
-    expect(page.locator("#impact")).to_contain_text("กระทบแผนที่กำลังดำเนินการ 1 แผน")
+    expect(page.locator("#impact")).to_contain_text("กระทบเรื่องที่กำลังดำเนินการ 1 เรื่อง")
     page.get_by_role("button", name="อนุมัติและให้มีผลใช้").click()
     expect(page.get_by_text("มีผลใช้แล้ว")).to_be_visible()
 

@@ -29,7 +29,7 @@ def test_one_choice_is_that_of_all_times_and_each_can_still_be_changed(
     assert [one.is_checked() for one in kept.all()] == [True, True, False]
     assert flaws(phone) == []
     phone.get_by_role("button", name="ลองดู").click()
-    expect(phone.get_by_text("ย้ายได้ 1 จาก 1 แผน")).to_be_visible()
+    expect(phone.get_by_text("ย้ายได้ 1 จาก 1 เรื่อง")).to_be_visible()
 
 
 def _deploy_twice(office: Office) -> int:
@@ -54,21 +54,21 @@ def test_plans_are_tried_out_moved_and_taken_back(phone: Page, address: str, off
     phone.wait_for_url(HOME)
 
     phone.goto(f"{address}/processes/{old}")
-    phone.get_by_role("link", name="ย้ายแผนที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
-    expect(phone.get_by_text("จะให้ 11 จาก 11 แผนดำเนินการต่ออย่างไร")).to_be_visible()
+    phone.get_by_role("link", name="ย้ายเรื่องที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
+    expect(phone.get_by_text("จะให้ 11 จาก 11 เรื่องดำเนินการต่ออย่างไร")).to_be_visible()
     phone.get_by_label("คงวันเดิม").check()
     phone.get_by_role("button", name="ลองดู").click()
-    expect(phone.get_by_text("ย้ายได้ 11 จาก 11 แผน")).to_be_visible()
+    expect(phone.get_by_text("ย้ายได้ 11 จาก 11 เรื่อง")).to_be_visible()
     assert violations(phone) == []
     assert overflow(phone) <= 0
 
     phone.get_by_label("เหตุผลที่ย้าย").fill("เพิ่มขั้นตรวจทาน")
-    phone.get_by_role("button", name="ย้ายแผนที่เลือก").click()
-    expect(phone.get_by_text("ดำเนินการแล้ว 0 จาก 11 แผน")).to_be_visible()
+    phone.get_by_role("button", name="ย้ายเรื่องที่เลือก").click()
+    expect(phone.get_by_text("ดำเนินการแล้ว 0 จาก 11 เรื่อง")).to_be_visible()
     office.engine.run_due()  # as a worker does; the page follows by itself
-    expect(phone.get_by_text("ดำเนินการแล้ว 11 จาก 11 แผน")).to_be_visible()
+    expect(phone.get_by_text("ดำเนินการแล้ว 11 จาก 11 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {2}
     assert violations(phone) == []
 
     phone.get_by_role("button", name="ยกเลิกการย้าย").first.click()
-    expect(phone.get_by_text("แผนกลับไปใช้รุ่นเดิมแล้ว")).to_be_visible()
+    expect(phone.get_by_text("เรื่องกลับไปใช้รุ่นเดิมแล้ว")).to_be_visible()

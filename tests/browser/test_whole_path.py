@@ -95,21 +95,21 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     desk.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ให้มีผู้ตรวจทานก่อนลงนาม")
     desk.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา").click()
     expect(desk.get_by_text("ต้องให้ผู้ดูแลระบบอีกคนอนุมัติ")).to_be_visible()
-    _approve(other_desk, draft, "กระทบแผนที่กำลังดำเนินการ 3 แผน")
+    _approve(other_desk, draft, "กระทบเรื่องที่กำลังดำเนินการ 3 เรื่อง")
 
     other_desk.goto(f"{address}/processes/{version}")
-    other_desk.get_by_role("link", name="ย้ายแผนที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
-    expect(other_desk.get_by_text("ย้ายได้ 3 จาก 3 แผน")).to_be_visible()
+    other_desk.get_by_role("link", name="ย้ายเรื่องที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()
+    expect(other_desk.get_by_text("ย้ายได้ 3 จาก 3 เรื่อง")).to_be_visible()
     other_desk.get_by_label("เหตุผลที่ย้าย").fill("ใช้ขั้นตรวจทานด้วย")
-    other_desk.get_by_role("button", name="ย้ายแผนที่เลือก").click()
-    expect(other_desk.get_by_text("ดำเนินการแล้ว 0 จาก 3 แผน")).to_be_visible()
+    other_desk.get_by_role("button", name="ย้ายเรื่องที่เลือก").click()
+    expect(other_desk.get_by_text("ดำเนินการแล้ว 0 จาก 3 เรื่อง")).to_be_visible()
     office.engine.run_due()  # as a worker does; the page follows by itself
-    expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 แผน")).to_be_visible()
+    expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {3}
 
     other_desk.get_by_role("button", name="ย้ายทั้งหมดกลับไปใช้รุ่นเดิม").click()
     office.engine.run_due()
-    expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 แผน")).to_be_visible()
+    expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {2}
     desk.goto(f"{address}/processes")
     desk.get_by_role("main").get_by_role("link", name="จัดทำแผน").first.click()
@@ -119,6 +119,6 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     expect(desk.locator("#undone")).to_contain_text("ทำไม่ได้ 3 ขั้นตอน")
     _look(desk)
     desk.get_by_role("button", name="นำรุ่นที่ 2 กลับมาใช้").click()
-    _approve(other_desk, desk.url, "กระทบแผนที่กำลังดำเนินการ 3 แผน")
+    _approve(other_desk, desk.url, "กระทบเรื่องที่กำลังดำเนินการ 3 เรื่อง")
     fourth, third, before, _first = _versions(office)
     assert fourth == before != third

@@ -47,7 +47,7 @@ FAULTY: dict[str, tuple[str, bytes]] = {
     "doctype": ("x.bpmn", b"<!DOCTYPE d><definitions/>"),
     "malformed_xml": ("x.bpmn", OTHER[:-20]),
     "not_bpmn": ("x.bpmn", b"<html/>"),
-    "too_many_elements": ("x.bpmn", _inside("<a/>" * 500_001)),
+    "too_many_elements": ("x.bpmn", _inside("<bpmn:task/>" * 20_001)),
     "too_deep": ("x.bpmn", _inside("<bpmn:a>" * 201 + "</bpmn:a>" * 201)),
     "too_many_attributes": ("x.bpmn", _inside("<bpmn:task " + " ".join(f'a{n}=""' for n in range(201)) + "/>")),
     "text_too_long": ("x.bpmn", _inside(f"<bpmn:documentation>{'x' * 100_001}</bpmn:documentation>")),

@@ -104,7 +104,7 @@ def test_whoever_approves_sees_what_changes_and_which_runs_stay(
     page = second.get(draft).text
     assert "“ยกร่างแผน”" in page  # is left out
     assert "แบบฟอร์ม “พิจารณาแผน” เพิ่มรายการ สถานที่ประชุม" in page
-    assert "กระทบแผนที่กำลังดำเนินการ 2 แผน" in page
+    assert "กระทบเรื่องที่กำลังดำเนินการ 2 เรื่อง" in page
     assert f'href="/processes/{old.id}?state=active#runs"' in page
     assert "กระบวนการอื่นที่กำลังดำเนินการ 1 รายการ" in page
     read_first = [page.index(f'id="{part}"') for part in ("changes-title", "impact", "check-title", "decide")]
@@ -129,7 +129,7 @@ def test_whoever_approves_sees_how_many_plans_could_not_go_over_and_why(
     following = re.search(r'hx-get="([^"]+)"', first[first.index('id="held-back"') :])
     assert following is not None
     last = second.get(unescape(following[1])).text
-    assert "ย้ายไม่ได้ 25 แผน" in last
+    assert "ย้ายไม่ได้ 25 เรื่อง" in last
     assert "hx-get" not in last[last.index('id="held-back"') : last.index('id="held-back-plans"')]
     assert {office.engine.instance(run).version for run in drafts} == {1}
 

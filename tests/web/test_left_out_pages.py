@@ -47,7 +47,7 @@ def test_where_a_signature_would_stand_one_reads_who_has_skipped_it(drafting: Pr
     assert "ผู้อนุมัติ: นางสาวณิชาภัทร รอบคอบ (สมมติ)" in history
     assert "โดย นางสาวณิชาภัทร รอบคอบ" in words(admin.get("/processes/repairs?all=1").text)
     told = words(drafting.browser("demo-th52-governor").get("/notifications").text)
-    assert f"แผนดำเนินการต่อโดยข้ามขั้นตอน “ลงนามหนังสือเชิญประชุม” ของท่าน: {WHY} ({BASIS})" in told
+    assert f"เรื่องดำเนินการต่อโดยข้ามขั้นตอน “ลงนามหนังสือเชิญประชุม” ของท่าน: {WHY} ({BASIS})" in told
 
 
 def _skip(product: Product, run: str, element: str, **more: str) -> str:
@@ -172,4 +172,4 @@ def test_an_administrator_reads_why_no_repair_changes_the_edition_or_records_a_s
     admin.post(f"/operations/{case.id}/retry")
     assert "hold_meeting" in drafting.open(LAMPANG)
     move = {"act": "move", "token": _token(drafting, run, "hearing"), "to": "invite", "do": "preview"}
-    assert "โปรดย้ายแผนไปที่ “ลงนามหนังสือเชิญประชุม”" in words(admin.post(address, move).text)
+    assert "โปรดย้ายเรื่องไปที่ “ลงนามหนังสือเชิญประชุม”" in words(admin.post(address, move).text)

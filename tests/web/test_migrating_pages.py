@@ -41,7 +41,7 @@ def test_a_dry_run_asks_for_what_is_undecided_and_tells_what_would_happen(office
 
     first = admin.get(address).text
     assert 'name="time:draft"' in first
-    assert "จะให้ 2 จาก 2 แผนดำเนินการต่ออย่างไร" in first
+    assert "จะให้ 2 จาก 2 เรื่องดำเนินการต่ออย่างไร" in first
     assert "ย้ายได้ 0" not in first
     assert f'name="run" value="{run}"' not in first
     assert "รอคำตอบของท่าน" in first
@@ -73,7 +73,7 @@ def test_a_time_that_the_new_version_leaves_alone_is_kept_unasked(office: Office
     office.engine.run_due()
 
     assert 'name="time:' not in page
-    assert "ย้ายได้ 1 จาก 1 แผน" in page
+    assert "ย้ายได้ 1 จาก 1 เรื่อง" in page
     assert office.engine.instance(run).version == 2
     assert [task.due_at for task in office.engine.tasks(instance_id=run)] == [before.due_at]
 
@@ -90,17 +90,17 @@ def test_steps_are_called_as_where_the_plan_stands_and_times_as_where_they_are_c
     new = office.engine.deploy(renamed.file()).definitions[0].id
 
     page = admin.get(f"/processes/{old}/migrate").text
-    assert "แผนที่อยู่ขั้น “ยกร่างแผน” ไปที่" in page
+    assert "เรื่องที่อยู่ขั้น “ยกร่างแผน” ไปที่" in page
     assert "จะนับเวลาของ “จัดทำร่างแผน” อย่างไร</legend>" in page
     assert "ต้องเลือกก่อนว่าจะนับเวลาของ “จัดทำร่างแผน” อย่างไร" in page
 
     page = admin.get(f"/processes/{old}/migrate?to={new}").text
     folded = page[page.index("อีก 1 ขั้นตอนไปที่ขั้นตอนเดิมในรุ่นใหม่") : page.index("</details>", page.index("อีก 1 ขั้นตอน"))]
     assert "พิจารณาแผน" in folded
-    assert "แผนที่อยู่ขั้น “ยกร่างแผน” ไปที่" not in folded
+    assert "เรื่องที่อยู่ขั้น “ยกร่างแผน” ไปที่" not in folded
 
     nowhere = admin.get(f"/processes/{old}/migrate?to={new}&place:draft=").text
-    assert "แผนนี้อยู่ที่ “ยกร่างแผน”" in nowhere
+    assert "เรื่องนี้อยู่ที่ “ยกร่างแผน”" in nowhere
 
 
 def test_a_step_without_a_name_is_told_by_the_one_beside_it(office: Office) -> None:
@@ -148,7 +148,7 @@ def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     old, new = deploy_longer(office)
     page = admin.get(f"/processes/{old}/migrate").text
     shown = re.findall(r'name="shown" value="(\d+)"', page)
-    assert (sorted(shown), "อีก 3 แผน" in page) == (runs[3:], True)
+    assert (sorted(shown), "อีก 3 เรื่อง" in page) == (runs[3:], True)
     fields = {"to": str(new), "run": shown[:1], "shown": shown, "rest": "1", "reason": "ทั้งหมด"}
 
     admin.post(f"/processes/{old}/migrate", fields)
@@ -164,7 +164,7 @@ def test_those_that_are_not_shown_go_in_the_same_act_and_all_come_back_in_one(
     admin.post(f"/processes/{old}/moved/back", {"batch": batch[1]})
     office.engine.run_due()
     assert [run for run in runs if office.engine.instance(run).version == 2] == [gone_on]
-    assert "แผนนี้ดำเนินขั้นต่อไปแล้ว" in admin.get(f"/processes/{old}/moved").text
+    assert "เรื่องนี้ดำเนินขั้นต่อไปแล้ว" in admin.get(f"/processes/{old}/moved").text
     nothing = admin.post(f"/processes/{old}/moved/back", {"batch": "99"}, follow_redirects=True).text
     assert "ไม่มีสิ่งใดให้ย้อนกลับ" in nothing
 

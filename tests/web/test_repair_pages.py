@@ -105,7 +105,7 @@ def test_a_corrected_entry_is_told_beside_what_it_is_now(office: Office, admin: 
     known = {"act": "set", "name": "unit_name", "kind": "text", "value": "จังหวัดแพร่", "do": "preview"}
     assert "unit_name: “จังหวัดแพร่” แทน “จังหวัดลำปาง”" in admin.post(address, known).text
     mistyped = admin.post(address, {**known, "name": "unit_nmae"}).text
-    assert "unit_nmae: “จังหวัดแพร่” ซึ่งแผนนี้ยังไม่มีรายการนี้" in mistyped
+    assert "unit_nmae: “จังหวัดแพร่” ซึ่งเรื่องนี้ยังไม่มีรายการนี้" in mistyped
 
     ask_for_two(admin, "set_variables")
     form = {**known, **hidden(admin.post(address, known).text), "reason": WHY, "do": "repair"}
@@ -182,12 +182,12 @@ def test_failed_work_is_tried_again_from_the_same_page(office: Office, admin: Br
     ("wrong", "words"),
     [
         ({"act": ""}, "เลือกว่าจะทำอะไร"),
-        ({"token": []}, "เลือกขั้นตอนที่แผนอยู่ในขณะนี้"),
+        ({"token": []}, "เลือกขั้นตอนที่เรื่องอยู่ในขณะนี้"),
         ({"to": ""}, "เลือกขั้นตอนที่จะให้ดำเนินการต่อ"),
-        ({"to": "decide"}, "แผนไม่เคยผ่าน “พิจารณาแผน”"),
+        ({"to": "decide"}, "เรื่องไม่เคยผ่าน “พิจารณาแผน”"),
         ({"to": "nowhere"}, "เลือกขั้นตอนที่จะให้ดำเนินการต่อ"),
         ({"act": "set", "name": "budget", "kind": "number", "value": "มาก"}, "กรอกจำนวนเป็นตัวเลข"),
-        ({"act": "drop"}, "จะไม่เหลืองานใดในแผนนี้"),
+        ({"act": "drop"}, "จะไม่เหลืองานใดในเรื่องนี้"),
     ],
 )
 def test_what_cannot_be_done_is_told_in_words_and_loses_nothing(
@@ -216,7 +216,7 @@ def test_what_was_not_seen_is_not_done(office: Office, admin: Browser, decided: 
 
     assert (other.status_code, moved.status_code) == (422, 422)
     assert "ท่านเปลี่ยนสิ่งที่เลือกไว้" in other.text
-    assert "แผนดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in moved.text
+    assert "เรื่องดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in moved.text
     assert open_steps(office, run) == ["decide"]
 
 

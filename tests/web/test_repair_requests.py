@@ -49,7 +49,7 @@ def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
 
     page = second.get(second.post(f"{asked}/approved", seen).location).text
 
-    assert "แผนนี้สิ้นสุดแล้ว" in page
+    assert "เรื่องนี้สิ้นสุดแล้ว" in page
     assert "ใช้ไม่ได้แล้ว" in page
     again = re.search(r'href="(/processes/runs/\d+/repair\?again=\d+)"', page)
     assert again is not None
@@ -70,7 +70,7 @@ def test_who_approves_sees_what_would_happen_now(
     late = second.post(f"{asked}/approved", seen)
 
     assert late.status_code == 409
-    assert "แผนดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
+    assert "เรื่องดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
     assert second.post(f"{asked}/approved", hidden(late.text)).status_code == 303
     assert office.engine.instance(run).state is InstanceState.COMPLETED
 

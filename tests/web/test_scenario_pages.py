@@ -58,7 +58,7 @@ def test_a_changed_outcome_is_told_and_must_be_accepted(admin: Browser, office: 
     assert _send(admin, office, draft, "propose", **{"v:note": "เพิ่มเวลา"}).status_code == 200
     approved = _send(office.browser("second"), office, draft, "approve")
 
-    assert "แผนใหม่ใช้" in approved.text or approved.status_code == 200
+    assert "เรื่องใหม่ใช้" in approved.text or approved.status_code == 200
     with office.engine.reading() as read:
         assert read.deployments.latest("plan").version == 2
 

@@ -129,6 +129,6 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
         return words(answer.text)
 
     unread, written = preview("must_consult"), preview("needs_consultation")
-    assert "ใช้ข้อมูล “must_consult” การแก้ไขนี้จึงไม่เปลี่ยนเส้นทางของแผน" in unread
+    assert "ใช้ข้อมูล “must_consult” การแก้ไขนี้จึงไม่เปลี่ยนเส้นทางของเรื่อง" in unread
     assert "ระบบจะบันทึกข้อมูลนี้ใหม่" in written
-    assert "ไม่เปลี่ยนเส้นทางของแผน" not in written
+    assert "ไม่เปลี่ยนเส้นทางของเรื่อง" not in written

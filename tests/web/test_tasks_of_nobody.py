@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from html import unescape
 
 import pytest
+from lxml import html
 from sqlalchemy import update
 
 from engine import Task
@@ -162,3 +163,14 @@ def test_a_move_tells_of_new_steps_whose_place_a_run_has_passed(product: Product
     shown = product.browser(FIRST, ADMIN).get(f"/processes/{old.id}/migrate").text
 
     assert re.findall("data-passed.*?“ขั้น (\\w+)”", shown) == ["always", "sometimes"]
+
+
+def test_no_page_calls_a_matter_a_plan(product: Product, admin: Browser) -> None:
+    task = _waiting(product, "worded", None, groups="=who")
+    newer = _waiting(product, "worded", None, groups=DESK)
+    run, version = f"/processes/runs/{task.instance_id}", f"/processes/{task.definition_id}"
+    assert newer.definition_id != task.definition_id
+
+    for address in (run, f"{run}/repair", version, f"{version}/migrate", f"{version}/moved", _give(admin, task)):
+        (main,) = html.fromstring(product.browser(FIRST, ADMIN).get(address).text).xpath("//main")
+        assert re.findall(r"\S*แผน(?!ภาพ|หรือเรื่อง)\S*", main.text_content()) == [], address

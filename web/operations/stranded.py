@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, composition, directory
 from web.operations.unattended import Unattended, unattended
-from web.processes.repairs.page import title_of
+from web.processes.repairs.page import putting_right, title_of
 from web.processes.repairs.values import RunValues
 from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
@@ -123,7 +123,7 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
         remedy = _("Fill in “%(name)s”", name=name)
     else:
         reason = _("“%(step)s” reaches nobody: the step names no position for this matter.", step=task.name)
-        remedy = _("Put it right")
+        remedy = putting_right(run)
     page = url_for("processes.instance", instance_id=run.id)
     where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
     return StrandedLine(
@@ -139,7 +139,8 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
 
 
 def _no_such_position() -> tuple[str, str]:
-    return _("There is no such position: the process, or a value of this run, names it wrongly."), _("Put it right")
+    reason = _("There is no such position: the process, or a value of this run, names it wrongly.")
+    return reason, _("Put the matter right")
 
 
 def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[str]) -> StrandedLine:

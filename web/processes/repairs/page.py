@@ -23,6 +23,7 @@ from web.core.diagrams import Standing, Step, standing_of, steps_of
 from web.core.run_words import element_names, picked_names, stuck_elements, trouble_of
 from web.core.second_person import acts_alone
 from web.core.variables import KIND_NAMES, Variable, described
+from web.processes.blueprint import blueprint
 from web.processes.migrations.views import Pick
 from web.processes.migrations.words import CHOICES
 from web.processes.repairs.forms import TIME, TypedRun
@@ -34,6 +35,7 @@ from web.tasks.holders import holders_of
 from web.text.formatting import date_time
 from workflows.definitions import legal_bases
 from workflows.deploy_rules.required_steps import lawful_steps
+from workflows.matters import is_matter
 from workflows.plans.deciding import BodiesDecide
 from workflows.repairs import needs_second
 
@@ -67,6 +69,12 @@ class RepairPage:
     asks_second: bool
     is_alone: bool  # and there is none to ask
     decided: Sequence[str]  # the names of steps where it stands at which somebody decides
+
+
+@blueprint.app_template_global()
+def putting_right(run: Instance) -> str:
+    """Return what a repair of a run is called: a matter is no plan."""
+    return str(_("Put the matter right") if is_matter(run.process_id, run.business_key) else _("Put it right"))
 
 
 def title_of(read: Reading, found: Instance) -> str:
