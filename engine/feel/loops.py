@@ -36,11 +36,12 @@ def path(node: tree.Path, build: Build) -> Closure:
     return run
 
 
-def _long_path(node: tree.Node, build: Build) -> Closure:
-    names: tuple[str, ...] = ()
-    while isinstance(node, tree.Path):
-        node, names = node.base, (node.name, *names)
-    base = build(node)
+def _long_path(node: tree.Path, build: Build) -> Closure:
+    names: tuple[str, ...] = (node.name,)
+    while isinstance(node.base, tree.Path):
+        node = node.base
+        names = (node.name, *names)
+    base = build(node.base)
     return lambda scope: _along(base(scope), names, scope.run)
 
 
@@ -78,7 +79,7 @@ def member(value: Value, name: str, run: Run) -> Value:
 def filtered(node: tree.Filter, build: Build) -> Closure:
     """Items by position (from 1, or from the end with -1), or those for which a condition is true.
 
-    A condition that can be none makes null: a text, a date, a list.
+    A condition that can be none makes null: a text, a date, a list, a number of the item.
     """
     base, condition, cost = build(node.base), build(node.condition), weight(node.condition)
     names_item, may_be_position = mentions(node.condition, _ITEM), not is_truth(node.condition)
@@ -101,7 +102,7 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
                 found = condition(_item_scope(item, scope, names_item=names_item))
             if found is True:
                 kept.append(item)
-            elif found is not False and found is not None and not is_number(found):
+            elif found is not False and found is not None:
                 return None
         return kept
 

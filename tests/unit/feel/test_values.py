@@ -104,10 +104,10 @@ COLLECTIONS: list[tuple[str, Any]] = [
 ]
 POSITIONS = [  # a number says which item where the filter stands, not where the item does (table 53)
     ('{i: 2, l: [{i: 5, n: "a"}, {i: 6, n: "b"}], r: l[i].n}.r', "b"),
-    ("{x: false, l: [{x: 1}, {x: 2}], r: l[x]}.r", []),
+    ("{x: false, l: [{x: 1}, {x: 2}], r: l[x]}.r", None),
     ("{l: [1, 2, 3], r: l[count(l)]}.r", 3),
     ("[{ok: true, n: 1}, {ok: false, n: 2}][ok].n", [1]),
-    ("[7, 8][item]", []),
+    ("[7, 8][item]", None),
 ]
 NO_BOOLEANS = [
     ('[1, 2, 3]["x"]', None),
