@@ -80,6 +80,11 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
     assert search(auditor, unit="TH-50", act="edition_decided") == []
     decided = [len(search(auditor, unit=LAMPANG, act="edition_decided", **days(*two))) for two in ((2, 2), (3, 3))]
     assert decided == [1, 2]
+    hashes = html.fromstring(auditor.get("/audit?v:act=edition_decided").text).xpath('//text()[contains(., "SHA-256")]')
+    assert any("แผน.pdf" in one for one in hashes)
+    assert {one.getparent().xpath("string(ancestor::details[not(@open)]/summary/text())") for one in hashes} == {
+        "หลักฐาน"
+    }
     sent = {"register": "audit.files", "v:person": GOVERNOR, "v:person:text": name(product, GOVERNOR), "v:act": ""}
     assert auditor.post("/audit/search", sent).location == f"/audit/files?v%3Aperson={GOVERNOR}#lists"
     assert auditor.get("/audit?v:act=nothing").status_code == 422

@@ -80,6 +80,7 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
                 comment=line.comment,
                 more=line.more,
                 facts=list(_papers(entry.details)) if entry.kind in {SENT, DECIDED} else (),
+                hashes=list(_hashes(entry.details)) if entry.kind in {SENT, DECIDED} else (),
                 proof=f"{where} · SHA-256 {entry.hash}",
             )
         )
@@ -87,10 +88,19 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
 
 
 def _papers(details: Mapping[str, object]) -> Iterator[str]:
-    """Yield who has decided, on which edition, and each of its files, all with their hashes."""
+    """Yield who has decided, and on which edition."""
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
-    yield f"{_('Edition %(number)s', number=details.get('edition'))} · SHA-256 {text(details, 'hash')}"
+    yield _edition(details)
+
+
+def _edition(details: Mapping[str, object]) -> str:
+    return str(_("Edition %(number)s", number=details.get("edition")))
+
+
+def _hashes(details: Mapping[str, object]) -> Iterator[str]:
+    """Yield the edition and each of its files with their hashes."""
+    yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
     for name, whose in (("files", ""), ("kept", _("With the plan as a whole"))):
         for file in rows(details.get(name)):
             said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)

@@ -31,7 +31,8 @@ class Found:
     outcome: str = ""
     comment: str = ""
     more: ToldData | None = None
-    facts: Sequence[str] = ()  # shown with the line: of papers their edition and files, of a term its days
+    facts: Sequence[str] = ()  # shown with the line: of papers their body and edition, of a term its days
+    hashes: Sequence[str] = ()  # of papers, folded with the proof
     proof: str = ""  # where it stands in the export, or the hash of a file
 
 

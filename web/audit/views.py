@@ -121,7 +121,7 @@ def _sheet(register: Register, found: list[Found]) -> Sheet:
     rows = (
         (
             bangkok_date(one.at), clock_time(one.at), one.about, one.act, one.outcome, one.comment, one.who,
-            "\n".join(one.facts), one.proof,
+            "\n".join([*one.facts, *one.hashes]), one.proof,
         )
         for one in found
     )  # fmt: skip
