@@ -160,7 +160,7 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     assert re.search(r"ลำปาง,0,0,\d+,1\s", story.browser(NESDC).get("/deadlines/map.csv").text)
     month = story.browser(NESDC).get("/deadlines/calendar.csv").text.splitlines()
     assert [line.rpartition(",")[2] for line in month if task.name in line] == ["พ้นกำหนดก่อนงานมาถึง"]
-    assert "ในจำนวนนี้ 1 งานพ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines/calendar", r"<main.*?</main>")
+    assert "มี 1 งานที่พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines/calendar", r"<main.*?</main>")
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own

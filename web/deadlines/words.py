@@ -58,9 +58,9 @@ class BoardWords:
 
 @lru_cache(maxsize=20_000)
 def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int) -> Said:
-    head = icon(*_ICONS[lateness]) + _days(lateness, days)
-    query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
     own = count - came_late
+    head = (icon(*_ICONS[lateness]) if own else icon("clock")) + _days(lateness, days)
+    query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
     steps = [_steps(own)] if own else []
     if came_late:
         steps.append(f"{came_late_words(0)} {_steps(came_late)}")

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 
 import pytest
+from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
@@ -76,6 +77,17 @@ def test_the_list_is_cut_to_what_is_asked(
         wait_for(session, plans[unit], "came late", due_in=-3, came_in=-2)
 
     assert [row.plan.unit for row in list_plans(session, NATION, wish, now=NOW).rows] == seen
+
+
+def test_a_row_names_what_is_late_by_its_own_fault_first(session: Session, plans: dict[str, Document]) -> None:
+    wait_for(session, plans["TH-50"], "came late", due_in=-3, came_in=-2)
+    session.execute(update(Step).values(stage="work_plan"))
+    wait_for(session, plans["TH-50"], "late", due_in=-1)
+
+    (row,) = list_plans(session, NATION, PlanFilter(late=True), now=NOW).rows
+
+    assert row.waiting is not None
+    assert row.waiting.name == "late"
 
 
 def test_a_row_tells_the_step_that_is_due_first_and_counts_the_others(
