@@ -91,3 +91,22 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Product, addre
         version = read.deployments.latest("plan").id
         assert b"working-days:7" in read.deployments.xml(version)
         assert read.deployments.process(version).elements["sign"].outgoing
+    _a_task_of_nobody_is_given_to_a_position(office, address, desk)
+
+
+def _a_task_of_nobody_is_given_to_a_position(office: Product, address: str, desk: Page) -> None:
+    asking = process("ask", "ขอไปราชการ").start().user_task("check", name="ตรวจคำขอ", assignee="ghost", form="decide")
+    office.engine.deploy(files_of(asking.end()))
+    office.engine.start("ask", variables={"unit": "TH-52"})
+
+    desk.goto(f"{address}/operations")
+    look(desk, "task-of-nobody")
+    desk.get_by_role("link", name="กำหนดผู้รับผิดชอบ").click()
+    desk.locator("#position").fill("ผู้ว่าราชการจังหวัดลำปาง")
+    desk.get_by_role("option").first.click()
+    desk.get_by_label("เหตุผล").fill("ผู้ที่ระบุไว้ย้ายแล้ว")
+    look(desk, "give-a-task")
+    desk.get_by_role("button", name="กำหนดผู้รับผิดชอบ").click()
+
+    expect(desk.get_by_text("ไม่มีสิ่งใดติดขัด").first).to_be_visible()
+    assert [one.candidate_groups for one in office.engine.tasks(element_id="check")] == [("governor@TH-52",)]

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 import web.processes.drafts.approvers
 import web.processes.drafts.comments
-
-# Each of these adds its pages to the blueprint as it is imported.
-import web.processes.drafts.files
 import web.processes.drafts.presence
 import web.processes.drafts.views
 import web.processes.editor.conflicts
 import web.processes.editor.decisions.views
+
+# Each of these adds its pages to the blueprint as it is imported.
+import web.processes.editor.files
 import web.processes.editor.forms.views
 import web.processes.editor.steps.condition
 import web.processes.editor.steps.undo

@@ -151,3 +151,13 @@ def test_only_sections_whose_words_are_known_are_cited() -> None:
 
     assert {one for _step, law in laws for one in re.findall(r"มาตรา ([\d/]+)", law)} == {"53/1", "53/2", "24", "34"}
     assert "survey" not in dict(laws)  # that the decree asks for it is known from news only
+
+
+@pytest.mark.parametrize("process_id", [key for key in ORDER if required_by(key)])
+def test_no_marked_step_of_any_shipped_process_goes_unrefused(process_id: str) -> None:
+    old = shipped(process_id)
+    others = re.sub(rf'="({"|".join(required_by(process_id))})"', r'="other_\1"', old)
+
+    problems = required_steps(None, "a.bpmn", process(others), process(old))
+
+    assert [one.rule for one in problems] == ["required_step_gone"] * len(required_by(process_id))
