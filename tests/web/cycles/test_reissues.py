@@ -6,8 +6,10 @@ import re
 from html import unescape
 
 import pytest
+from lxml import html
 
 from engine import SYSTEM
+from tests.support.by_forms import words
 from tests.support.product import Product
 from tests.web.cycles.board import CYCLE, cell, desk
 from workflows.plans.cycles import close as close_cycle
@@ -148,6 +150,13 @@ def test_a_date_in_the_past_says_what_closes_at_once(product: Product) -> None:
     assert "consolidate" not in product.open(cluster)
     assert browser.post(REISSUE, past | {"effects": seen(shown)}).status_code == 303
     assert "consolidate" in product.open(cluster)
+    waits_for = product.task(cluster, "consolidate").name
+    board, listed, plan = (
+        html.fromstring(browser.get(one).text) for one in (f"/cycles/{CYCLE}", "/plans", f"/plans/{cluster}")
+    )
+    assert waits_for in words(plan, "//p[contains(@class, 'answer')]")
+    assert waits_for in words(listed, f"//li[a/@href='/plans/{cluster}']")
+    assert board.xpath(f"//tr[th/a/@href='/plans/{cluster}']/td/a/@title") == [waits_for]
 
 
 def test_a_re_issue_is_taken_back_until_something_has_come_of_it(product: Product) -> None:
