@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import io
+import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
@@ -105,7 +107,8 @@ class Way:
         refused = story.post(task, "/complete", sent)
 
         assert refused.status_code == 409
-        assert f"“{element}-{number}.pdf” เพิ่มเข้ามา" in refusal(refused)
+        came = story.clock.now() - dt.timedelta(minutes=1)
+        assert re.search(f"“{element}-{number}.pdf” เพิ่มเข้ามา.* 2 มี.ค. 69 09:{came:%M}", refusal(refused))
         assert (newer in before_the_button(refused)) == is_own, "only its own unit knows of a working copy"
         again = fields_of(refused)
         assert [name for name in typed if name != "v:outcome" and again[name].strip() != typed[name]] == []
@@ -135,6 +138,10 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
 
     _goes_again(way, "amend", 2, "ใช้ฉบับใหม่")
     story.do("committee_resolution", MEETING, "approve", unit=unit)
+    unexplained = story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
+    lacks = f"ยังขาด: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม{'' if unit == 'NU1' else ', รายงานผลการสำรวจ'} "
+    assert lacks in refusal(unexplained)
+    assert lacks in before_the_button(unexplained)
     way.station("sign_submission", 3, SIGN)
     way.station("screen", 3, {"v:outcome": "return", "v:comment": "แก้ตัวชี้วัด"})
     _goes_again(way, "correct", 3, "แก้ตัวชี้วัด")
