@@ -13,6 +13,7 @@ from engine.bpmn.parse_context import is_marked, text_of
 from engine.bpmn.vocabulary import bpmn, local, reference
 
 _PART: Final = re.compile(r"\s*(?:(user|group)\s*\(\s*([^()]*?)\s*\)|([^(),]+?))\s*(?:,|$)")
+_ONE_USER: Final = re.compile(r"\Auser\s*\(\s*([^()\s]+)\s*\)\Z")
 _PERFORMERS: Final = (bpmn("humanPerformer"), bpmn("performer"))
 
 
@@ -24,7 +25,7 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
         resources: The names of the file's resources by id; a potential owner that refers to one is a group.
     """
     for xml in list(foreign.xml.iterchildren(*_PERFORMERS)):
-        name = only_expression(xml) or _resource(xml, resources)
+        name = _ONE_USER.sub(r"\1", only_expression(xml)) or _resource(xml, resources)
         if name and ("(" not in name or is_marked(name)):
             foreign.put("assignmentDefinition", assignee=name)
             drop(xml)

@@ -85,7 +85,7 @@ def test_what_changes_nothing_refuses_nothing(play: Play, data: bytes, rule: str
     "names",
     [
         "<bpmn:resourceRef>r</bpmn:resourceRef>",
-        "<bpmn:resourceAssignmentExpression><bpmn:formalExpression>ann</bpmn:formalExpression></bpmn:resourceAssignmentExpression>",
+        "<bpmn:resourceAssignmentExpression><bpmn:formalExpression>user(ann)</bpmn:formalExpression></bpmn:resourceAssignmentExpression>",
     ],
 )
 def test_a_note_in_a_role_changes_nothing_of_whom_it_names(play: Play, names: str) -> None:
