@@ -20,18 +20,27 @@ class Ways:
     def passed_by(self, here: str, there: str, stops: Collection[str], entered: Collection[str]) -> str | None:
         """Return a stop that a token would never come to if it were put from one element to another.
 
-        One lies between both where every way leads over it, and is behind the token where it can end without it. Where
-        no way leads there at all, each stop counts that lies before it and to which the run has never come. Going back
-        to where every way here has led over passes by nothing.
+        One lies between both where every way leads over it or another, and is behind the token where it can end without
+        it. Where no way leads there at all, the stop counts at which it stands, unless it can come there again, and each
+        that lies before its new place and to which the run has never come. Going back to where every way here has led
+        over passes by nothing.
         """
         begins = list(self._begins(self._process.id))
         if here not in {*begins, *self._reach(begins, without=there)}:
             return None
         if there in self._reach([here]):
-            between = [stop for stop in stops if stop != there and self._parts(stop, here, there)]
-            return next((stop for stop in between if self._ends_without(stop, there)), None)
-        missed = (stop for stop in stops if stop != there and stop not in entered)
-        return next((stop for stop in missed if there not in {*begins, *self._reach(begins, without=stop)}), None)
+            behind = [stop for stop in stops if stop != there and self._ends_without(stop, there)]
+            alone = next((stop for stop in behind if self._parts(stop, here, there)), None)
+            ahead = self._until(here, behind)
+            return alone or next((stop for stop in behind if stop in ahead and there not in ahead), None)
+        missed = self.first_before(there, [stop for stop in stops if stop not in entered])
+        return missed or (here if here in stops and here not in self._reach([there]) else None)
+
+    def first_before(self, there: str, stops: Collection[str]) -> str | None:
+        """Return a stop over which every way from the start to an element leads."""
+        begins = list(self._begins(self._process.id))
+        others = (stop for stop in stops if stop != there)
+        return next((stop for stop in others if there not in {*begins, *self._reach(begins, without=stop)}), None)
 
     def gone_around(self, here: str, there: str, stops: Collection[str], entered: Collection[str]) -> str | None:
         """Return a stop to which the run has never come and that is the first on a way between two elements.
@@ -47,23 +56,24 @@ class Ways:
 
     def comes_around(self, here: str, there: str, stops: Collection[str]) -> bool:
         """Tell whether a token put at an element can come to another before any stop, as none from the start can."""
-
-        def comes(begins: Iterable[str]) -> bool:
-            todo = [one for one in begins if one not in stops]
-            found = set(todo)
-            while todo:
-                new = {one for one in self._next[todo.pop()] if one not in stops} - found
-                found |= new
-                todo += new
-            return there in found
-
-        return comes([here]) and not comes(self._begins(self._process.id))
+        begins = self._begins(self._process.id)
+        return there in self._until(here, stops) and not any(there in self._until(one, stops) for one in begins)
 
     def inside(self, scope: str) -> Iterator[str]:
         """Yield all that lies in an element, however deep."""
         for element_id in self._process.children.get(scope, ()):
             yield element_id
             yield from self.inside(element_id)
+
+    def _until(self, here: str, stops: Collection[str]) -> set[str]:
+        """Return all to which a token can come from an element without going on from a stop."""
+        found, todo = {here}, [here]
+        while todo:
+            if (one := todo.pop()) not in stops:
+                new = set(self._next[one]) - found
+                found |= new
+                todo += new
+        return found
 
     def _parts(self, stop: str, here: str, there: str) -> bool:
         return stop == here or there not in self._reach([here], without=stop)
@@ -95,9 +105,13 @@ class Ways:
         element = self._process.elements[element_id]
         if element.outgoing:
             yield from (self._process.flows[flow].target for flow in element.outgoing)
-        elif element.scope in self._process.elements:
+        elif element.scope in self._process.elements and not element.triggered_by_event:
             yield from self._leaving(element.scope)
 
     def _begins(self, scope: str) -> Iterator[str]:
         inside = (self._process.elements[one] for one in self._process.children.get(scope, ()))
-        return (one.id for one in inside if one.kind is ElementKind.START_EVENT or begins_alone(one))
+        return (
+            one.id
+            for one in inside
+            if one.kind is ElementKind.START_EVENT or one.triggered_by_event or begins_alone(one)
+        )

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from engine.bpmn.bypassed_steps import Ways
 from engine.bpmn.model import Process
-from engine.execution.reserved import stops_of
+from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of
 from engine.execution.transaction import Transaction
 from engine.migration import mapping
 from engine.migration.plan import MigrationPlan, Obstacle, ObstacleCode
@@ -30,18 +30,26 @@ def led_past(
     chosen = [(before, after) for before, after in steps if before != after] if reserved is not None else []
     if reserved is None or not chosen:
         return
-    stops, ways, visited = (
-        stops_of(reserved, new, calls(plan.target)),
-        Ways(new),
-        {plan.elements.get(one, one) for one in entered(tx, run_id)},
-    )
+    calling, been = calls(plan.target), entered(tx, run_id)
+    visited, stops = {plan.elements.get(one, one) for one in been}, stops_of(reserved, new, calling)
     proposed = mapping.propose(old, new)
+    earlier = {after: before for before, after in proposed.items()}
     for before, after in chosen:
         here = proposed.get(before)
         if here == after:
             continue
-        passed = ways.passed_by(here, after, stops, visited) if here is not None else None
-        if here is None and before in {*reserved.steps(old), *calls(plan.source)} and after not in stops:
+        decides = before in {*reserved.steps(old), *calls(plan.source)}
+        if here is not None:
+            passed = passed_on_the_way(reserved, new, calling, (here, after), visited)
+        elif decides and after not in stops:
             passed = before
+        elif after in earlier:  # the step is gone, so only the old version knows the way from it
+            passed = passed_on_the_way(reserved, old, calls(plan.source), (before, earlier[after]), been)
+        else:
+            passed = Ways(new).first_before(
+                after, [one for one in stops if one not in visited and (decides or one in earlier)]
+            )
+        if passed is None and (here is not None or after in earlier):
+            passed = next(kept_anew(reserved, new, after), None)
         if passed is not None:
             yield Obstacle(ObstacleCode.DECIDED_THERE, passed, after)

@@ -8,11 +8,11 @@ from typing import Final
 from engine.bpmn.bypassed_steps import Ways
 from engine.bpmn.model import ElementKind
 from engine.execution import stepper
-from engine.execution.reserved import stops_of, subjects_among, writer_of
+from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of, subjects_among, writer_of
 from engine.execution.transaction import Run
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.migration.rows import entered
-from engine.ports import SYSTEM, Reserved
+from engine.ports import SYSTEM
 from engine.repair.plan import RepairAct, RepairStep
 from engine.views import Token
 
@@ -37,11 +37,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
             if decided := writer_of(reserved, process, step.variables):
                 yield Obstacle(ObstacleCode.DECIDED_THERE, decided)
         elif step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in process.elements:
-            required = list(dict.fromkeys([*reserved.required(process), *calls]))
-            passed = (
-                ways.passed_by(here, step.to, stops, visited) or ways.gone_around(here, step.to, required, visited)
-                for here in at
-            )
+            passed = (passed_on_the_way(reserved, process, calls, (here, step.to), visited) for here in at)
             yield from (Obstacle(ObstacleCode.DECIDED_THERE, one, step.to) for one in passed if one is not None)
         elif step.act is RepairAct.LEAVE_OUT:
             tasks = (one for one in at if one in stops and process.elements[one].kind in _LEFT_OUT)
@@ -63,14 +59,8 @@ def forgeries(run: Run, steps: Sequence[RepairStep], known: Mapping[str, object]
         if any(step.scope or str(step.variables[name]) != str(known.get(name)) for name in named):
             yield Obstacle(ObstacleCode.DECIDED_ON)
         if step.act in (RepairAct.MOVE, RepairAct.REPEAT) and step.to in run.deployed.process.elements:
-            yield from _kept_anew(run, reserved, step.to)
-
-
-def _kept_anew(run: Run, reserved: Reserved, to: str) -> Iterator[Obstacle]:
-    ways = Ways(run.deployed.process)
-    for work, deciding in reserved.records(run.deployed.process).items():
-        if ways.comes_around(to, work, deciding):
-            yield Obstacle(ObstacleCode.RECORDS_DECISION, next(iter(deciding)), to)
+            deciding = kept_anew(reserved, run.deployed.process, step.to)
+            yield from (Obstacle(ObstacleCode.RECORDS_DECISION, one, step.to) for one in deciding)
 
 
 def _tokens(run: Run) -> dict[str, Token]:

@@ -41,15 +41,16 @@ def story(database_url: str, tmp_path: Path) -> Iterator[Story]:
         yield story
 
 
-def at(story: Story, act: str, element: str, **more: object) -> RepairPlan:
+def at(story: Story, act: str, element: str, unit: str | None = None, **more: object) -> RepairPlan:
     """Return a repair of the run that waits at an element."""
-    task = next(one for one in story.engine.tasks(limit=1_000) if one.element_id == element)
+    found = story.engine.tasks(business_key=unit and story.key(unit), limit=1_000)
+    task = next(one for one in found if one.element_id == element)
     tokens = [one.id for one in story.engine.tokens(task.instance_id) if one.element_id == element]
     return RepairPlan(task.instance_id, (RepairStep(RepairAct(act), tuple(tokens), **more),))
 
 
-def leave_out(story: Story, element: str) -> None:
-    approve(story, at(story, "leave_out", element, basis=BASIS))
+def leave_out(story: Story, element: str, unit: str | None = None) -> None:
+    approve(story, at(story, "leave_out", element, unit, basis=BASIS))
 
 
 def approve(story: Story, plan: RepairPlan) -> None:

@@ -10,10 +10,14 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
+from engine import HistoryFilter
+from web.audit.unfounded import unfounded_decisions, unsigned_letters
 from web.core.composition import file_store
 from web.core.config.settings import Settings
 from workflows import install
 from workflows.organization.models import Position
+from workflows.plans.models import Document
+from workflows.plans.queries import plan_page
 from workflows.replay import fy2570
 from workflows.replay.cast import NU1, PROVINCES, office_holder, seed
 from workflows.replay.clock import ScriptClock
@@ -51,6 +55,21 @@ def standing(url: str) -> dict[str, Any]:
         "tasks": sorted([str(task.business_key), task.element_id, str(task.due_at)] for task in tasks),
         "runs": sorted([str(run.business_key), run.process_id, str(run.state)] for run in runs),
     }
+
+
+def unfounded(url: str) -> list[object]:
+    """Tell the decisions and letters of all plans that the auditor's report would point out."""
+    engine, found, decided = install.open_engine(url), list[object](), 0
+    with engine.reading() as read:
+        for plan in read.session.scalars(select(Document)).all():
+            page = plan_page(read.session, plan.plan_key, now=read.now, working_days=lambda *_all: 0)
+            keys = dict.fromkeys((plan.plan_key, page.summary.cycle), "")
+            done = read.history.search(HistoryFilter(kinds=("task_completed",), business_keys=keys), limit=500)[::-1]
+            found += [*unfounded_decisions(read.session, plan, page, done, ()), *unsigned_letters(plan, page, done)]
+            decided += len(page.decisions)
+    engine.close()
+    assert decided
+    return found
 
 
 def scenes_of(url: str, scenes: Sequence[Any]) -> list[Any]:

@@ -96,6 +96,7 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
     assert planning.standing(url) == told["stands"]
 
     assert planning.go_on(url, told["played"]) == told["ends"]
+    assert planning.unfounded(url) == []
 
 
 def test_a_database_goes_down_to_its_release_and_up_again(long_released: Released) -> None:

@@ -27,7 +27,7 @@ GREEN, SAME, NO_SKIP = "ไม่พบการแก้ไขประวั�
 
 def report(product: Product) -> dict[str, str]:
     page = html.fromstring(product.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
-    parts = page.xpath('//main//section | //*[@id="differences"]')
+    parts = page.xpath('//main//section | //*[@id="differences" or @id="unfounded"]')
     return {
         (one.get("id") or one.get("aria-labelledby")).removesuffix("-title"): " ".join(one.text_content().split())
         for one in parts
@@ -60,7 +60,7 @@ def test_skips_are_told_as_skips_and_the_report_is_held_against_the_history(draf
     drafting.browser(AUDITOR).post("/audit/check")
 
     honest = report(drafting)
-    assert "differences" not in honest
+    assert not {"differences", "unfounded"} & honest.keys()
     assert all(part in honest["proof"] for part in (GREEN, SAME))
     assert "ผู้ขอ: นายก้องภพ ระบบดี (สมมติ) · ผู้อนุมัติ: นางสาวณิชาภัทร รอบคอบ (สมมติ)" in honest["skipped"]
     assert honest["repairs"].count(WHY) == 2
@@ -107,6 +107,34 @@ def test_another_word_is_a_difference_and_a_decision_from_before_the_lines_is_no
     forged = report(drafting)["differences"]
     assert "มีในรายงาน แต่ไม่ตรงกับประวัติ" in forged, "an early date does not hide a row that was added later"
     assert re.search(r"รายงาน: ก\.บ\.จ\. ชื่นชม [^:]+:\d\d น\. ส่วนประวัติ: ก\.บ\.จ\. เห็นชอบ", forged)
+
+
+def test_what_a_repair_of_an_earlier_release_has_decided_is_pointed_out(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = _to_invitation(drafting)
+    invitation = drafting.task(LAMPANG, "sign_invitation").instance_id
+    for guard in ("in_the_way", "forgeries"):
+        monkeypatch.setattr(f"engine.repair.service.{guard}", lambda *_all: ())
+    monkeypatch.setattr("workflows.plans.deciding.BodiesDecide.records", lambda *_all: {})
+    monkeypatch.setattr("workflows.plans.deciding.BodiesDecide.note_skipped", lambda *_all: None)
+
+    def answer(run: str, step: str, **said: object) -> None:
+        drafting.clock.advance(hours=1)
+        plan = RepairPlan(run, (RepairStep(RepairAct.SKIP, (_token(drafting, run, step),), variables=said),))
+        drafting.engine.repair(plan, reason=WHY, actor=FIRST)
+
+    answer(invitation, "sign_invitation", outcome="sign", document_number="ลป 9")
+    drafting.act(LAMPANG, "hold_meeting", {"held_on": drafting.day(), "attendance": [], "opinions": []})
+    drafting.act(LAMPANG, "committee_resolution", {"comment": "รอข้อมูล"}, "defer")
+    answer(run, "committee_resolution", outcome="approve")
+    answer(run, "sign_submission", outcome="sign")
+
+    found = report(drafting)
+    listed = re.findall(r"ก\.บ\.จ\. \S+|ผู้ว่าราชการจังหวัด \S+|หนังสือที่ ลป 9", found["unfounded"])
+    assert listed == ["ก.บ.จ. เห็นชอบ", "ผู้ว่าราชการจังหวัด ลงนามแล้ว", "หนังสือที่ ลป 9"]
+    assert found["decisions"].count("ไม่พบการพิจารณาหรือลงนามในประวัติ") == 2, "the committee has postponed it itself"
+    assert SAME not in found["proof"]
 
 
 def test_an_altered_or_missing_file_is_named_and_not_handed_out(drafting: Product) -> None:

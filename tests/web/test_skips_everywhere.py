@@ -128,7 +128,7 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
         assert answer.status_code == 200, words(answer.text)
         return words(answer.text)
 
-    unread, written = preview("must_consult"), preview("needs_consultation")
+    unread, written = preview("must_consult"), preview("input")
     assert "ใช้ข้อมูล “must_consult” การแก้ไขนี้จึงไม่เปลี่ยนเส้นทางของเรื่อง" in unread
     assert "ระบบจะบันทึกข้อมูลนี้ใหม่" in written
     assert "ไม่เปลี่ยนเส้นทางของเรื่อง" not in written

@@ -14,6 +14,7 @@ from sqlalchemy import select
 from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
 from web.audit.histories import told
 from web.audit.results import Found
+from web.audit.unfounded import unfounded_decisions, unsigned_letters
 from web.core.composition import Reading, composition
 from web.core.skipped_tasks import people_of
 from web.text import labels
@@ -48,6 +49,8 @@ class Compared:
     differences: Sequence[str]  # all of them, in words
     wrong_decisions: Collection[int]
     unproved_decisions: Collection[int]  # on no edition, or too old: the history has no line to compare them with
+    unfounded: Sequence[str]  # in words: decisions and letters behind which the history has no act of their body
+    unfounded_decisions: Collection[int]
     earlier_skips: Sequence[str]  # in words: too old to be in the list of skips
     skips_differ: bool
     damaged: Mapping[str, str]  # in words, by hash
@@ -70,15 +73,23 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
     damaged = dict(_damaged({file.sha256 for file in files}))
     broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
+    done = _lines(read, ("task_completed",), {key: ""})
+    acts = [*done, *_lines(read, ("task_completed",), {cycle: ""})]
+    unfounded = list(unfounded_decisions(read.session, document, page, acts, by_hand))
     return Compared(
         differences=[*wrong.values(), *skips, *_editions(page, decided), *broken],
         wrong_decisions=wrong.keys(),
         unproved_decisions={one.id for one in page.decisions} - by_id.keys() - wrong.keys(),
+        unfounded=[
+            *(_decision(one.body, one.outcome, one.word, one.edition, one.at) for one in unfounded),
+            *(_("Letter %(number)s", number=number) for number in unsigned_letters(document, page, done)),
+        ],
+        unfounded_decisions={one.id for one in unfounded},
         earlier_skips=earlier,
         skips_differ=bool(skips),
         damaged=damaged,
         repairs=repairs,
-        letters=list(_letters(_lines(read, ("task_completed",), {key: ""}))),
+        letters=list(_letters(done)),
     )
 
 

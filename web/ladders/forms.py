@@ -128,7 +128,13 @@ def _deeds() -> list[Mapping[str, object]]:
     return [
         _number("priority", _("Raise the priority to"), 100),
         {"type": "checkbox", "key": "release", "label": _("Give the task back to its group")},
-        choice_field("offer", _("Let others take the task too"), required=False, values=choices(offered)),
+        choice_field(
+            "offer",
+            _("Let others take the task too"),
+            hint=_("Never a signature, or the decision of a body."),
+            required=False,
+            values=choices(offered),
+        ),
         text_field(
             "escalation",
             _("Code of an escalation in the diagram"),

@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
+from web.core.skipped_tasks import skipped_words
 from web.text.formatting import period
 from web.text.template_texts import language
 from workflows.notifications import Message, MessageKind
@@ -20,6 +21,8 @@ from workflows.organization.acting import ActingKind
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
 from workflows.organization.titles import acting_title
+from workflows.plans.queries.left_out import instead_of_one
+from workflows.plans.values import number, text
 
 IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
 _PEOPLE: Final = ("person", "by", "approved_by")
@@ -37,7 +40,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
 
 def with_names(read: Reading, messages: Sequence[Message]) -> list[Message]:
     """Return messages with the names that their sentences need; only ids are kept, so that a name can be taken out."""
-    messages = [_with_substitute(read, one) for one in messages]
+    messages = [_with_skip(read, _with_substitute(read, one)) for one in messages]
     facts = [one.facts for one in messages if one.kind in IN_ONES_NAME]
     if not facts:
         return list(messages)
@@ -63,6 +66,20 @@ def _with_substitute(read: Reading, message: Message) -> Message:
     title = directory().group_titles(read.session, [order.position])[order.position]
     substitute = f"{name} {acting_title(ActingKind(order.kind), title, language=language())}"
     return replace(message, facts={**message.facts, "substitute": substitute})
+
+
+def _with_skip(read: Reading, message: Message) -> Message:
+    """Return a message about a decision that was left out with who has skipped it."""
+    facts = message.facts
+    if message.kind is MessageKind.LEFT_OUT and "asked_by" in facts:
+        people = tuple(dict.fromkeys([text(facts, "asked_by"), text(facts, "approved_by")]))
+    elif message.kind is MessageKind.PLAN_RESULT and (decision := number(facts, "decision")):
+        instead = instead_of_one(read.session, decision)
+        people = instead.people if instead is not None else ()
+    else:
+        return message
+    skipped = skipped_words(read, people, message.created_at) if people else ""
+    return replace(message, facts={**facts, "skipped_by": skipped})
 
 
 def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:

@@ -58,6 +58,9 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
         return str(_("The system has recorded the receipt of the letter that %(unit)s does not revise.", unit=unit))
     said = {"body": who or labels.label(labels.BODIES, body), "unit": unit}
     said["outcome"] = labels.word_of(body, outcome, text(facts, "word"))
+    if outcome == Outcome.SKIPPED:
+        said["outcome"] = text(facts, "skipped_by") or said["outcome"]
+        return str(_("The plan of %(unit)s goes on without the decision of %(body)s: %(outcome)s.", **said))
     if outcome == Outcome.RECALLED:
         told = _("%(body)s has taken back its result on the plan of %(unit)s.", **said)
     elif facts.get("corrected"):

@@ -264,7 +264,8 @@ _RESULTS: dict[str, LazyString] = {
 
 def _left_out(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
-    return str(_("The plan goes on without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said))
+    told = _("The plan goes on without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said)
+    return " ".join(filter(None, [told, _text(facts, "skipped_by")]))
 
 
 def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:

@@ -9,6 +9,7 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from web.core.signers import skipped_by
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
 from workflows.calendar import came_late
@@ -108,6 +109,9 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         ended = _("%(body)s did not approve the plan on %(date)s; it has ended in this cycle.", **said)
         return labels.closed_up(ended, rejection.body)
     state, handed_in = page.summary.state, long_date(page.submitted_at)
+    last = {DocumentState.ANNOUNCED: "announce", DocumentState.UNCHANGED: "sign_unchanged"}.get(DocumentState(state))
+    if skipped := next((one for one in page.left_out if one.element_id == last), None):
+        return f"{labels.label(labels.PLAN_STATES, state)} · {skipped.name}: {skipped_by(skipped)}"
     ends: dict[str, str] = {
         DocumentState.PLANNED: _("Not begun yet."),
         DocumentState.SUBMITTED: _("Handed in on %(date)s; waiting for the national review.", date=handed_in),

@@ -21,6 +21,7 @@ from workflows.clocks.listener import line
 from workflows.clocks.models import WAITING, Clock, ClockDeed, ClockEvent
 from workflows.clocks.positions import Positions, Remembered
 from workflows.clocks.states import ClockEventKind
+from workflows.organization.roles import DECIDING
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -85,7 +86,7 @@ class Deeds:
             again, told = uow.now + LATER, "suspended"
         except ConcurrentUpdate:
             raise
-        except (StateConflict, TaskNotFound) as error:  # the task is over, or nobody has it: nothing was changed
+        except (StateConflict, TaskNotFound) as error:  # the task is over, a body's, or nobody has it: nothing changed
             told = error.code
         connection = uow.session.connection()
         settled = {"key": deed.id, "again": again, "at": None if again else uow.now, "told": told}
@@ -106,6 +107,8 @@ class Deeds:
                 uow.tasks.release(task_id)
             case Deed.OFFER:
                 groups = [group for group in clock.groups.split(",") if group]
+                if any(group.partition("@")[0] in DECIDING for group in groups):
+                    raise StateConflict("Expected a task that others may do, but a body decides in it; tell them only.")
                 ownership = Ownership(clock.assignee, (), groups, clock.unit)
                 further = groups_of(Remembered(self._positions, uow.session, uow.now), ownership, deed.value)
                 uow.tasks.offer(task_id, further, reason=reason)

@@ -114,6 +114,11 @@ _TABLE: Final = (
     Role("business", UnitKind.BUSINESS, "ภาคธุรกิจเอกชน", "Private business", None, "{unit}", "{unit}"),
 )  # fmt: skip
 ROLES: Final[Mapping[str, Role]] = {role.code: role for role in _TABLE}
+DECIDING: Final = frozenset(
+    {"governor", "cluster_head", "province_committee", "cluster_committee"}
+    | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
+)
+"""The roles that sign, or record what a body has decided: their tasks pass to others only by an order."""
 ADMIN: Final = f"system_admin@{NATION}"
 CYCLE_DESK: Final = f"nesdc@{NATION}"
 

@@ -18,6 +18,7 @@ from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.models import LeftOutStep, Step
 from workflows.plans.states import Body, Outcome
+from workflows.plans.subjects import messages_of, subjects_of
 from workflows.plans.values import mapping, rows, text
 
 SAYS: Final[Mapping[str, str]] = {
@@ -26,19 +27,16 @@ SAYS: Final[Mapping[str, str]] = {
     "plan.submit": "signature",
     "plan.keep_unchanged": "signature",
     "plan.note_outcome": "review",
+    "plan.announce": "announcement",
+    "review.log_arrival": "submission",
     "consultation.invite": "invitation",
     "review.record_screening": "decision",
     "review.record": "decision",
 }
-"""By type of work: the input that is a resolution, a signature or a result of a screening."""
+"""By type of work: the input that is a resolution, a signature, a result of a screening or an announcement."""
 
-MESSAGES: Final = frozenset({"plan-submitted", "review-outcome"})
-"""The messages between processes that hand on such a word."""
-
-SUBJECTS: Final = frozenset(
-    {"edition", "plan_key", "plan", "plans", "submission", "arrival", "formed", "region", "consultation"}
-)
-"""The variables that say which plans, and which edition of each, lie before a body."""
+MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
+"""The messages between processes that hand on such a word, or lay plans before a body."""
 
 _NAME: Final = re.compile(r"[^\W\d]\w*")
 _BODIES: Final = tuple(f'"{body}@' for body in Body)
@@ -75,8 +73,11 @@ class BodiesDecide:
         return {work: deciding for work, deciding in found.items() if deciding}
 
     def subjects(self, process: Process) -> Collection[str]:
-        """Return the variables that say what lies before a body; none in a version in which no body decides."""
-        return SUBJECTS if _taken(process) else ()
+        """Return the variables that say which body decides on what; none in a version in which no body decides."""
+        if not (keeping := _taken(process)):
+            return ()
+        telling = (one.id for one in process.elements.values() if messages_of(one) & MESSAGES)
+        return subjects_of(process, self.steps(process), [*keeping, *telling])
 
     def required(self, process: Process) -> Collection[str]:
         """Return the steps of a version that the law asks for."""
@@ -175,6 +176,8 @@ def _tell(session: Session, row: LeftOutStep, groups: Collection[str], now: dt.d
         "as": "concerned",
         "reason": row.reason,
         "basis": row.legal_basis,
+        "asked_by": row.asked_by,
+        "approved_by": row.approved_by,
     }
     people = {holder.person for holder in holders_of_any(session, groups, now)}
     notices = [

@@ -15,8 +15,8 @@ from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.package import package_of
 from workflows.plans.parties import Parties
 from workflows.plans.sendings import has_newer_draft
-from workflows.plans.sources import as_decided, ensure_decided, ensure_said_by
-from workflows.plans.states import Body, EditionState, Level, Outcome, Presence, Sector, Subject
+from workflows.plans.sources import as_decided, ensure_decided, ensure_once, ensure_said_by, has_invited
+from workflows.plans.states import Body, DocumentState, EditionState, Level, Outcome, Presence, Sector, Subject
 from workflows.plans.values import code, mapping, number, rows, text
 
 Answer = Mapping[str, object] | None
@@ -154,7 +154,7 @@ class Handlers:
     def keep_unchanged(self, context: HandlerContext) -> Answer:
         """Keep the plan in force for this cycle."""
         _, document = _plan(context)
-        ensure_said_by(context, documents.signer_of(document), document, Subject.REVIEW)
+        ensure_once(context, document, lambda _step: document.state == DocumentState.UNCHANGED)
         documents.keep_unchanged(context.session, document, context.variables.get("signature"), now=context.now)
         endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return {"submission": {"edition": None, "missing": [], "unchanged": True}}
@@ -180,6 +180,7 @@ class Handlers:
     def announce(self, context: HandlerContext) -> Answer:
         """Publish the approved plan."""
         _, document = _plan(context)
+        ensure_once(context, document, lambda _step: document.state == DocumentState.ANNOUNCED)
         documents.announce(context.session, document, context.variables.get("announcement"))
         endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
         return None
@@ -230,7 +231,7 @@ class Handlers:
     def invite(self, context: HandlerContext) -> Answer:
         """Invite; who has an inbox here may give opinions before the meeting."""
         consultation, document = _consultation(context)
-        ensure_said_by(context, documents.signer_of(document), document, Subject.REVIEW)
+        ensure_once(context, document, partial(has_invited, context.session))
         known = [party.row() for party in self._parties.of_consultation(context.session, document.unit, context.now)]
         invited = consultations.invite(
             context.session,

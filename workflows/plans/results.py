@@ -95,7 +95,9 @@ def tell_decided(session: Session, document: Document, decision: Decision) -> No
         "edition": decision.edition_number,
         "fix_by": decision.fix_by.isoformat() if decision.fix_by else None,
     }
-    if split_capacity(decision.capacity)[1] is not None:
+    if decision.outcome == Outcome.SKIPPED:
+        said |= {"decision": decision.id}
+    elif split_capacity(decision.capacity)[1] is not None:
         said |= {"by": decision.actor, "capacity": decision.capacity}
     _tell(
         session,

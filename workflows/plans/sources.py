@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Final
 
 from sqlalchemy import select
@@ -12,15 +12,23 @@ from engine import Actor, DecidedByOthers, HandlerContext
 from workflows.plans.concerning import sent_until
 from workflows.plans.deciding import SAYS, BodiesDecide
 from workflows.plans.decisions import About
-from workflows.plans.models import Cycle, Decision, Document, Step
+from workflows.plans.documents import signer_of
+from workflows.plans.models import Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.states import Body, Outcome, StepState, Subject
 from workflows.plans.values import mapping, text
 
 _MOST_STEPS: Final = 1_000  # of one kind in a cycle
+_MEETING: Final = "hold_meeting"  # follows every invitation
+_LETTERS: Final = frozenset({"signature", "invitation"})  # whoever returns one has not signed it
+
+IsKept = Callable[[Step], bool]
+"""Tells whether what a task has said was carried out already."""
 
 
-def ensure_decided(context: HandlerContext, about: About) -> Actor:
+def ensure_decided(context: HandlerContext, about: About, is_kept: IsKept | None = None) -> Actor:
     """Return who has taken the decision that a work is about to keep, also where that work is tried again.
+
+    A word of which no record of decisions is made comes with `is_kept`.
 
     Raises:
         DecidedByOthers: No task has decided so, it did on another edition, or its decision is kept already.
@@ -42,8 +50,10 @@ def ensure_decided(context: HandlerContext, about: About) -> Actor:
     else:
         own = wanted.where(Step.document_id == (about.document.id if about.document is not None else None))
         step, work = session.scalar(own.limit(1)), process.elements[context.element_id].work
-        outcome = text(mapping(context.variables.get(SAYS[work.type.text] if work else "")), "outcome")
-        if step is not None and _has_said(session, step, about, outcome) and _is_unkept(session, step, about):
+        word = SAYS[work.type.text] if work else ""
+        outcome = text(mapping(context.variables.get(word)), "outcome")
+        is_void = step is None or (word in _LETTERS and step.outcome == Outcome.RETURN) or (is_kept and is_kept(step))
+        if step and not is_void and _has_said(session, step, about, outcome) and _is_unkept(session, step, about):
             return Actor(step.actor, step.capacity or "") if step.actor else context.actor
     raise DecidedByOthers(
         f"Expected a decision of {about.body} that is not on record yet, but there is none; let it decide again.",
@@ -51,14 +61,31 @@ def ensure_decided(context: HandlerContext, about: About) -> Actor:
     )
 
 
-def ensure_said_by(context: HandlerContext, body: Body, document: Document, subject: Subject = Subject.PLAN) -> None:
+def ensure_said_by(context: HandlerContext, body: Body, document: Document) -> None:
     """Refuse the word of a body on a plan that no task has said, where the work itself names no edition.
 
     Raises:
         DecidedByOthers: No task has decided so, or its decision is kept already.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
-    ensure_decided(context, About(cycle=cycle, body=body, subject=subject, document=document))
+    ensure_decided(context, About(cycle=cycle, body=body, document=document))
+
+
+def ensure_once(context: HandlerContext, document: Document, is_kept: IsKept) -> None:
+    """Refuse a letter or an announcement of a unit that no task has said, or that was carried out already.
+
+    Raises:
+        DecidedByOthers: It is so.
+    """
+    cycle = context.session.get_one(Cycle, document.cycle_id)
+    about = About(cycle=cycle, body=signer_of(document), subject=Subject.REVIEW, document=document)
+    ensure_decided(context, about, is_kept)
+
+
+def has_invited(session: Session, signed: Step) -> bool:
+    """Tell whether a signed invitation has gone out: the meeting has been somebody's task since."""
+    later = select(Step.id).where(Step.document_id == signed.document_id, Step.id > signed.id)
+    return session.scalar(later.where(Step.element_id == _MEETING).limit(1)) is not None
 
 
 def as_decided(context: HandlerContext) -> Mapping[str, object]:
@@ -70,16 +97,24 @@ def as_decided(context: HandlerContext) -> Mapping[str, object]:
 
 def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
     """Tell whether a task has ended with this outcome, on this edition."""
-    if step.outcome and outcome and step.outcome != outcome:
+    is_only_letter = about.edition is None and outcome == Outcome.SIGN  # its step says so also when it is left out
+    if step.outcome and outcome and step.outcome not in (outcome, Outcome.SKIPPED if is_only_letter else outcome):
         return False
     if about.document is None or about.edition is None or step.done_at is None:
         return True
     return sent_until(session, about.document, step.done_at) in (None, about.edition.number)
 
 
+def _has_a_basis(session: Session, step: Step, about: About) -> bool:
+    """Tell whether a task was left out by a law or rule, and not only moved away from."""
+    keys = [about.cycle.code, *([about.document.plan_key] if about.document is not None else [])]
+    lawful = select(LeftOutStep.task_id).where(LeftOutStep.business_key.in_(keys), LeftOutStep.legal_basis != "")
+    return any(step.task_id in tasks.split() for tasks in session.scalars(lawful.limit(_MOST_STEPS)))
+
+
 def _is_unkept(session: Session, step: Step, about: About) -> bool:
     """Tell whether a task was done or left out, and nothing of it is on record; not every decision names its task."""
-    is_left_out = step.outcome == Outcome.SKIPPED
+    is_left_out = step.outcome == Outcome.SKIPPED and _has_a_basis(session, step, about)
     if step.state == StepState.OPEN:
         return is_left_out  # just now
     if step.state != StepState.DONE and not is_left_out:

@@ -14,6 +14,8 @@ from workflows.clocks.errors import LadderRefused
 from workflows.clocks.ladder import Act, Deed, Rung, Until
 from workflows.clocks.ladder_register import assign_ladder, save_ladder
 from workflows.clocks.ladders import Use
+from workflows.organization.roles import DECIDING
+from workflows.plans.states import Body
 
 ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))
@@ -133,6 +135,18 @@ def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clock
         "release:",
         "offer:superior",
     ]
+
+
+def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=1, acts=(Act(Deed.OFFER, "position:system_admin@TH"),)))
+    clockwork.driver.deploy(process("p").start().user_task("sign", groups=GOVERNOR, due="working-days:10").end())
+    clockwork.driver.start("p", {"unit": "TH-52"})
+
+    clockwork.at(PLUS_1)
+    clockwork.at(PLUS_2)
+
+    assert clockwork.driver.task("sign").candidate_groups == ("governor@TH-52",)
+    assert set(Body) == DECIDING
 
 
 def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:

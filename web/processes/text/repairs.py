@@ -60,8 +60,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         "itself."
     ),
     ObstacleCode.DECIDED_ON: _l(
-        "A repair does not change which plan or edition is decided on. Send the plan back to the step in which its "
-        "unit chooses the edition: the unit then sends it on."
+        "A repair does not change who decides, whether, or on which plan or edition. Send the plan back to the step in "
+        "which its unit enters that: the unit then sends it on."
     ),
     ObstacleCode.RECORDS_DECISION: _l(
         "From there a decision would be recorded that nobody has taken anew. Move the plan to “%(step)s” to have it "
