@@ -21,9 +21,9 @@ class Ways:
         """Return a stop that a token would never come to if it were put from one element to another.
 
         One lies between both where every way leads over it or another, and is behind the token where it can end without
-        it. Where no way leads there at all, the stop counts at which it stands, unless it can come there again, and each
-        that lies before its new place and to which the run has never come. Going back to where every way here has led
-        over passes by nothing.
+        it. Where no way leads there at all, the stop counts at which it stands, unless it can come there again, and
+        each that lies before its new place and to which the run has never come. Going back to where every way here has
+        led over passes by nothing.
         """
         begins = list(self._begins(self._process.id))
         if here not in {*begins, *self._reach(begins, without=there)}:
