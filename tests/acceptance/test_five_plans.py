@@ -318,7 +318,7 @@ def test_units_and_offices_are_told_each_result_with_its_reason_and_what_follows
         (POSTPONED, RETURNED, "ตัวชี้วัดไม่ครบ", "โปรดประสาน"),
         (POSTPONED, RETURNED, "งบประมาณไม่ตรงกับโครงการ", "โปรดประสาน"),
         (POSTPONED, REJECTED, "ขัดกับแผนระดับชาติ", "โปรดประสาน"),
-        (LATE, POSTPONED, "รอผลการศึกษา", "แผนของท่านดำเนินต่อไปตามเดิม"),
+        (LATE, POSTPONED, "รอผลการศึกษา", "แผนของท่านดำเนินการต่อไปตามเดิม"),
     ],
 )
 def test_a_cluster_and_its_provinces_hear_of_each_others_national_results(
