@@ -22,6 +22,7 @@ from web.notifications.new_task_texts import name_new_tasks, reason_of
 from web.notifications.sentences import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.notifications.template_language import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
 from web.text.formatting import bangkok_date, long_date
+from workflows.matters import read_key
 from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind
 from workflows.notifications.dispatch import Parcel
 
@@ -144,7 +145,7 @@ def _item(message: Message, subject: Subject | None, today: dt.date) -> Item:
     name = None if message.kind in IN_ONES_NAME else message.facts.get("name")
     pairs = (
         (_("Process") if message.kind in OF_PROCESSES else _("Task"), str(name or "")),
-        (_("Plan"), said.about),
+        (_("About") if read_key(str(message.facts.get("business_key"))) else _("Plan"), said.about),
         (_("Unit"), subject.unit if subject is not None else ""),
         (_("Due"), due_of(message.facts)),
         (_("Reason"), reason_of(message.facts) if message.kind in WITH_A_REASON else ""),

@@ -13,12 +13,12 @@ from flask_babel import gettext as _
 from engine import Instance, Process
 from web.core.composition import Reading, evaluate
 from web.core.repair_fields import EntryError, TypedRepair
-from web.processes.text.known_values import KnownValue, KnownValues
+from web.processes.text.known_values import KnownValue, is_of_cycles
 from web.processes.text.run_data import in_words, words_in
 from web.task_forms import Control, Field, FieldType, Option, TaskForm
 from web.task_forms.schema import FormSchema
 from web.text.formatting import bangkok_date
-from workflows.matters import offices_for
+from workflows.matters import is_matter, offices_for
 from workflows.organization.doers import OFFICE, UNIT
 from workflows.organization.roles import ADMIN
 from workflows.plans.deciding import BodiesDecide
@@ -59,11 +59,9 @@ class ValueLine:
 class RunValues:
     """What a run knows, in the words of its version."""
 
-    def __init__(
-        self, words: KnownValues, present: Values, of_bodies: Collection[str] = (), more: Iterable[KnownValue] = ()
-    ) -> None:
+    def __init__(self, known: Iterable[KnownValue], present: Values, of_bodies: Collection[str] = ()) -> None:
         self._of_bodies = of_bodies  # variables that only a body writes, or that lie before it: told, never offered
-        self._known = {value.name: value for value in (*words.everywhere(), *more)}
+        self._known = {value.name: value for value in known}
         self._variables = present
         self._present = dict(self._parts(present))
 
@@ -73,9 +71,10 @@ class RunValues:
         process = read.deployments.process(run.definition_id)
         bodies = BodiesDecide()
         of_bodies = {name for names in (*bodies.steps(process).values(), bodies.subjects(process)) for name in names}
-        return cls(
-            words_in(read.deployments.bundle(run.definition_id)), run.variables, of_bodies, _office(read, process, run)
-        )
+        known = words_in(read.deployments.bundle(run.definition_id)).everywhere()
+        if is_matter(run.process_id, run.business_key):  # it has no cycle
+            known = tuple(one for one in known if not is_of_cycles(one) or one.name in run.variables)
+        return cls((*known, *_office(read, process, run)), run.variables, of_bodies)
 
     def label(self, path: str) -> str:
         """Return what people call a value; its name where no form has words for it."""

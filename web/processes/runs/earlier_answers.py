@@ -58,7 +58,8 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
         given = entry.details.get("variables")
         if entry.kind == _REPAIRED:
             title = history_words(entry.kind, entry.actor)
-            done = ToldLine(_("What was put right"), [done_words(entry.details, names, RunValues(words, {}).said)])
+            said = RunValues(words.everywhere(), {}).said
+            done = ToldLine(_("What was put right"), [done_words(entry.details, names, said)])
             lines = [done, ToldLine(_("Reason"), [str(entry.details.get("reason") or "–")])]
         else:
             title = names.get(entry.element_id or "", "")

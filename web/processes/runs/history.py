@@ -158,7 +158,7 @@ def _texts(value: object) -> list[str]:
 
 
 def _repaired(details: Mapping[str, Any], known: _Known) -> str:
-    return done_words(details, known.steps, RunValues(known.words, {}).said)
+    return done_words(details, known.steps, RunValues(known.words.everywhere(), {}).said)
 
 
 def _versions(details: Mapping[str, Any], _known: _Known) -> str:

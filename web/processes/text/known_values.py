@@ -288,6 +288,11 @@ def known_in(read: Reading, draft_id: int) -> KnownValues:
     return KnownValues([bundle.process for bundle in read.drafts.bundles(draft_id)], read.drafts.files(draft_id))
 
 
+def is_of_cycles(value: KnownValue) -> bool:
+    """Tell whether a value is one that no step gives, but the cycle in which a plan begins."""
+    return value in _beginning()
+
+
 def _beginning() -> Iterator[KnownValue]:
     """Yield what every process of planning is given when it begins."""
     kinds = {CycleKind.NEW_PLAN: _("a new five-year plan"), CycleKind.REVISION: _("a revised edition")}
