@@ -133,7 +133,8 @@ def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
 
 
 @pytest.mark.repeats_sql
-def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(story: Story) -> None:
+@pytest.mark.parametrize("rival", ["signs", "skips too"])
+def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(story: Story, rival: str) -> None:
     story.to_committee("TH-52")
     story.do("committee_resolution", MEETING, "approve", unit="TH-52")
     together, refused = Barrier(2), []
@@ -149,7 +150,8 @@ def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(st
     task = story.task("sign_submission", "TH-52")
     with ThreadPoolExecutor() as threads:
         signs = partial(story.engine.complete, task.id, LETTER | {"outcome": "sign"}, Actor("governor"), outcome="sign")
-        list(threads.map(act, [signs, partial(approve, story, plan)]))
+        skips = partial(approve, story, plan)
+        list(threads.map(act, [signs if rival == "signs" else skips, skips]))
 
     with story.engine.reading() as read:
         found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
