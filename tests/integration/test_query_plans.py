@@ -41,6 +41,8 @@ def country(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
     server.drop(url)
 
 
+UNTUNED = "random_page_cost = 4"  # as it is where nobody has set anything
+BY_INDEX = "enable_seqscan = off"  # a table is small here: whether it could go by the index is what counts
 FILTERS = ("", "&due=overdue", "&due=later", "&process=national-review", "&q=ลำปาง", "&q=ยกร่าง", "&q=แผนพัฒนา")
 
 
@@ -179,10 +181,7 @@ def test_what_waits_for_who_has_done_much_is_walked_along_the_due_moments(
     with country.recorded() as statements, country.engine.reading() as reading:
         assert reading.inbox.page(TaskList.WAITING, wanted, limit=50).items
     page = next(asked for asked in statements if "SELECT bpm_task.id, bpm_task.instance_id" in asked[0])
-    with country.database.connect() as connection:
-        if country.is_postgresql:  # as it is where nobody has set anything
-            connection.execute(text("SET random_page_cost = 4"))
-        plan = country.explain(connection, *page)
+    (plan,) = country.explained([page], UNTUNED)
 
     walked, _, found = plan.partition("--")[0].partition("SCAN anon")
     covering = "Index Only Scan using" if country.is_postgresql else "USING COVERING INDEX"
@@ -200,10 +199,7 @@ def test_what_waits_for_who_has_done_little_is_found_through_the_subjects(countr
     with country.recorded() as statements, country.engine.reading() as reading:
         assert reading.inbox.page(TaskList.WAITING, wanted, limit=50, bounds=bounds).items
     page = next(asked for asked in statements if asked[0].startswith("WITH found"))
-    with country.database.connect() as connection:
-        if country.is_postgresql:  # as it is where nobody has set anything
-            connection.execute(text("SET random_page_cost = 4"))
-        plan = country.explain(connection, *page)
+    (plan,) = country.explained([page], UNTUNED)
 
     assert "ix_bpm_task_open_subject" in plan
     assert "Hash Join" not in plan
@@ -255,10 +251,7 @@ def test_subjects_are_found_by_their_words_without_reading_all(country: Country)
     with country.recorded() as statements:
         read()
     asked = [(sql, values) for sql, values in statements if "bpm_subject" in sql]
-    with country.database.connect() as connection:
-        if country.is_postgresql:
-            connection.execute(text("SET enable_seqscan = off"))
-        plans = [country.explain(connection, sql, values) for sql, values in asked]
+    plans = country.explained(asked, BY_INDEX)
 
     assert plans
     words = "ix_bpm_subject_words" if country.is_postgresql else "bpm_subject_words VIRTUAL TABLE INDEX"
@@ -302,8 +295,7 @@ def test_the_rungs_that_are_due_are_found_by_their_moment_however_many_wait(coun
     with country.recorded() as statements:
         country.engine.run_due()
 
-    with country.database.connect() as connection:
-        plans = [country.explain(connection, sql, values) for sql, values in statements]
+    plans = country.explained(statements)
     finding = [plan for plan, (sql, _) in zip(plans, statements, strict=True) if "clock_clock.next_at <=" in sql]
     assert country.whole_tables(plans) == []
     assert finding
@@ -369,10 +361,7 @@ def test_people_are_found_through_the_index_of_their_words(country: Country) -> 
     look()  # whether there is an index is asked once
     with country.recorded() as asked:
         look()
-    with country.database.connect() as connection:
-        if country.is_postgresql:  # its table is small here: whether it could go by the index is what counts
-            connection.exec_driver_sql("SET enable_seqscan = off")
-        plans = [country.explain(connection, sql, values) for sql, values in asked if "org_words" in sql]
+    plans = country.explained([(sql, values) for sql, values in asked if "org_words" in sql], BY_INDEX)
 
     index = INDEX_OF_POSTGRESQL if country.is_postgresql else f"{INDEX} VIRTUAL TABLE INDEX"
     assert any(index in plan for plan in plans), plans

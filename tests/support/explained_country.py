@@ -86,7 +86,13 @@ class Country:
         with self.recorded() as statements:
             act()
         assert statements
+        return self.explained(statements)
+
+    def explained(self, statements: list[tuple[str, Any]], setting: str = "") -> list[str]:
+        """Return how each statement is carried out, by PostgreSQL under a setting that ends with the question."""
         with self.database.connect() as connection:
+            if setting and self.is_postgresql:
+                connection.execute(text(f"SET LOCAL {setting}"))
             return [self.explain(connection, sql, values) for sql, values in statements]
 
     @contextmanager
