@@ -57,7 +57,8 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 
 .PHONY: test
 # Three workers for two cores: a tenth of the time, tests wait for processes and browsers.
-test: setup system check ## set up and run everything: checks, all test tiers on SQLite and PostgreSQL, browser tests
+test: setup system ## set up and run everything: checks, all test tiers on SQLite and PostgreSQL, browser tests
+	@$(MAKE) --no-print-directory --jobs 2 --output-sync types form compiled
 	$(BIN)/python -m pytest -n 3 --dist loadscope --no-loadscope-reorder
 
 .PHONY: system
@@ -68,7 +69,7 @@ system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: instal
 check: setup ## format, lint, types, imports, spelling, templates, catalogues
 	@$(MAKE) --no-print-directory --jobs 2 --output-sync types form
 
-.PHONY: types form
+.PHONY: types form compiled
 types: # by itself longer than all of `form`
 	$(BIN)/mypy
 
@@ -79,6 +80,9 @@ form:
 	$(BIN)/codespell README.md CHANGELOG.md CONTRIBUTING.md docs engine workflows web migrations tests
 	$(BIN)/djlint --lint --quiet web/templates
 	$(BIN)/python -m web.release.translations check
+
+compiled: # on the core that `form` leaves: else each worker compiles all tests and the product for itself
+	@$(BIN)/python -m pytest --collect-only -qq >/dev/null || true  # what cannot be collected is told by the run
 
 .PHONY: soak
 soak: setup system ## the reliability plans R1 to R18 in full, then the suite under three time zones (R=R1,R4 runs some, SEED=7 repeats)

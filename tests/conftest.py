@@ -13,11 +13,13 @@ from typing import TYPE_CHECKING
 
 import pytest
 from hypothesis import settings
+from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
 from tests.support.compiled_once import share_what_is_compiled
+from tests.support.longest_first import place_of
 from tests.support.no_installation import know_no_installation
-from tests.support.quick_storage import UNSYNCED, keep_temporary_files_in_memory
+from tests.support.quick_storage import LARGE_PAGES, UNSYNCED, keep_temporary_files_in_memory
 from tests.support.turns import IN_FULL
 from tests.support.warm_starts import Starter, starter
 from web.accounts import passwords
@@ -29,25 +31,20 @@ if TYPE_CHECKING:
 # The same examples each time; other work may slow any single one down. `make fuzz` looks for new ones.
 settings.register_profile("shared machine", deadline=None, derandomize=True, database=None)
 settings.load_profile("shared machine")
+if not IN_FULL and "FUZZ_RUNS" not in os.environ:
+    # Else each worker reads all of our source for texts and numbers to try, and any edit changes the examples.
+    providers._get_local_constants = lambda: providers._local_constants
 keep_temporary_files_in_memory()
 know_no_installation()
 share_what_is_compiled()
-_LONGEST = tuple(
-    f"tests/{room}/"
-    for room in (
-        "reliability",
-        "browser",
-        "upgrades",
-        "acceptance",
-        "security",
-        "integration/engine",
-        "unit/validation",
-    )
-)
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Name the mark that is acted on here."""
+    """Name the mark that is acted on here; give the workers, and nothing that they start, memory in large pages."""
+    if hasattr(config, "workerinput"):
+        os.environ.pop("GLIBC_TUNABLES", None)
+    elif config.getoption("numprocesses", None):
+        os.environ.setdefault("GLIBC_TUNABLES", LARGE_PAGES)
     config.addinivalue_line(
         "markers", "repeats_sql: others send its statements to PostgreSQL; there it runs only in full"
     )
@@ -55,9 +52,9 @@ def pytest_configure(config: pytest.Config) -> None:
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
-    """Begin with the rooms whose modules take longest, so that at the end no worker is alone with one."""
+    """Begin with the modules that take longest, so that at the end no worker is alone with one."""
     items[:] = [item for item in items if IN_FULL or not _repeats_sql(item)]
-    items.sort(key=lambda item: not item.nodeid.startswith(_LONGEST))
+    items.sort(key=lambda item: place_of(item.nodeid))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -80,7 +77,7 @@ def pytest_runtest_makereport() -> Iterator[None]:
 
 def pytest_collection_finish() -> None:
     """Let the garbage collector pass over what was imported and collected, and come less often: that saves a sixth of the time."""
-    gc.set_threshold(5_000, 10, 20)
+    gc.set_threshold(30_000, 3, 12)
     gc.collect()
     gc.freeze()
 

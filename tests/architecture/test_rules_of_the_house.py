@@ -5,12 +5,13 @@ from __future__ import annotations
 import ast
 import re
 import subprocess
-import sys
 from graphlib import TopologicalSorter
 from pathlib import Path
 
 import grimp
 import pytest
+
+from tests.support.longest_first import LONGEST_FIRST
 
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGES = ("engine", "workflows", "web")
@@ -107,12 +108,8 @@ def test_nothing_of_a_workshop_is_named() -> None:
     assert not bad
 
 
-def test_the_house_imports_as_drawn() -> None:
-    script = Path(sys.executable).parent / "lint-imports"
-
-    result = subprocess.run([str(script), "--no-cache"], cwd=ROOT, capture_output=True, text=True, check=False)
-
-    assert result.returncode == 0, result.stdout
+def test_what_runs_first_is_there() -> None:
+    assert [path for path in LONGEST_FIRST if not (ROOT / path).exists()] == []
 
 
 def test_no_files_import_each_other_in_a_circle() -> None:

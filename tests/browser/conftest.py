@@ -38,7 +38,7 @@ def address(office: Office) -> Iterator[str]:
 
 def _page(chromium: Browser, size: str) -> Iterator[Page]:
     width, height = SIZES[size]
-    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH")
+    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH", reduced_motion="reduce")
     yield context.new_page()
     context.close()
 

@@ -19,7 +19,7 @@ from web.rights.table import ROUTES, routes_by_key
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 ALWAYS = {"far-province_strategy", "far-governor", "far-cluster_office", "far-regional_subcommittee"}
 FEW = 6  # where no more are let in, each of them is asked
-_ASKED = re.compile(r"[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
+_ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
 _TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
 

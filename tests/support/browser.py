@@ -36,6 +36,7 @@ ARGUMENTS = [
     "--disable-component-update",
     "--disable-sync",
     "--no-first-run",
+    "--js-flags=--max-opt=1",  # no page lives long enough to repay the optimising of its scripts
     "--font-render-hinting=none",  # letters as wide as in a browser with windows
 ]
 SIZES = {"desk": (1280, 800), "phone": (360, 740)}

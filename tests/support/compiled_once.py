@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import lru_cache
+from types import CodeType
 from typing import Any, ClassVar
 
 from flask import Flask
@@ -11,6 +12,8 @@ from jinja2.bccache import Bucket
 from sqlalchemy import Engine
 from typing_extensions import override
 from werkzeug.routing import Rule
+from werkzeug.routing import map as routing_map
+from werkzeug.routing.matcher import State, StateMachineMatcher
 
 from engine.bpmn.model import Process
 from engine.execution import model_cache
@@ -22,19 +25,18 @@ _compile = Rule.compile
 
 
 class _Memory(BytecodeCache):
-    """Keeps compiled templates as long as this process lives; the library compares their sources."""
+    """Keeps compiled templates as long as this process lives, by name and checksum of their source."""
 
     def __init__(self) -> None:
-        self._kept: dict[str, bytes] = {}
+        self._kept: dict[tuple[str, str], CodeType | None] = {}
 
     @override
     def load_bytecode(self, bucket: Bucket) -> None:
-        if bucket.key in self._kept:
-            bucket.bytecode_from_string(self._kept[bucket.key])
+        bucket.code = self._kept.get((bucket.key, bucket.checksum))
 
     @override
     def dump_bytecode(self, bucket: Bucket) -> None:
-        self._kept[bucket.key] = bucket.bytecode_to_string()
+        self._kept[bucket.key, bucket.checksum] = bucket.code
 
 
 def _known_parts(rule: Any) -> None:
@@ -54,6 +56,31 @@ def _known_parts(rule: Any) -> None:
     rule._parts, rule._trace, rule._converters, arguments, build, build_unknown = like
     rule.arguments = set(arguments)
     rule._build, rule._build_unknown = build.__get__(rule), build_unknown.__get__(rule)
+
+
+class _Matcher(StateMachineMatcher):
+    """Finds addresses in the tree that the first application with the very same rules has built."""
+
+    _trees: ClassVar[dict[tuple[object, ...], State]] = {}
+
+    def __init__(self, merge_slashes: bool) -> None:
+        super().__init__(merge_slashes)
+        self._given: list[Rule] = []
+
+    @override
+    def add(self, rule: Rule) -> None:
+        self._given.append(rule)
+
+    @override
+    def update(self) -> None:
+        key = tuple((id(one._parts), one.endpoint, one.strict_slashes, *(one.methods or ())) for one in self._given)
+        if key not in self._trees:
+            own = StateMachineMatcher(self.merge_slashes)
+            for rule in self._given:
+                own.add(rule)
+            own.update()
+            self._trees[key] = own._root
+        self._root = self._trees[key]
 
 
 class _Statements:
@@ -91,3 +118,4 @@ def share_what_is_compiled() -> None:
     model_cache.build = _known_model
     Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": _Memory()}
     Rule.compile = _known_parts  # type: ignore[method-assign]
+    routing_map.StateMachineMatcher = _Matcher  # type: ignore[attr-defined,misc]

@@ -12,6 +12,7 @@ import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
+from functools import cache
 from statistics import median
 from typing import Final
 
@@ -35,27 +36,21 @@ class Seen:
     cpu: float = 0.0  # seconds
 
 
-class _Hook:
-    """The one hook of this process: Python lets nobody take a hook away again."""
-
-    def __init__(self) -> None:
-        self.kinds: tuple[str, ...] = ()
-        self.found: list[str] = []
-        self.thread = 0
-        self.ready = False
-
-    def __call__(self, name: str, arguments: tuple[object, ...]) -> None:
-        if name in self.kinds and threading.get_ident() == self.thread:
-            self.found.append(f"{name}{arguments!r}"[:300])
-
-    def start(self, kinds: tuple[str, ...]) -> None:
-        if not self.ready:
-            sys.addaudithook(self)
-            self.ready = True
-        self.kinds, self.found, self.thread = kinds, [], threading.get_ident()
+_watched: dict[str, tuple[int, list[str]]] = {}  # by kind: the thread, and what it was found to do
 
 
-_hook = _Hook()
+def _hook(name: str, arguments: tuple[object, ...]) -> None:
+    """Python lets nobody take a hook away again, and calls it millions of times in all later tests: it does next to nothing."""
+    if name in _watched and (watch := _watched.get(name)) and threading.get_ident() == watch[0]:
+        watch[1].append(f"{name}{arguments!r}"[:300])
+
+
+@cache
+def _listen() -> None:
+    sys.addaudithook(_hook)
+
+
+_NEVER: Final = 2**30
 _YARDSTICK: Final = 0.05  # seconds
 _WORTH_IT: Final = 0.2  # seconds, below which nobody asks whose fault they are
 
@@ -72,8 +67,12 @@ def _seconds_of_yardstick() -> float:
 def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
     """Note what this thread does of these kinds until the end of the block."""
     seen = Seen()
-    gc.freeze()  # what hundreds of earlier tests left in memory is not looked through on this one's account
-    _hook.start(kinds)
+    young, middle, old = gc.get_threshold()
+    gc.set_threshold(
+        young, middle, _NEVER
+    )  # what earlier tests left in memory is not looked through on this one's account
+    _listen()
+    _watched.update(dict.fromkeys(kinds, (threading.get_ident(), seen.events)))
     began = time.thread_time()
     try:
         yield seen
@@ -81,6 +80,5 @@ def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
         seen.cpu = time.thread_time() - began
         if seen.cpu > _WORTH_IT:
             seen.cpu *= min(1, _YARDSTICK / median(_seconds_of_yardstick() for _ in range(5)))
-        gc.unfreeze()
-        seen.events = _hook.found
-        _hook.kinds = ()
+        gc.set_threshold(young, middle, old)
+        _watched.clear()
