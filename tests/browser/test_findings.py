@@ -101,5 +101,8 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
             if left := {(one.rule, one.element_id) for one in after} - others:
                 wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
 
+    waiting = with_layout(bpmn_file(S + '<bpmn:receiveTask id="x" name="รอหนังสือตอบ"/>' + E + line("s", "x", "e")))
+    opening = {"button": {"act": "field", "of": ["message"], "then": [], "at": "x"}}
+    assert 'name="ข้อความ รอหนังสือตอบ"' in desk.evaluate(PRESS, [waiting.decode(), opening, ["ข้อความ รอหนังสือตอบ"]])
     assert not wrong, "\n".join(wrong)
     assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == set()
