@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 import pytest
@@ -152,3 +153,40 @@ def test_it_can_be_loaded_on_a_day_off_and_before_last_year_has_ended(
         }
         assert sorted(day for day in dues if not days_off.is_working(day)) == []
     engine.close()
+
+
+def _moments(value: object, name: str = "") -> Iterator[tuple[str, object]]:
+    """Yield what is a day or a moment by its kind, its looks or its name."""
+    if isinstance(value, Mapping):
+        for key, inner in value.items():
+            yield from _moments(inner, key)
+    elif isinstance(value, list | tuple):
+        for inner in value:
+            yield from _moments(inner, name)
+    elif isinstance(value, dt.date) or (
+        isinstance(value, str)
+        and value
+        and (re.match(r"\d{4}-\d\d-\d\d", value) or re.search("(^|_)(at|on|date|due|by|since|until)$", name))
+    ):
+        yield name, value
+
+
+def test_feel_reads_back_every_day_and_moment_in_the_variables(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        runs = [run.id for run in read.instances.find(limit=200)]
+        found = {one for run in runs for one in _moments(read.instances.variables(run))}
+        lines = [line for run in runs for line in read.history.of_instance(run)]
+    found |= {one for line in lines for part in ("variables", "changes") for one in _moments(line.details.get(part))}
+    found |= {one for task in engine.tasks(limit=200) for one in _moments(engine.task(task.id).variables)}
+
+    assert {"meeting_date", "held_on", "announced_on", "due", "at", "new_due", "gives_notice_of"} <= {
+        name for name, _value in found
+    }
+    for name, value in found:
+        written = value
+        if isinstance(value, str):
+            written = (
+                dt.date.fromisoformat(value) if len(value) == len("2026-03-02") else dt.datetime.fromisoformat(value)
+            )
+        reader = "date and time" if isinstance(written, dt.datetime) else "date"
+        assert engine.evaluate(f"{reader}(string(value))", {"value": value}) == written, name
