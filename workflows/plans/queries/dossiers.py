@@ -11,6 +11,7 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.doubles import rival_books
 from workflows.plans.files import with_successors
 from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
 from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
@@ -72,6 +73,7 @@ class Dossier:
     said: tuple[str, ...]  # what the unit wrote when it sent this edition on
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
+    rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
 
     @property
     def is_objected(self) -> bool:
@@ -123,6 +125,7 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 said=tuple(one for one in dict.fromkeys(said[document.id, number]) if one not in with_decisions),
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
+                rival_books=rival_books(own[number]),
             )
         )
     return found

@@ -1,0 +1,51 @@
+"""A national body that decides on many plans at once is told of each plan's papers what a committee is told."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from tests.acceptance.story import LETTER, MEETING
+from tests.support import bodies
+from tests.support.bodies import Bodies, fields_of
+from tests.support.product import Product
+from tests.web.test_what_is_signed import LAMPANG, add, refusal, words
+
+
+def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
+    sqlite_url: str, tmp_path: Path
+) -> None:
+    product = Product(sqlite_url, tmp_path / "files")
+    story = Bodies(product, tmp_path / "files")
+    story.open_cycle("TH-50", LAMPANG)
+    story.to_review("TH-50")
+    story.to_draft(LAMPANG)
+    edition = story.upload(LAMPANG)
+    add(story, "แผนใหม่.pdf")
+    story.do("draft", {"edition": edition, "substance_changed": False}, unit=LAMPANG)
+    story.do("committee_resolution", MEETING, "approve", unit=LAMPANG)
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
+    for unit in ("TH-50", LAMPANG):
+        story.do("screen", {}, "approve", plan=unit)
+
+    for element, outcome in (
+        ("regional_review", "agree"),
+        ("policy_resolution", "agree"),
+        ("cabinet_resolution", "approve"),
+    ):
+        task = story.task(element)
+        story.post(task, "/claim", {})
+        page = story.page(task)
+        warned = words(page, "//*[@data-rival-books][not(ancestor::details[not(@open)])]")
+        assert (warned.count("เล่มแผนมากกว่าหนึ่งไฟล์"), "แผน.pdf, แผนใหม่.pdf โปรดตรวจสอบ" in warned) == (1, True)
+        typed = bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}
+        typed |= {f"v:outcomes:s{row}:comment": f"ความเห็นที่ {row}" for row in (0, 1)}
+        add(story, f"{element}.pdf", "attachment", keep="plan")
+
+        refused = story.post(task, "/complete", fields_of(page) | typed)
+
+        said, again = refusal(refused), fields_of(refused)
+        assert refused.status_code == 409
+        assert [one in said for one in ("ลำปาง", f"“{element}.pdf” เพิ่มเข้ามา", "เชียงใหม่")] == [True, True, False]
+        assert {name: again[name].strip() for name in typed} == typed
+        assert story.post(task, "/complete", again).status_code == 303
+    product.close()
