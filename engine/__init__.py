@@ -163,7 +163,9 @@ if TYPE_CHECKING:
     from engine.services.bundles import Bundle, BundleFile, form_ids
     from engine.services.history_search import HistoryFilter
     from engine.services.inbox import COUNT_LIMIT, PART_LIMIT, InboxFilter, TaskList, TaskPage, Withheld
+    from engine.services.inbox_lists import CameLate
     from engine.services.search import Named, find_subjects, words_are_indexed
+    from engine.services.search_parts import in_parts
     from engine.services.task_lists import TaskFilter
     from engine.unit_of_work import UnitOfWork
     from engine.validation import GATE_RULES, GateResult, Limits, is_variable_path, validate, validate_each
@@ -225,6 +227,8 @@ _LATE = {
     "describe_subjects": "engine.execution.subjects",
     "find_subjects": "engine.services.search",
     "Named": "engine.services.search",
+    "CameLate": "engine.services.inbox_lists",
+    "in_parts": "engine.services.search_parts",
     "words_are_indexed": "engine.services.search",
     "file_name": "engine.audit.anchor_series",
     "Bundle": "engine.services.bundles",
@@ -277,6 +281,7 @@ __all__ = [
     "BpmnError",
     "Bundle",
     "BundleFile",
+    "CameLate",
     "ChainHead",
     "Change",
     "ChangeKind",
@@ -423,6 +428,7 @@ __all__ = [
     "fold",
     "form_ids",
     "head_revision",
+    "in_parts",
     "in_utf_8",
     "is_variable_path",
     "knows_revision",

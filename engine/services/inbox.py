@@ -17,6 +17,7 @@ from engine.execution.transaction import Transaction
 from engine.services.ids import number
 from engine.services.inbox_lists import (
     After,
+    CameLate,
     Shape,
     T,
     Walk,
@@ -79,6 +80,7 @@ class InboxFilter:
     due_from: dt.datetime | None = None
     due_before: dt.datetime | None = None
     without_due: bool = False  # with due_from: those without a due moment too
+    came_late: CameLate | None = None
     withheld: Withheld | None = None  # from the lists of what waits and what is done
 
 
@@ -253,6 +255,7 @@ class Inbox:
             process=bool(wanted.process_id),
             sought=sought,
             withheld=withheld.keys if withheld is not None else None,
+            came_late=wanted.came_late,
             task=wanted.task_id is not None,
         )
         return _Question(whole, values)

@@ -42,6 +42,7 @@ T: Final = TaskRow.__table__.c
 _C: Final = TaskCandidateRow.__table__.c
 _D: Final = DefinitionRow.__table__.c
 _MINE: Final = TaskRow.__table__.alias("mine")
+_CAME: Final = TaskRow.__table__.alias("came")
 # The words of the partial index once more, about the other table of the question.
 _I_DID: Final = text("mine.state = 'completed' AND mine.business_key IS NOT NULL")
 _OF_A_SUBJECT: Final = text("bpm_task.business_key IS NOT NULL")
@@ -68,6 +69,24 @@ class After(Enum):
 
 
 @dataclass(frozen=True, slots=True)
+class CameLate:
+    """Only tasks that opened after their due moment, or only the others.
+
+    `begun` is one statement for all: ids of tasks, each with when its work came, which may be before it opened anew.
+    """
+
+    wanted: bool
+    begun: Select[tuple[int, dt.datetime]]
+
+    def condition(self, task_id: Any) -> ColumnElement[bool]:
+        """Return that a task is among those wanted; each is looked up on the way of its list."""
+        came, (task, since) = _CAME.c, self.begun.subquery().c
+        in_time = select(literal(1)).where(task == came.id, since <= came.due_at).correlate(_CAME)
+        late = select(came.id).where(came.id == task_id, came.created_at > came.due_at, ~asked_for_each(in_time))
+        return as_it_comes(asked_for_each(late) if self.wanted else ~asked_for_each(late))
+
+
+@dataclass(frozen=True, slots=True)
 class Shape:
     """All that changes the words of a statement."""
 
@@ -81,6 +100,7 @@ class Shape:
     process: bool = False
     sought: Sought | None = None
     withheld: Select[tuple[str]] | None = None
+    came_late: CameLate | None = None
     task: bool = False
     after: After = After.NOTHING
     ends_soon: bool = False  # there is more than is asked for, so that few are looked at
@@ -259,6 +279,8 @@ def _held_by(shape: Shape, name: Any) -> Select[Any]:
         query = query.where(among(_C.definition_id, _versions()))
     if shape.sought is not None:
         query = query.where(shape.sought.condition(_C))
+    if shape.came_late is not None:
+        query = query.where(shape.came_late.condition(_C.task_id))
     if shape.after is not After.NOTHING:
         at, last = _moment("after_at"), bindparam("after_last", type_=BigInteger())
         query = query.where(_C.due_at >= at, tuple_(_C.due_at, _C.task_id) > tuple_(at, last))
@@ -288,6 +310,8 @@ def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
         found.append(sought.condition(T, by_step=by_step and not shape.begins_at_names, by_subject=by_subject))
     if shape.withheld is not None:
         found.append(_is_shown(shape.withheld, T.business_key))
+    if shape.came_late is not None and shape.walk is not Walk.OPEN_AT_STEPS:
+        found.append(shape.came_late.condition(T.id))
     return found
 
 

@@ -8,16 +8,17 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from sqlalchemy import update
+from sqlalchemy import select, update
 
 from engine import SYSTEM
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.bodies import Bodies
 from tests.support.product import NESDC, Product
 from tests.support.reading import alike, lines_of, words_of
+from workflows.clocks.models import Clock
 from workflows.notifications import Message, MessageKind, mark_all_read, page
 from workflows.organization import geography
-from workflows.plans.models import CycleDue
+from workflows.plans.models import CycleDue, Step
 
 PLANNERS, GOVERNOR, HEAD = "province_strategy@TH-52", "governor@TH-52", "province_office_head@TH-52"
 TEAM, FARMS = "central_team@TH", "agency@TH-52-AGRI"
@@ -161,6 +162,9 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     month = story.browser(NESDC).get("/deadlines/calendar.csv").text.splitlines()
     assert [line.rpartition(",")[2] for line in month if task.name in line] == ["พ้นกำหนดก่อนงานมาถึง"]
     assert "มี 1 งานที่พ้นกำหนดก่อนงานมาถึง" in part(story, "/deadlines/calendar", r"<main.*?</main>")
+    late = story.browser(NESDC).get("/deadlines/late.csv").text.splitlines()
+    (columns,) = (line.split(",") for line in late if task.name in line)
+    assert (columns[7], columns[-1]) == ("0", "2")  # late by its own fault, and since it came
     assert task.name in part(story, "/deadlines/causes?cause=came_late", r"<main.*?</main>")
     assert "พ้นกำหนดก่อนงานมาถึง,1,1," in story.browser(NESDC).get("/deadlines/causes.csv").text
     assert re.search(r"ลำปาง,[^,]*,1,0,0", story.browser(NESDC).get("/deadlines/rates.csv").text)  # the committee's own
@@ -168,7 +172,10 @@ def test_a_task_that_opens_after_its_date_is_late_only_since_it_came(story: Bodi
     assert [one for one in told if one.facts.get("task_id") == task.id] == []
 
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
-    assert re.findall(r"\d+", cell(story, "work_plan")) == ["2"]
+    took = "พ้นกำหนดก่อนงานมาถึง · ใช้เวลา 2 วันทำการ"
+    plan, row = f"/plans/{story.key('TH-52')}", rf"<li[^>]*>(?:(?!<li).)*?{task.name}(?:(?!<li).)*?ใช้เวลา.*?</li>"
+    done = [*everywhere(story, "work_plan")[1:3], part(story, f"{plan}?tab=history", row)]
+    assert [(took in one, "เกินกำหนด" in one) for one in done] == [(True, False)] * 3
 
 
 def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_list(story: Bodies) -> None:
@@ -238,3 +245,51 @@ def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opin
 
     ((again,),) = news(story, FARMS)
     assert (again.id != answered.id, again.facts["answers"]) == (True, {"declined": 2})
+
+
+def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(story: Bodies) -> None:
+    story.open_cycle("TH-52")
+    story.do("decide_review", MEETING, "revise", unit="TH-52")
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
+    story.pass_days(14)  # Monday, 16 March
+    with story.engine.unit_of_work(SYSTEM) as uow:
+        steps = uow.session.scalars(select(Step).where(Step.state == "open", Step.document_id.is_not(None))).all()
+        own, came = [step for step in steps if step.stage == "data_returns"][:2]
+        days = {own.id: (7, 5), came.id: (4, 6)}  # since it came, and since it was due
+        for step in steps:
+            since, due = (uow.now - dt.timedelta(days=ago) for ago in days.get(step.id, (1, -30)))
+            step.opened_at, step.due = since, due
+            uow.session.execute(
+                update(Clock).where(Clock.task_id == int(step.task_id)).values(started_at=since, due=due)
+            )
+
+    assert [with_state(story, state) for state in ("late", "came_late")] == [{"TH-52"}, set()]
+    assert [one for one in everywhere(story, "data_returns") if "เกินกำหนด 3 วันทำการ" not in one] == []
+    assert "3 วัน 1 งาน · พ้นกำหนดก่อนงานมาถึง 1 งาน" in part(story, "/deadlines", r"<main.*?</main>")
+
+
+def test_a_task_that_came_late_and_is_done_that_day_is_not_called_late(story: Bodies) -> None:
+    story.open_cycle("TH-52")
+    story.pass_days(21)
+    story.do("decide_review", MEETING, "revise", unit="TH-52")
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
+
+    _sentence, path, board, _listed = everywhere(story, "work_plan")
+    assert [one.endswith("พ้นกำหนดก่อนงานมาถึง") and "เกินกำหนด" not in one for one in (path, board)] == [True, True]
+
+
+def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> None:
+    story.open_cycle("TH-50")
+    story.to_draft("TH-50")
+    story.do("draft", {"edition": story.upload("TH-50"), "substance_changed": True}, unit="TH-50")
+    meeting = {"meeting_date": story.product.day(7), "place": "หอประชุม", "channel": "onsite", "invitations": []}
+    story.do("plan_meeting", meeting, unit="TH-50")
+    planner = story.browser("province_strategy@TH-50")
+    assert [line[:23] for line in lines_of(planner, "q=ลงนามเชิญ")] == ["ลงนามหนังสือเชิญประชุม "]
+    story.do("sign_invitation", LETTER, "sign", unit="TH-50")
+
+    (found,) = lines_of(planner, "q=เชียงใหม่+บันทึกการประชุม")
+    assert found.startswith("บันทึกผลการประชุม")
+    assert "“เชียงใหม่ บันทึก การประชุม”" in planner.get("/tasks?q=เชียงใหม่+บันทึกการประชุม").text
+    assert "data-instead" not in planner.get("/tasks?q=เชียงใหม่+บันทึกผลการประชุม").text
+    assert [lines_of(planner, f"q={text}") for text in ("ลำปาง+บันทึกการประชุม", "บันทึกการเดินทาง")] == [[], []]

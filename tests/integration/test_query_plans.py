@@ -43,7 +43,16 @@ def country(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFac
 
 UNTUNED = "random_page_cost = 4"  # as it is where nobody has set anything
 BY_INDEX = "enable_seqscan = off"  # a table is small here: whether it could go by the index is what counts
-FILTERS = ("", "&due=overdue", "&due=later", "&process=national-review", "&q=ลำปาง", "&q=ยกร่าง", "&q=แผนพัฒนา")
+FILTERS = (
+    "",
+    "&due=overdue",
+    "&due=came_late",
+    "&due=later",
+    "&process=national-review",
+    "&q=ลำปาง",
+    "&q=ยกร่าง",
+    "&q=แผนพัฒนา",
+)
 
 
 @pytest.mark.parametrize("position", [PLANNER, MINISTRY])

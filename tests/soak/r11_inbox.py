@@ -71,6 +71,7 @@ class Task:
     subject: str | None
     name: str
     words: str  # of its subject
+    came_late: bool
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
@@ -147,7 +148,8 @@ def _takeable(tasks: list[Task], position: str) -> Iterable[Task]:
 
 
 def _overdue(tasks: list[Task], _person: str, position: str, now: dt.datetime) -> list[int]:
-    return _pressing(task for task in _takeable(tasks, position) if task.due and task.due < due_bounds(now)[0])
+    passed = (task for task in _takeable(tasks, position) if task.due and task.due < due_bounds(now)[0])
+    return _pressing(task for task in passed if not task.came_late)
 
 
 def _waiting(tasks: list[Task], person: str, position: str) -> Iterable[Task]:
@@ -217,7 +219,8 @@ _SHAPES = {
 def _read_all(engine: ProcessEngine) -> list[Task]:
     statement = text(
         "SELECT t.id, t.state, t.assignee, t.completed_by, t.candidate_groups, t.due_at, t.ended_at, d.key"
-        ", t.business_key, t.name, s.words FROM bpm_task t JOIN bpm_process_definition d ON d.id = t.definition_id"
+        ", t.business_key, t.name, s.words, t.created_at > t.due_at AND coalesce(c.started_at > t.due_at, true) AS came"
+        " FROM bpm_task t LEFT JOIN clock_clock c ON c.task_id = t.id JOIN bpm_process_definition d ON d.id = t.definition_id"
         " LEFT JOIN bpm_subject s ON s.key = t.business_key"
     )
     with engine.reading() as read:
@@ -226,6 +229,7 @@ def _read_all(engine: ProcessEngine) -> list[Task]:
                 row.id, row.state in ("created", "assigned"), row.assignee, row.completed_by,
                 frozenset(re.findall(r'"([^"]+)"', str(row.candidate_groups or "").replace("'", '"'))), row.key,
                 _moment(row.due_at), _moment(row.ended_at), row.business_key, row.name, row.words or "",
+                bool(row.came),
             )
             for row in read.session.execute(statement)
         ]  # fmt: skip

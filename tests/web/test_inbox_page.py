@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import gc
 import re
 
 import pytest
 
 from engine import Task, TaskList
-from tests.support.web import LAMPHUN, Office
+from tests.support.web import LAMPHUN, PLANNERS, Office
 from web.tasks.inbox import NAMED
 
 
@@ -18,10 +19,35 @@ def test_tasks_are_grouped_by_urgency_with_counts(office: Office) -> None:
 
     page = office.browser("somchai").get("/tasks").text
 
-    assert page.index("เกินกำหนด") < page.index("group-today") < page.index("group-later")
+    assert page.index("group-came_late") < page.index("group-today") < page.index("group-later")
     assert "พ้นกำหนดก่อนงานมาถึง" in page
     assert "group-this_week" not in page
-    assert "<title>งานของฉัน (เกินกำหนด 1)" in page
+    assert "เกินกำหนด" not in page
+
+
+@pytest.mark.parametrize("tab", ["takeable", "waiting"])
+def test_what_came_late_is_grouped_counted_and_filtered_apart(
+    office: Office, monkeypatch: pytest.MonkeyPatch, tab: str
+) -> None:
+    monkeypatch.setattr("web.tasks.inbox.PAGE", 3)
+    if tab == "waiting":
+        office.engine.complete(office.taken().id, {"title": "ก"}, "somchai")
+    now, whose = office.clock.now(), LAMPHUN if tab == "waiting" else PLANNERS
+
+    def start(*minutes: int) -> list[str]:
+        return [office.start(due=(now + dt.timedelta(minutes=one)).isoformat(), groups=whose).id for one in minutes]
+
+    own = start(1, 3, 5)
+    office.clock.advance(minutes=10)
+    came = start(2, 4)
+    browser = office.browser("somchai")
+
+    first = browser.get(f"/tasks?tab={tab}").text
+    assert re.findall(r'id="group-(\w+)".*?class="count">(\d+)', first) == [("overdue", "3"), ("came_late", "2")]
+    assert re.findall(r'data-task-row="(\d+)"', first) == [*own[:2], came[0]]
+    assert "<title>งานของฉัน (เกินกำหนด 3)" in first
+    cut = (browser.get(f"/tasks?tab={tab}&due={due}").text for due in ("overdue", "came_late"))
+    assert [re.findall(r'data-task-row="(\d+)"', page) for page in cut] == [own, came]
 
 
 def test_each_tab_shows_its_tasks(office: Office) -> None:
@@ -129,7 +155,7 @@ def test_a_group_that_goes_on_beyond_the_page_says_how_many_it_has(
     first = browser.get("/tasks").text
     following = first.split('rel="next" href="')[1].split('"')[0].replace("&amp;", "&")
 
-    assert _groups(first) == {"overdue": 2, "today": 3}
+    assert _groups(first) == {"came_late": 2, "today": 3}
     assert _groups(browser.get(following).text) == {"today": 3, "later": 1}
 
 

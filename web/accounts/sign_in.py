@@ -242,7 +242,7 @@ def _begin_again() -> Response:
 
 def _wrong(typed: str) -> str:
     """Say that name or password is wrong; with an address also what to do where colleagues have the same one."""
-    told = _("Name or password is not right. Nothing else was checked.")
+    told = _("Name or password is not right.")
     if "@" not in typed:
         return str(told)
     shared = _(

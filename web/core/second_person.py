@@ -27,7 +27,7 @@ from workflows.repairs import ActAsked, Sent, approve_act, ask_for_act, note_alo
 Result = TypeVar("Result")
 
 ACTS: Final[Mapping[str, LazyString]] = {
-    "repair": _l("Do a step again, skip it, move the plan, or stop one way"),
+    "repair": _l("Do a step again, skip it, move it, or end one step"),
     "set_variables": _l("Correct data"),
     "retry_incident": _l("Try failed work again"),
     "cancel": _l("End a plan for good"),

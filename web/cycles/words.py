@@ -13,7 +13,7 @@ from markupsafe import Markup
 from web.core.assets import icon
 from web.notifications.new_task_texts import say_reason
 from web.text import labels
-from web.text.formatting import came_late_words, short_date
+from web.text.formatting import came_late_done_words, came_late_words, short_date
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
 from workflows.plans.standing import DEFERRED, REFUSED, REVIEW, SET_BACK
 from workflows.plans.states import DocumentState, Outcome
@@ -79,7 +79,7 @@ class CellWords:
         found = self._said.get(key)
         if found is None:
             head, text = _say(cell)
-            looks = CellState.DUE_SOON if cell.came_late else cell.state
+            looks = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
             found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
             self._said[key] = found
         return found
@@ -125,6 +125,8 @@ def _owes_answer(row: BoardRow) -> bool:
 
 def _say(cell: BoardCell) -> tuple[str, str]:
     days = cell.working_days
+    if cell.came_late and cell.state is CellState.DONE:
+        return _("Complete"), came_late_done_words(days)
     if cell.came_late:
         return came_late_words(0), ngettext(
             "here for %(num)d working day", "here for %(num)d working days", days

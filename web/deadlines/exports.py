@@ -18,11 +18,13 @@ from web.deadlines.list_rows import lines_of
 from web.deadlines.views import blueprint, place_title
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, month_name
+from workflows.calendar import came_late
 from workflows.deadlines import (
     Extent,
     Lateness,
     Outlook,
     Wish,
+    WorkItem,
     deadline_board,
     month_after,
     months_until,
@@ -53,13 +55,14 @@ def _late(read: Reading, extent: Extent, asked: Asked) -> Sheet:
         _("Step"), _("Plan"), _("Unit"), _("With whom"), _("Office"), _("Waiting since"), _("Due"),
         _("Working days late"), _("Cause"), _("Note"), _("Last reminded"),
         _("Likely done by"), _("In four of five cases by"), _("Past cases"),
+        _("Working days since it came overdue"),
     )  # fmt: skip
     rows = [
         (
             line.item.name, line.subject, line.unit, line.owner, line.office, bangkok_date(line.item.started_at),
-            bangkok_date(line.item.due), _days_late(line.item.lateness, line.item.working_days), line.cause,
+            bangkok_date(line.item.due), _days_late(line.item), line.cause,
             line.item.cause_note, bangkok_date(line.item.reminded_at) if line.item.reminded_at else None,
-            *_forecast(line.outlook),
+            *_forecast(line.outlook), _days_since_it_came(line.item),
         )
         for line in lines_of(read, found.items, acts=False)
     ]  # fmt: skip
@@ -73,9 +76,15 @@ def _forecast(outlook: Outlook | None) -> tuple[Value, Value, Value]:
     return outlook.likely if outlook.enough else _("not enough cases"), outlook.safe, outlook.cases
 
 
-def _days_late(lateness: Lateness, days: int) -> int:
-    """Return the working days; those that are left count as negative."""
-    return days if lateness is Lateness.LATE else -days
+def _days_late(item: WorkItem) -> int:
+    """Return the working days late by one's own fault; those that are left count as negative."""
+    if came_late(item.due, item.started_at):
+        return 0
+    return item.working_days if item.lateness is Lateness.LATE else -item.working_days
+
+
+def _days_since_it_came(item: WorkItem) -> int | None:
+    return item.working_days if came_late(item.due, item.started_at) else None
 
 
 def _calendar(read: Reading, extent: Extent, _asked: Asked) -> Sheet:

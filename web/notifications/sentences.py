@@ -223,7 +223,7 @@ def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
     if "act" in facts:
         return str(_("This waits for your approval: %(act)s", act=_text(facts, "name")))
     if "request" in facts:
-        return str(_("A repair of a running plan waits for your approval: %(reason)s", reason=_text(facts, "note")))
+        return str(_("A repair of a running matter waits for your approval: %(reason)s", reason=_text(facts, "note")))
     said = {"process": _text(facts, "name"), "note": _text(facts, "note")}
     return str(_("A change of the process “%(process)s” waits for your approval: %(note)s", **said))
 

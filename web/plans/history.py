@@ -35,6 +35,7 @@ class Happening:
     hash: str = ""
     missing: str = ""  # names of the files without which it was sent on
     late_days: int = 0
+    came_late: bool = False  # the days are those since it came
     left_out: LeftOutView | None = None  # nobody has decided
     weighty: bool = False  # a decision, a submission, a publication
 
@@ -144,6 +145,7 @@ def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]]) -> Iterator[H
             if step.outcome in {None, Outcome.SIGN}
             else str(step.outcome),  # its name says that it is signed
             late_days=step.working_days_late,
+            came_late=step.came_late,
             word=word,
             comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,

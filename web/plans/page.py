@@ -178,7 +178,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     asked = cache(lambda group: whom(read, [group]))  # says which position is vacant
     onlooker = Onlooker(read.now, asked, days, _holders(read, tasks), doable)
     dates = calendar_of(session, document.cycle_id, document.unit)
-    waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)])
+    waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
     return PlanView(
         page=page,
         submissions=handed_in(read, page),

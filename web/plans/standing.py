@@ -12,7 +12,7 @@ from flask_babel import ngettext
 from web.core.signers import skipped_by
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
-from workflows.calendar import came_late
+from workflows.calendar import came_late, how_pressing
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
 from workflows.plans.standing import INTAKE, REVIEW
@@ -64,7 +64,7 @@ def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
     together: dict[tuple[str, str], list[StepView]] = {}
     for step in steps:
         together.setdefault((step.process_id, step.element_id), []).append(step)
-    return pressing_first(_wait(same, onlooker) for same in together.values())
+    return pressing_first((_wait(same, onlooker) for same in together.values()), onlooker.now)
 
 
 def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
@@ -88,9 +88,9 @@ def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
             )
 
 
-def pressing_first(waits: Iterable[Wait]) -> list[Wait]:
-    """Return waits by their due dates."""
-    return sorted(waits, key=lambda wait: (wait.due is None, wait.due or wait.since, wait.since))
+def pressing_first(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
+    """Return waits in the order of urgency."""
+    return sorted(waits, key=lambda wait: how_pressing(wait.due, wait.since, now))
 
 
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
@@ -163,7 +163,7 @@ def _since(wait: Wait, now: dt.datetime) -> str:
 
 
 def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
-    first = min(same, key=lambda step: (step.due is None, step.due or step.opened_at))
+    first = min(same, key=lambda step: how_pressing(step.due, step.opened_at, onlooker.now))
     since = first.opened_at
     groups = tuple(dict.fromkeys(group for step in same for group in step.groups))
     doable = [step.task_id for step in same if step.task_id in onlooker.doable]

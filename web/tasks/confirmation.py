@@ -98,7 +98,7 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
     plans = read.session.scalars(back.order_by(Document.unit)).all()
     if not plans:
         return []
-    waits = pending_of(read.session, plans).values()
+    waits = pending_of(read.session, plans, read.now).values()
     mending = [one for of_plan in waits for one in of_plan if one.stage == _MENDING]
     titles = directory().group_titles(read.session, {group for one in mending[:NAMED] for group in one.groups})
     named = [f"{one.name} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
@@ -109,7 +109,7 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
 def _next_body(read: Reading, task: Task) -> str:
     """Return who has a plan that has left its unit: their task is none of the plan's own run."""
     document = find_document(read.session, task.business_key or "")
-    waits = pending_of(read.session, [document])[document.id] if document is not None else []
+    waits = pending_of(read.session, [document], read.now)[document.id] if document is not None else []
     review = next((one for one in waits if one.stage == REVIEW and one.step), None)
     if review is None:
         return ""

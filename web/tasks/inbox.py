@@ -6,8 +6,9 @@ import datetime as dt
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import islice
 
-from engine import COUNT_LIMIT, PART_LIMIT, InboxFilter, Task, TaskList, TaskPage
+from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskList, TaskPage, in_parts, mended
 from web.core.composition import Reading
 from web.core.identity import SignedIn
 from web.core.panels import Panels, Subject
@@ -17,12 +18,17 @@ from web.tasks.matter_numbers import matter_numbers, subject_cited
 from web.tasks.recorded import told_decided
 from web.text.formatting import Urgency, bangkok_date, end_of_week, urgency
 from workflows.calendar import BANGKOK, late_from
-from workflows.clocks.queries import when_they_came
+from workflows.clocks.queries import BEGUN, when_they_came
 from workflows.organization.named import named_by
 from workflows.organization.roles import unit_of
 
 PAGE = 50
 SHORTEST_SEARCH = 2
+_TRIES = 4  # of a search that finds nothing, with a word in its parts
+_PASSED = {Urgency.OVERDUE: CameLate(wanted=False, begun=BEGUN), Urgency.CAME_LATE: CameLate(wanted=True, begun=BEGUN)}
+"""The groups whose dates have passed: they lie among each other in the order of a list."""
+_AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
+"""The other groups, with their places between `due_bounds`."""
 _BEFORE_A_NUMBER = re.compile(
     r"(?:(?:งาน)?เลขที่|\bnumber)\s*(?=\d)", re.IGNORECASE
 )  # as rows write it, and people copy it
@@ -104,6 +110,7 @@ class Inbox:
     next: str | None
     filtered: bool
     searched: bool
+    instead: str = ""  # what was looked for, since the words as they were typed find nothing
 
 
 def read_inbox(
@@ -113,10 +120,9 @@ def read_inbox(
     bounds = due_bounds(read.now)
     searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
     words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
-    named = named_by(read.session, words) if words else ()
-    whole = replace(task_filter(user), text=words, named=named, process_id=wish.process)
     limits = dict.fromkeys(TaskList, PART_LIMIT) if searched else NAMED
-    counts = read.inbox.counts(limits, replace(whole, process_id=""))
+    sought, counts = _sought(read, task_filter(user), words, limits)
+    whole = replace(sought, process_id=wish.process)
     if wish.open_choice:
         # Whoever searches is led to where something is; who has nothing, to what can be taken.
         offered = list(TaskList) if searched else [TaskList.MINE, TaskList.TAKEABLE]
@@ -148,15 +154,7 @@ def read_inbox(
     if wish.tab is TaskList.DONE:
         groups = [Group(None, len(rows), rows)] if rows else []
     else:
-        groups = _grouped(rows, read.now)
-        # Only the first and the last group may go on beyond this page.
-        cut = [*(groups[:1] if wish.after else ()), *(groups[-1:] if page.next else ())]
-        parts = sorted({list(Urgency).index(group.urgency) for group in cut if group.urgency})
-        counted = read.inbox.count_by_due(wish.tab, whole, bounds, parts) if parts else ()
-        numbers: dict[Urgency | None, int] = {
-            list(Urgency)[part]: count for part, count in zip(parts, counted, strict=True)
-        }
-        groups = [replace(group, count=numbers.get(group.urgency, group.count)) for group in groups]
+        groups = _counted(read, wish, whole, _grouped(rows, read.now), goes_on=bool(page.next))
     filtered = bool(searched or wish.process or wish.due)
     return Inbox(
         wish,
@@ -165,7 +163,38 @@ def read_inbox(
         page.next,
         filtered,
         bool(searched),
+        mended(sought.text) if sought.text != words else "",
     )
+
+
+def _sought(
+    read: Reading, whose: InboxFilter, words: str, limits: Mapping[TaskList, int]
+) -> tuple[InboxFilter, dict[TaskList, int]]:
+    """Return what is looked for, and how much the lists have of it; where that is nothing, words are tried in parts."""
+
+    def counted(text: str) -> tuple[InboxFilter, dict[TaskList, int]]:
+        wanted = replace(whose, text=text, named=named_by(read.session, text) if text else ())
+        return wanted, read.inbox.counts(limits, wanted)
+
+    as_typed = counted(words)
+    if not words or any(as_typed[1].values()):
+        return as_typed
+    others = map(counted, islice(in_parts(read.session.connection(), words), _TRIES))
+    return next((other for other in others if any(other[1].values())), as_typed)
+
+
+def _counted(read: Reading, wish: Wish, whole: InboxFilter, groups: list[Group], *, goes_on: bool) -> list[Group]:
+    """Give the numbers of the whole list to the groups at the ends of a page: only they may go on beyond it."""
+    bounds = due_bounds(read.now)
+    cut = {group.urgency for group in (*(groups[:1] if wish.after else ()), *(groups[-1:] if goes_on else ()))}
+    numbers: dict[Urgency | None, int] = {}
+    if ahead := [name for name in _AHEAD if name in cut]:
+        counted = read.inbox.count_by_due(wish.tab, whole, bounds, [_AHEAD[name] for name in ahead])
+        numbers.update(zip(ahead, counted, strict=True))
+    if not cut.isdisjoint(_PASSED):
+        for name in (group.urgency for group in groups if group.urgency in _PASSED):
+            numbers[name] = read.inbox.counts({wish.tab: PART_LIMIT}, _within(whole, name, bounds))[wish.tab]
+    return [replace(group, count=numbers.get(group.urgency, group.count)) for group in groups]
 
 
 def at_most(found: int, limit: int) -> str:
@@ -189,16 +218,17 @@ def _within(whole: InboxFilter, due: Urgency | None, bounds: tuple[dt.datetime, 
     now, today, week = bounds
     windows: dict[Urgency, tuple[dt.datetime | None, dt.datetime | None]] = {
         Urgency.OVERDUE: (None, now),
+        Urgency.CAME_LATE: (None, now),
         Urgency.TODAY: (now, today),
         Urgency.THIS_WEEK: (today, week),
         Urgency.LATER: (week, None),
     }
     begin, end = windows[due]
-    return replace(whole, due_from=begin, due_before=end, without_due=due is Urgency.LATER)
+    return replace(whole, due_from=begin, due_before=end, without_due=due is Urgency.LATER, came_late=_PASSED.get(due))
 
 
 def _grouped(rows: list[Row], now: dt.datetime) -> list[Group]:
     found: dict[Urgency, list[Row]] = {}
     for row in rows:
-        found.setdefault(urgency(row.task.due_at, now), []).append(row)
+        found.setdefault(urgency(row.task.due_at, now, row.came), []).append(row)
     return [Group(name, len(found[name]), found[name]) for name in Urgency if name in found]

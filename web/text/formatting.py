@@ -32,6 +32,7 @@ class Urgency(StrEnum):
     """The groups of the inbox, most pressing first."""
 
     OVERDUE = "overdue"
+    CAME_LATE = "came_late"  # the date had passed before the task came
     TODAY = "today"
     THIS_WEEK = "this_week"
     LATER = "later"
@@ -139,12 +140,12 @@ def fiscal_year(value: dt.datetime | dt.date) -> int:
     return calendar.fiscal_year(bangkok_date(value))
 
 
-def urgency(due: dt.datetime | None, now: dt.datetime) -> Urgency:
+def urgency(due: dt.datetime | None, now: dt.datetime, came: dt.datetime | None = None) -> Urgency:
     """Return the inbox group of a due moment."""
     if due is None:
         return Urgency.LATER
     if due <= now:
-        return Urgency.OVERDUE
+        return Urgency.CAME_LATE if came_late(due, came) else Urgency.OVERDUE
     days = (bangkok_date(due) - bangkok_date(now)).days
     if days == 0:
         return Urgency.TODAY
@@ -178,6 +179,17 @@ def came_late_words(working_days: int) -> str:
             "came overdue, %(num)d working day ago",
             "came overdue, %(num)d working days ago",
             working_days,
+        )
+    )
+
+
+def came_late_done_words(working_days: int) -> str:
+    """Return that a date had passed before its finished task came, with the working days that it took."""
+    if not working_days:
+        return came_late_words(0)
+    return str(
+        ngettext(
+            "came overdue, done in %(num)d working day", "came overdue, done in %(num)d working days", working_days
         )
     )
 
@@ -299,6 +311,7 @@ def install_formatting(app: Flask) -> None:
         month_names=month_names,
         due_chip=due_chip,
         came_late_words=came_late_words,
+        came_late_done_words=came_late_done_words,
         period=period,
         label=labels.label,
         labels=labels,

@@ -8,7 +8,7 @@ from workflows.calendar.counting import Count, Unit, count, end_of_period
 from workflows.calendar.days_off import DayOff, DaysOff
 from workflows.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
 from workflows.calendar.hours import USUAL, Hours
-from workflows.calendar.lateness import came_late, late_from
+from workflows.calendar.lateness import came_late, how_pressing, late_from
 from workflows.calendar.moments import (
     BANGKOK,
     OFFICE_OPENS,
@@ -63,6 +63,7 @@ __all__ = [
     "extend",
     "fiscal_year",
     "go_on",
+    "how_pressing",
     "is_in_time",
     "late_from",
     "moment_of",

@@ -95,6 +95,11 @@ class ClockView:
     history: tuple[ClockLine, ...]
     orders: tuple[OrderLine, ...]
 
+    @property
+    def came_late(self) -> bool:
+        """Tell whether its date had passed before it began: its days are those since then."""
+        return came_late(self.due, self.started_at)
+
 
 def find_clock(session: Session, task_id: str) -> ClockView | None:
     """Return the clock of a task, None where the task never had a due date."""
@@ -163,11 +168,15 @@ def sum_of_rule(session: Session, rule: object, start: dt.date, unit: str, areas
     return counted(read_calendar(session, areas_of(session, whose)), start, period.number, period.unit, whose)
 
 
+BEGUN = select(Clock.task_id, Clock.started_at)
+"""When the work of tasks came, for `when_they_came` and for lists that are cut by it (`engine.CameLate`)."""
+
+
 def when_they_came(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
     """Return when tasks came, by their ids; one that has begun again by a repair came when its clock began."""
     came = {task.id: task.created_at for task in tasks}
     if after := [int(task.id) for task in tasks if came_late(task.due_at, task.created_at)]:
-        begun = select(Clock.task_id, Clock.started_at).where(Clock.task_id.in_(after))
+        begun = BEGUN.where(Clock.task_id.in_(after))
         came |= {str(task): started for task, started in session.connection().execute(begun)}
     return came
 

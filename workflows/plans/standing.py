@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, ScalarSelect, and_, case, false, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.calendar import came_late, late_from
+from workflows.calendar import came_late, how_pressing, late_from
 from workflows.plans.models import STANDS, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
 from workflows.plans.verdicts import last_outcomes
@@ -88,13 +88,13 @@ def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, s
     return found
 
 
-def pending_of(session: Session, documents: Sequence[Document]) -> dict[int, list[Pending]]:
-    """Return what plans wait for, of each stage what is due first, the most pressing first; in a few questions."""
+def pending_of(session: Session, documents: Sequence[Document], now: dt.datetime) -> dict[int, list[Pending]]:
+    """Return what plans wait for, of each stage what presses most, in that order; in a few questions."""
     found: dict[int, list[Pending]] = {one.id: [] for one in documents}
-    for document, pending in (*_tasks(session, documents), *_owed(session, documents)):
+    for document, pending in (*_tasks(session, documents, now), *_owed(session, documents)):
         found[document].append(pending)
     for waits in found.values():
-        waits.sort(key=lambda one: (one.due is None, one.due or one.since, one.since))
+        waits.sort(key=lambda one: how_pressing(one.due, one.since, now))
     return found
 
 
@@ -133,14 +133,15 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
     )
 
 
-def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
-    """Yield of each plan and stage the open task that is due first; the database picks it in the index of steps."""
+def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
+    """Yield of each plan and stage the open task that presses most (`how_pressing`), picked in the index of steps."""
+    by_own_fault = case(((Step.due < now) & (Step.opened_at <= Step.due), Step.due))
     stages = (
         select(
             Step.cycle_id,
             Step.document_id,
             Step.stage,
-            func.min(Step.due).label("due"),
+            func.coalesce(func.min(by_own_fault), func.min(Step.due)).label("due"),
             func.min(Step.id).label("first"),
             func.count().label("tasks"),
         )
@@ -150,9 +151,14 @@ def _tasks(session: Session, documents: Sequence[Document]) -> Iterator[tuple[in
         .subquery()
     )
     same = aliased(Step)
-    earliest = select(func.min(same.id)).where(
-        same.state == StepState.OPEN,
-        *(getattr(same, name) == stages.c[name] for name in ("cycle_id", "document_id", "stage", "due")),
+    earliest = (
+        select(same.id)
+        .order_by(same.opened_at, same.id)
+        .limit(1)
+        .where(
+            same.state == StepState.OPEN,
+            *(getattr(same, name) == stages.c[name] for name in ("cycle_id", "document_id", "stage", "due")),
+        )
     )
     found = (
         select(stages, Step.task_id, Step.name, Step.groups, Step.opened_at)

@@ -88,7 +88,7 @@ GATEWAY_IDLE = Rule(
 GATEWAY_DIRECTION = Rule(
     "gateway_direction",
     "The gateway says that it is {direction}, but it has {incoming} flows in and {outgoing} out; the flows count.",
-    "Correct gatewayDirection, or the flows.",
+    "Draw the flows as gatewayDirection says, or remove it.",
     _WARNING,
     clause="10.6",
 )

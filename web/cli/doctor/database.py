@@ -222,7 +222,7 @@ def _second_person(session: Session, now: dt.datetime, settings: Settings) -> Fi
     if settings.single_administrator and has_two:
         told = _l("One administrator does alone what usually takes two, as SAANPHAEN_SINGLE_ADMINISTRATOR says.")
     elif alone:
-        told = _l("One administrator does alone what usually takes two: see the page “Repairs of running plans”.")
+        told = _l("One administrator does alone what usually takes two: see the page “Repairs of running matters”.")
     elif has_two:
         told = _l("What changes rules or rights takes two administrators.")
     else:

@@ -20,7 +20,7 @@ ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.REPEAT: (_l("Do a step again"), _l("The plan goes back to a step where it has been before.")),
     RepairAct.SKIP: (_l("Skip a step"), _l("The plan goes on behind it, and shows who has skipped the step.")),
     RepairAct.MOVE: (_l("Move it to another step"), _l("The plan goes on at a step that you choose.")),
-    RepairAct.DROP: (_l("Stop one way"), _l("The step ends and nothing follows it; what goes on beside it stays.")),
+    RepairAct.DROP: (_l("End one step"), _l("The step ends and nothing follows it; what goes on beside it stays.")),
     RepairAct.SET: (_l("Correct data"), _l("One entry gets another value; whatever is stuck tries again.")),
     RepairAct.RETRY: (_l("Try failed work again"), _l("What has failed is done once more.")),
     RepairAct.END: (_l("End the whole plan"), _l("All open tasks disappear. It cannot be begun again.")),
@@ -30,7 +30,7 @@ ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it goes on."),
     ObstacleCode.NOT_RUNNING: _l("The plan has ended."),
-    ObstacleCode.SUSPENDED: _l("The plan is paused: let it go on first."),
+    ObstacleCode.SUSPENDED: _l("The matter is paused: let it go on first."),
     ObstacleCode.MOVED_ON: _l("The plan has moved on since: it no longer stands where you saw it."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "No plan could stand like that: at “%(step)s” a way would wait for ever, or a step would be done twice. Take "
@@ -68,7 +68,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         "decided again; if only the recording has failed, try that again."
     ),
     ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan goes on without “%(step)s”."),
-    ObstacleCode.NOT_ALONE: _l("Ending the plan goes with nothing else."),
+    ObstacleCode.NOT_ALONE: _l("Ending the matter goes with nothing else."),
 }
 _KINDS: Final[dict[str, LazyString]] = {
     "user_task": _l("task"),

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field, replace
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import case, exists, func, literal, or_, select, union_all
+from sqlalchemy import case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
-from workflows.calendar import late_from
+from workflows.calendar import came_late, late_from
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
@@ -69,7 +69,7 @@ class BoardCell:
     working_days: int  # late by, or left until the date
     task_id: str | None
     task_name: str
-    came_late: bool = False  # the date had passed before it came: the days are those since then
+    came_late: bool = False  # the date had passed before it came: the days are those since then, until it was done
     body: str = ""  # that has not approved the plan
     reason: str = ""  # why not
 
@@ -152,9 +152,10 @@ class _Finished:
     """What the finished tasks of a stage come to: the last name, and how late the latest was."""
 
     name: str
-    working_days_late: int
+    working_days_late: int  # of those that came in time
     left_out: bool
     missed: bool  # one was done after its date, if only on the days off that follow it
+    took: int | None  # working days of the longest that came after its date; None where none did
 
 
 @dataclass(frozen=True, slots=True)
@@ -212,7 +213,7 @@ def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: Worki
         working_days=working_days,
         documents={document.unit: document for document in documents},
         standings=standings_of(session, documents),
-        pending=pending_of(session, documents),
+        pending=pending_of(session, documents, now),
         finished=_finished(session, cycle, ids),
         dues={(step, unit): due for step, unit, due in session.execute(dues)},
         reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
@@ -234,11 +235,13 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
         or_(done_too.id > Step.id, done_too.done_at > Step.opened_at),
     )
     missing = case((Step.outcome == Outcome.SKIPPED, case((made_up, 0), else_=1)), else_=0)
+    after_its_date = Step.opened_at > Step.due
     finished = (
         select(
             Step.document_id,
             Step.stage,
-            func.max(Step.working_days_late).label("late"),
+            func.max(case((after_its_date, 0), else_=Step.working_days_late)).label("late"),
+            func.max(case((after_its_date, func.coalesce(Step.working_days_late, 0)))).label("took"),
             func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
             func.max(Step.id).label("last"),
             func.max(missing).label("missing"),
@@ -248,14 +251,14 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
         .subquery()
     )
     done = select(
-        finished.c.document_id, finished.c.stage, finished.c.late, finished.c.missed, Step.name, finished.c.missing
+        *finished.c["document_id", "stage", "late", "missed"], Step.name, finished.c.missing, finished.c.took
     ).join(Step, Step.id == finished.c.last)
     idle = consultations_without_tasks(documents).subquery()
-    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1))
+    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null())
     found = sorted(session.execute(union_all(done, skipped)), key=lambda row: row.missing)  # the last one counts
     return {
-        (document_id, stage): _Finished(name, late or 0, bool(is_missing), bool(missed))
-        for document_id, stage, late, missed, name, is_missing in found
+        (document_id, stage): _Finished(name, late or 0, bool(is_missing), bool(missed), took)
+        for document_id, stage, late, missed, name, is_missing, took in found
     }
 
 
@@ -316,14 +319,15 @@ def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pen
         # It is the provinces that have the tasks: the cluster has waited for them.
         return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
     done = facts.finished.get((document.id, stage.code)) if document is not None else None
-    if done is None:
-        return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
+    return _over(stage, due, done) if done is not None else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
+
+
+def _over(stage: Stage, due: dt.datetime | None, done: _Finished) -> BoardCell:
     if done.left_out:
         return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name)
-    late = done.working_days_late
-    return BoardCell(
-        stage.code, CellState.DONE_LATE if late or done.missed else CellState.DONE, due, late, None, done.name
-    )
+    if done.working_days_late or done.missed:
+        return BoardCell(stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name)
+    return BoardCell(stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None)
 
 
 def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
@@ -358,6 +362,8 @@ def _done(
     facts: _Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
 ) -> BoardCell:
     late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
+    if came_late(due, came):
+        return BoardCell(stage.code, CellState.DONE, due, late, None, stage.name, came_late=True)
     return BoardCell(stage.code, CellState.DONE_LATE if late else CellState.DONE, due, late, None, stage.name)
 
 

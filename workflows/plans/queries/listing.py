@@ -92,23 +92,18 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         .offset(skipped)
     ).all()
     documents = [row[0] for row in found]
-    pending, standings = pending_of(session, documents), standings_of(session, documents)
+    pending, standings = pending_of(session, documents, now), standings_of(session, documents)
     rows = tuple(
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),
             cycle_name=cycle.name,
-            waiting=_most_pressing(pending[document.id], now),
+            waiting=next(iter(pending[document.id]), None),
             others=max(0, sum(one.count for one in pending[document.id]) - 1),
             since=document.announced_on or document.submitted_at or document.opened_at,
         )
         for document, cycle, unit in found
     )
     return PlanList(rows, total, page, pages)
-
-
-def _most_pressing(pending: Sequence[Pending], now: dt.datetime) -> Pending | None:
-    late = (one for one in pending if one.due is not None and one.due < now and not one.came_late)
-    return next(late, next(iter(pending), None))
 
 
 def _counted_by_cycle(session: Session, conditions: Sequence[ColumnElement[bool]]) -> list[tuple[int, int]]:

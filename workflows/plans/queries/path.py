@@ -25,6 +25,7 @@ _AFTER_MENDING = {"correct": "submission", "amend": "committee"}
 """Where a plan that was returned goes from the step in which it is mended, unless its substance changes."""
 _WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submission": True}
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
+_LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
 _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
 
 
@@ -62,6 +63,11 @@ class StepView:
     outcome: str | None
     working_days_late: int
     working_days_left: int
+
+    @property
+    def came_late(self) -> bool:
+        """Tell whether its date had passed before it came: its days are those since then."""
+        return came_late(self.due, self.opened_at)
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,7 +150,7 @@ def path_of(
                 due=due.due if due is not None else None,
                 started_at=standing.started,
                 finished_at=standing.finished if standing.state is StageState.DONE else None,
-                working_days_late=cell.working_days if cell.state in {CellState.LATE, CellState.DONE_LATE} else 0,
+                working_days_late=cell.working_days if cell.came_late or cell.state in _LATE else 0,
                 left_out=standing.left_out,
                 runs_until=cell.due if cell.state in ACTIVE else None,
                 came_late=cell.came_late,
@@ -168,11 +174,9 @@ def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision |
 
 def _with_lateness(stage: StageView, steps: Sequence[StepView]) -> StageView:
     """Mark a finished stage whose date had passed before its work came: it was neither in time nor at fault."""
-    if stage.state is not StageState.DONE:
+    if stage.state is not StageState.DONE or stage.missed or stage.came_late:
         return stage
-    came = [stage.started_at]
-    if not stage.working_days_late:
-        came += [one.opened_at for one in steps if one.stage == stage.code]
+    came = [stage.started_at, *(one.opened_at for one in steps if one.stage == stage.code)]
     return replace(stage, came_late=any(came_late(stage.due, moment) for moment in came))
 
 
