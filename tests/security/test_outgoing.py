@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+import socket
 from collections.abc import Iterator
 from html import unescape
 from pathlib import Path
@@ -32,12 +33,12 @@ ADDRESSES = [
     "http://0177.0.0.1:9/a",
     "http://127.1:9/a",
     "http://[::ffff:127.0.0.1]:9/a",
-    "http://169.254.169.254/latest/meta-data/",
-    "http://metadata.google.internal/",
+    "http://192.0.2.1/latest/",
+    "http://inner.invalid/",
     "http://user:pass@127.0.0.1:9/",
     "http://example.org@127.0.0.1:9/",
     "http://127.0.0.1:9#@example.org/",
-    "http://127.0.0.1.nip.io:9/",
+    "http://127.0.0.1.invalid:9/",
     "https://127.0.0.1:9/",
     "ftp://127.0.0.1:9/a",
     "gopher://127.0.0.1:9/_a",
@@ -224,3 +225,11 @@ def test_no_expression_knows_a_way_out(product: Product) -> None:
                 assert value is None, text
 
     assert seen.events == []
+
+
+def test_the_watch_notes_a_line_and_lets_none_be_opened() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as own, socket.socket() as caller:
+        with watching(CONNECTS) as seen, pytest.raises(PermissionError):
+            caller.connect(own.getsockname())
+
+        assert [event.partition("(")[0] for event in seen.events] == ["socket.connect"]

@@ -43,6 +43,8 @@ def _hook(name: str, arguments: tuple[object, ...]) -> None:
     """Python lets nobody take a hook away again, and calls it millions of times in all later tests: it does next to nothing."""
     if name in _watched and (watch := _watched.get(name)) and threading.get_ident() == watch[0]:
         watch[1].append(f"{name}{arguments!r}"[:300])
+        if name in CONNECTS:  # also where a guard has failed, no test reaches anything
+            raise PermissionError(f"Expected no line to anywhere, but got {name}.")
 
 
 @cache
@@ -65,7 +67,7 @@ def _seconds_of_yardstick() -> float:
 
 @contextmanager
 def watching(kinds: tuple[str, ...] = RUNS + CONNECTS) -> Iterator[Seen]:
-    """Note what this thread does of these kinds until the end of the block."""
+    """Note what this thread does of these kinds until the end of the block; a line that it would open is refused."""
     seen = Seen()
     young, middle, old = gc.get_threshold()
     gc.set_threshold(
