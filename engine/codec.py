@@ -26,6 +26,7 @@ _INT64: Final = 2**63
 _TEXT: Final = frozenset({str})
 _AS_THEY_ARE: Final = frozenset({str, bool, type(None)})
 _PLAIN: Final = _AS_THEY_ARE | {int}
+_DECLARED_PLAIN: Final = ("str", "str | None", "bool", "tuple[str, ...]")
 _DECIMAL, _INT, _DATE, _TIME, _MOMENT, _DURATION, _MAP = (
     "$decimal",
     "$int",
@@ -84,6 +85,25 @@ def dumps_variables(variables: Mapping[str, object]) -> bytes:
         if not isinstance(name, str):
             raise InvalidVariables(f"Expected names of variables to be text, but got {name!r}.", name=str(name))
     return dumps(variables)
+
+
+def dumps_record(record: Any) -> bytes:
+    """Encode a data class of the engine as `dumps` encodes its fields; those that can only be plain are not looked at.
+
+    Raises:
+        InvalidVariables: A value cannot be stored exactly.
+    """
+    fields = fields_of(record)
+    kind: Any = type(record)
+    for name in _open_fields(kind):
+        if fields[name] is not None:
+            fields[name] = _to_json(fields[name], f".{name}", 1)
+    return _pack(fields, 0)
+
+
+@cache
+def _open_fields(kind: Any) -> tuple[str, ...]:
+    return tuple(field.name for field in dataclasses.fields(kind) if field.type not in _DECLARED_PLAIN)
 
 
 def fields_of(record: Any) -> dict[str, Any]:

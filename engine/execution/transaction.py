@@ -133,7 +133,7 @@ class Transaction:
             for event in events:
                 name = type(event).__name__
                 if name in self.config.outbox:
-                    payload = codec.dumps(codec.fields_of(event)).decode()
+                    payload = codec.dumps_record(event).decode()
                     kept.append({"topic": name, "payload": payload, "at": self.now})
         _PUT.put(self.connection, *kept)
         self._chain_attested()

@@ -86,7 +86,7 @@ def _usable(key: str | None) -> str | None:
 
 
 def _write(answer: Any) -> str:
-    return codec.dumps(codec.fields_of(answer)).decode()
+    return codec.dumps_record(answer).decode()
 
 
 def _read(kind: type[T], text: str) -> T:

@@ -44,24 +44,27 @@ class ArrivalKeeper:
 
     def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
         """Note one event."""
-        if isinstance(event, engine.events.InstanceRepaired):
+        if isinstance(event, engine.events.TaskEvent):
+            _of_task(session, event, now)
+        elif isinstance(event, engine.events.InstanceRepaired):
             _put(session, event, Happening.REPAIRED, event.reason, now)
-        if isinstance(event, engine.events.InstanceEnded) and is_matter(event.process_id, event.business_key):
+        elif isinstance(event, engine.events.InstanceEnded) and is_matter(event.process_id, event.business_key):
             _put(session, event, Happening.ENDED, "", now)
-        if isinstance(event, engine.events.IncidentCreated):
+        elif isinstance(event, engine.events.IncidentCreated):
             row = _row(event.instance_id or "0", event.actor, Happening.STUCK, str(event.incident_id), now)
             _PUT.put(session.connection(), row)
-        if not isinstance(event, engine.events.TaskEvent):
-            return
-        kind, detail = _happening(event)
-        if kind is None:
-            return
-        task = int(event.task_id)
-        _put(session, event, kind, detail, now, task=task)
-        if kind is not Happening.LOST and (loss := _taken_away(event)):
-            _put(session, event, Happening.LOST, loss, now, task=task)
-        if kind not in _COMES:
-            _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
+
+
+def _of_task(session: Session, event: engine.events.TaskEvent, now: dt.datetime) -> None:
+    kind, detail = _happening(event)
+    if kind is None:
+        return
+    task = int(event.task_id)
+    _put(session, event, kind, detail, now, task=task)
+    if kind is not Happening.LOST and (loss := _taken_away(event)):
+        _put(session, event, Happening.LOST, loss, now, task=task)
+    if kind not in _COMES:
+        _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
 
 
 def sent_back(context: HandlerContext, reason: str, *, rejected: bool = False) -> None:

@@ -12,6 +12,7 @@ from hypothesis import strategies as st
 
 from engine import codec
 from engine.errors import InvalidVariables
+from engine.events import TaskCompleted
 
 NAMES = st.text(st.characters(exclude_categories=["Cs"]), max_size=8) | st.sampled_from(
     ["len", "typename", "ลำดับ", "$decimal", "$map", "$", "__builtins__", ""]
@@ -88,3 +89,13 @@ def test_nesting_has_an_end() -> None:
 def test_an_unknown_tag_is_refused_not_guessed() -> None:
     with pytest.raises(InvalidVariables):
         codec.loads(b'{"$python":"os.system"}')
+
+
+@given(st.dictionaries(NAMES, VALUES, max_size=3), NAMES)
+def test_a_record_is_written_as_its_fields_are(variables, text) -> None:
+    event = TaskCompleted(
+        at=dt.datetime(2026, 11, 25, tzinfo=dt.UTC), actor=text, instance_id="1", process_id="p", version=1,
+        business_key=None, task_id="2", element_id="e", name=text, candidate_groups=(text,), variables=variables,
+    )  # fmt: skip
+
+    assert codec.dumps_record(event) == codec.dumps(codec.fields_of(event))
