@@ -29,10 +29,10 @@ from web.core.route_guards import background, requires_role
 from web.core.sent_forms import CARRIED
 from web.text.areas import area_choices
 from workflows.organization.geography import NATION, province_of
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.titles import unit_name
 from workflows.organization.units import units_below
 
-ADMINISTRATOR: Final = "system_admin"
 PAGE: Final = 100
 LONGEST_CODE: Final = 64
 ANYWAY: Final = "here_only"

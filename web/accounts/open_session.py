@@ -12,12 +12,13 @@ from engine import UnitOfWork
 from web.accounts import second_factor, sessions
 from web.accounts.models import Account
 from web.accounts.names import keep_address
-from web.accounts.rights_stamp import ADMINISTRATOR, needs_second_factor, stamp_of, usual_of
+from web.accounts.rights_stamp import needs_second_factor, stamp_of, usual_of
 from web.accounts.sessions import EndReason, Stage
 from web.accounts.user_agents import browser_in_words
 from web.core.composition import composition, directory
 from web.core.identity import Capacity
 from web.core.visibility import count_work
+from workflows.organization.authority import administers
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
@@ -100,7 +101,7 @@ def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity],
         return usual
     known = {held.id: held for held in capacities}
     before = known.get(wanted) or known.get(sessions.last_capacity(uow.session, account.id))
-    if before is not None or usual.role == ADMINISTRATOR:
+    if before is not None or administers(usual.groups):
         return before or usual
     return max(capacities, key=lambda held: count_work(uow, account.person_id, held))
 

@@ -8,9 +8,9 @@ from typing import Final
 
 from web.core.config.settings import Settings
 from web.core.identity import Capacity
+from workflows.organization.authority import administers
 
 EVERYBODY: Final = "*"
-ADMINISTRATOR: Final = "system_admin"
 
 
 def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
@@ -26,7 +26,7 @@ def stamp_of(capacities: Sequence[Capacity], settings: Settings) -> str:
 
 def usual_of(capacities: Sequence[Capacity]) -> Capacity | None:
     """Return the position of somebody who has chosen none: administrators act as such, all others in their first."""
-    return next((held for held in capacities if held.role == ADMINISTRATOR), next(iter(capacities), None))
+    return next((held for held in capacities if administers(held.groups)), next(iter(capacities), None))
 
 
 def needs_second_factor(capacities: Sequence[Capacity], settings: Settings) -> bool:

@@ -35,11 +35,11 @@ from workflows.organization.capacities import capacities_of_any
 from workflows.organization.errors import AdministratorNeeded
 from workflows.organization.last_administrator import is_appointed
 from workflows.organization.people_search import Among, Others
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
 
 Result = TypeVar("Result")
 
-ADMINISTRATOR: Final = "system_admin"
 PAGE: Final = 50
 blueprint = Blueprint("users", __name__, url_prefix="/users")
 

@@ -11,7 +11,7 @@ from workflows.calendar import THAT_DAY
 from workflows.calendar.sums import lines_of
 from workflows.clocks import ClockView, Explanation, find_clock, sum_of
 from workflows.organization.areas import areas_of
-from workflows.organization.authority import AUDITOR, who_may
+from workflows.organization.authority import may_read_clocks
 from workflows.plans.cycle_dates import CycleDate, read_cycle_date
 
 MOVES = frozenset({"moved", "extended", "paused", "resumed"})
@@ -46,7 +46,7 @@ def _links_to_clock() -> bool:
     """Tell whether the page of the clock opens from here: for who sees the task, moves dates, or reads all orders."""
     if request.endpoint in {"tasks.due_sum", "clocks.show"}:
         return request.endpoint == "tasks.due_sum"
-    return AUDITOR in current_user.roles or not who_may("set_due").isdisjoint(current_user.actor.groups)
+    return may_read_clocks(current_user.actor.groups)
 
 
 def rule_facts(rule: str, counted: Explanation | None) -> dict[str, object]:

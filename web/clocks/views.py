@@ -40,7 +40,7 @@ from workflows.clocks import ClockState, ClockView, find_clock, plan_ahead
 from workflows.clocks.errors import OrderRefused
 from workflows.clocks.orders import FURTHEST, Order, OrderKind, Orders
 from workflows.organization.areas import areas_of
-from workflows.organization.authority import AUDITOR, Authority
+from workflows.organization.authority import Authority, may_read_clocks
 from workflows.organization.capacities import Directory
 from workflows.plans.values import as_day
 
@@ -114,7 +114,7 @@ def _task(read: Reading, task_id: str) -> tuple[Task, bool]:
     try:
         _POLICY.check_task(read.session, "set_due", found, current_user.actor, read.now)
     except NotAuthorized:
-        if AUDITOR in current_user.roles:
+        if may_read_clocks(current_user.actor.groups):
             return found, False  # orders on due dates are read by auditors, whosever work they are about
         return visible_task(read, current_user, task_id), False
     return found, True

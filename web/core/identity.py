@@ -59,9 +59,9 @@ class SignedIn(UserMixin):  # type: ignore[misc]  # Flask-Login has no types
         return self.token
 
     @property
-    def roles(self) -> frozenset[str]:
-        """The roles of the present capacity."""
-        return frozenset({self.capacity.role}) if self.capacity else frozenset()
+    def all_groups(self) -> frozenset[str]:
+        """The positions of all capacities, in whichever the person acts just now."""
+        return frozenset().union(*(capacity.groups for capacity in self.capacities))
 
     @property
     def actor(self) -> Actor:

@@ -12,6 +12,8 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.identity import Capacity
+from workflows.organization.authority import AUDITOR
+from workflows.organization.roles import ADMINISTRATOR
 
 DECLARATION = "saanphaen_access"
 BACKGROUND = "saanphaen_background"
@@ -86,7 +88,7 @@ def concerns_role(*roles: str) -> Callable[[View], View]:
 
 def oversees(view: View) -> View:
     """Declare a view for administrators, and for auditors, who read the rules of the system and change none."""
-    return requires_role("system_admin", "auditor")(view)
+    return requires_role(ADMINISTRATOR, AUDITOR)(view)
 
 
 def background(view: View) -> View:

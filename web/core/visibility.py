@@ -76,7 +76,7 @@ def visible_task(read: Reading, user: SignedIn, task_id: str) -> Task:
     task = read.tasks.get(task_id)
     if task.is_offered_to(user.person_id, user.actor.groups):
         return task
-    if user.person_id in {task.assignee, task.completed_by} and task.is_offered_to(user.person_id, _held(user)):
+    if user.person_id in {task.assignee, task.completed_by} and task.is_offered_to(user.person_id, user.all_groups):
         return task
     about = replace(task_filter(user), task_id=task_id)
     if read.inbox.count(TaskList.WAITING, about) or read.inbox.count(TaskList.DONE, about):
@@ -91,8 +91,3 @@ def opens_task(read: Reading, user: SignedIn, task_id: str) -> bool:
     except TaskNotFound:
         return False
     return True
-
-
-def _held(user: SignedIn) -> frozenset[str]:
-    """Return the groups of a person in all capacities of today."""
-    return frozenset().union(*(capacity.groups for capacity in user.capacities))

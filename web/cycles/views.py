@@ -18,7 +18,7 @@ from web.cycles.board import Wish, arrange, by_cluster
 from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
 from web.tasks.holders import whom
 from web.text.areas import cluster_name, region_name
-from workflows.organization.authority import who_may
+from workflows.organization.authority import may
 from workflows.plans import commands
 from workflows.plans.commands import CYCLE_PROCESS
 from workflows.plans.cycles import get_cycle
@@ -183,7 +183,7 @@ def read_board(read: Reading, code: str) -> Board:
 
 def may_run() -> bool:
     """Tell whether the signed-in person may open cycles and re-issue dates."""
-    return not who_may("start").isdisjoint(current_user.actor.groups)
+    return may("start", current_user.actor.groups)
 
 
 def frame_of(read: Reading, code: str) -> dict[str, object]:

@@ -22,10 +22,10 @@ from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
 from web.text.labels import FILE_ROLES
 from workflows.definitions import bundle
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.enclosures import STEPS, Demand, Rule, RuleChanged, SendingStep, change_rule, rules_of
 from workflows.plans.states import FileRole
 
-ADMINISTRATOR: Final = "system_admin"
 DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REQUIRED: _l("must be there"),
     Demand.REASON: _l("without it only with a reason"),

@@ -7,9 +7,10 @@ from flask import abort, render_template, request
 from web.core.composition import directory, reading
 from web.core.route_guards import background, opens, requires_role, signed_in
 from web.holidays.moved_due_dates import move_on
-from web.holidays.views import ADMINISTRATOR, blueprint
+from web.holidays.views import blueprint
 from web.text.areas import area_name
 from workflows.calendar.queries import changed_in, revisions
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.recounts.queries import find_recount, moved_clocks, moved_units, recounts_of
 
 LISTED = 20

@@ -14,13 +14,14 @@ from web.core.page_forms import add_error
 from web.core.route_guards import requires_role
 from web.holidays.forms import holiday_form, withdrawal_form
 from web.holidays.moved_due_dates import Moves, carry_out, look
-from web.holidays.views import ADMINISTRATOR, blueprint
+from web.holidays.views import blueprint
 from web.task_forms import BoundForm
 from web.text.formatting import short_date
 from workflows.calendar import Change, Kind, SeedHoliday
 from workflows.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.calendar.queries import HeldHoliday, get_holiday, holidays_of
 from workflows.organization.geography import NATION
+from workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/new")

@@ -15,12 +15,13 @@ from web.core.preferences import select_locale
 from web.core.route_guards import requires_role
 from web.holidays.forms import announced_form, hours_form
 from web.holidays.moved_due_dates import Moves, carry_out, look
-from web.holidays.views import ADMINISTRATOR, blueprint
+from web.holidays.views import blueprint
 from web.task_forms import BoundForm
 from web.text.areas import area_choices, area_name
 from workflows.calendar import USUAL, Change, Hours, read_calendar
 from workflows.calendar.queries import hours_of
 from workflows.organization.geography import NATION, provinces
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.titles import unit_name
 from workflows.organization.units import unit_names, units_below
 

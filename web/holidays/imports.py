@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.route_guards import requires_role
 from web.holidays.moved_due_dates import Moves, carry_out, look
-from web.holidays.views import ADMINISTRATOR, blueprint
+from web.holidays.views import blueprint
 from web.text.areas import area_choices, area_name, find_area
 from web.text.lists import refusal_words
 from web.text.typed_text import whole
@@ -26,6 +26,7 @@ from workflows.calendar.imports import ReadLine, Trouble, decode, province_in_ti
 from workflows.calendar.queries import holidays_of
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.organization.geography import NATION, areas_of_code
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.recounts.announcing import FIRST_DAY, LAST_DAY, LONGEST_NAME
 
 LARGEST = 1_000_000  # bytes

@@ -19,7 +19,6 @@ from workflows.calendar.queries import HeldHoliday, holidays_of
 from workflows.calendar.seed import FIRST_YEAR
 from workflows.organization.geography import NATION, areas_or_nation
 
-ADMINISTRATOR = "system_admin"
 YEARS_AHEAD = 6
 blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
@@ -22,8 +21,8 @@ from workflows.clocks.errors import LadderRefused
 from workflows.clocks.ladder import Ladder, Rung
 from workflows.clocks.ladder_register import assign_ladder, save_ladder
 from workflows.clocks.ladders import Book, Use
+from workflows.organization.roles import ADMINISTRATOR
 
-ADMINISTRATOR: Final = "system_admin"
 blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
 
 

@@ -22,6 +22,7 @@ from web.text.formatting import long_date, weekday_date
 from workflows.notifications import MessageKind
 from workflows.notifications.dispatch import Parcel
 from workflows.notifications.enclosing import purpose_of
+from workflows.organization.authority import administers
 
 WHY: Final[Mapping[MessageKind, LazyString]] = {
     MessageKind.INVITATION: _l("You get this letter because an administrator has opened an account for you."),
@@ -111,7 +112,7 @@ def _sender(read: Reading, person: str) -> str:
     """Return who sends a letter, with the office: that of another position says more than that of administrator."""
     name = directory().names_of(read.session, [person]).get(person, "") if person else ""
     held = directory().capacities_of(read.session, person, read.now) if name else ()
-    titles = [each.title for each in sorted(held, key=lambda each: each.role == "system_admin")]
+    titles = [each.title for each in sorted(held, key=lambda each: administers(each.groups))]
     return " · ".join([name, *titles[:1]])
 
 

@@ -39,8 +39,8 @@ from workflows.notifications.delivery_log import (
 )
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
+from workflows.organization.roles import ADMINISTRATOR
 
-ADMINISTRATOR: Final = "system_admin"
 PAGE: Final = 25
 HELD_UP: Final = dt.timedelta(minutes=5)
 LONGEST_NAME: Final = 100

@@ -23,7 +23,6 @@ from web.core.route_guards import requires_role
 from web.core.second_person import transact_for_two
 from web.notifications import template_language
 from web.notifications.account_mails import fill_account_letter
-from web.notifications.deliveries import ADMINISTRATOR
 from web.notifications.deputy_texts import IN_ONES_NAME
 from web.notifications.mail_rendering import Letter, fill_in
 from web.notifications.template_language import DIGEST, LANGUAGES, MESSAGE, NEW_TASKS, Text, TextProblem
@@ -35,7 +34,7 @@ from workflows.notifications.custom_texts import WordingChanged, newest_wording,
 from workflows.notifications.dispatch import Parcel
 from workflows.notifications.kinds import WayIn
 from workflows.organization.geography import NATION
-from workflows.organization.roles import ADMIN
+from workflows.organization.roles import ADMIN, ADMINISTRATOR
 
 LONGEST_REASON: Final = 500
 LATE: Final = {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW}

@@ -36,8 +36,8 @@ from workflows.notifications.own_settings import (
     wishes_of,
 )
 from workflows.notifications.preferences import EVERY_KIND, NewTasks, Quiet, Wishes
+from workflows.organization.authority import administers
 from workflows.organization.models import Person
-from workflows.organization.roles import ADMIN
 
 LINE_CODE: Final = "line_code"
 """The channel under which a code stands that its person will send to the LINE account."""
@@ -168,7 +168,7 @@ def end_mute() -> Response:
 
 def _own_kinds() -> list[MessageKind]:
     """Return the kinds of messages that the signed-in person may ever get."""
-    is_administrator = any(ADMIN in held.groups for held in current_user.capacities)
+    is_administrator = administers(current_user.all_groups)
     chosen = (kind for kind in MessageKind if kind not in OF_ACCOUNTS)
     return [kind for kind in chosen if is_administrator or kind not in OF_PROCESSES]
 

@@ -31,7 +31,7 @@ from workflows.notifications import (
     mark_read,
     page,
 )
-from workflows.organization.roles import ADMIN
+from workflows.organization.authority import administers
 from workflows.plans.results import Next
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
@@ -136,7 +136,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
         return url_for("own_sessions.show")
     if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK}:
         return _place_of_substitute(message) if facts.get("own") else _place_of_position(facts)
-    if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not _administers())):
+    if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not administers(current_user.all_groups))):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
     if not is_owner(message):
         with reading() as read:
@@ -156,7 +156,7 @@ def _place_of_substitute(message: Message) -> str:
 
 def _place_of_position(facts: Mapping[str, object]) -> str:
     """Return the page of the position that a message is about; where there is no such position, what is stuck."""
-    if not any(facts["group"] in held.groups for held in current_user.capacities):
+    if facts["group"] not in current_user.all_groups:
         return ""
     if facts.get("exists") is False or "incident" in facts:
         return url_for("operations.index")
@@ -170,10 +170,6 @@ def _place_of_request(facts: Mapping[str, object]) -> str:
     if "request" in facts:
         return url_for("processes.repair_request", request_id=facts["request"])
     return url_for("processes.draft", draft_id=facts["draft"], _anchor="comments" if "step" in facts else None)
-
-
-def _administers() -> bool:
-    return any(ADMIN in held.groups for held in current_user.capacities)
 
 
 def _may_see_task(message: Message) -> bool:

@@ -18,8 +18,9 @@ from web.core.composition import directory, reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import opens, oversees, requires_role
 from web.core.second_person import ACTS, OF_ACCOUNTS, do_as_sent
-from web.operations.views import ADMINISTRATOR, blueprint
+from web.operations.views import blueprint
 from workflows.errors import DomainError
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
 from workflows.repairs import ActAsked, RequestAnswered, RequestState, act_asked, acts_asked, close_act
 from workflows.thai import tidy

@@ -14,13 +14,14 @@ from web.core.people_picker import Positions, anybody
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import requires_role
 from web.operations.unattended import Unattended, unattended_in
-from web.operations.views import ADMINISTRATOR, blueprint
+from web.operations.views import blueprint
 from web.processes.repairs.page import title_of
 from web.task_forms.records import Lookup, look_up
 from workflows.deploy_rules.required_steps import lawful_steps
 from workflows.organization.capacities import capacities_of
 from workflows.organization.doers import UNIT
 from workflows.organization.geography import NATION, cluster_of
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.deciding import BodiesDecide
 
 

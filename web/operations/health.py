@@ -9,9 +9,11 @@ from web.backups.nightly_folder import last_good
 from web.core.composition import composition, reading
 from web.core.config.nightly_timer import next_backup
 from web.core.route_guards import background, concerns_role, requires_role
-from web.operations.views import ADMINISTRATOR, blueprint
+from web.operations.views import blueprint
 from web.operations.vital_signs import read_vital_signs, silent_since
 from web.operations.words import how_to_start_a_worker
+from workflows.organization.authority import administers
+from workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/operations/health")
@@ -34,7 +36,7 @@ def health() -> str:
 @background
 def watch() -> str:
     """Answer the banner that says that no worker lives; empty while one does. Pages ask for it by themselves."""
-    administrator = next(held for held in current_user.capacities if held.role == ADMINISTRATOR)
+    administrator = next(held for held in current_user.capacities if administers(held.groups))
     with reading() as read:
         silent, seen = silent_since(read.session, read.now)
         return render_template(

@@ -35,11 +35,11 @@ from web.core.variables import KIND_NAMES, described, feel_text
 from web.operations.stuck import StuckLine, read_stuck, stuck_lines
 from web.processes.repairs.values import RunValues
 from web.tasks.holders import NAMED, with_the_rest
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.second_person import acts_for_two
 from workflows.repairs import needs_second
 from workflows.repairs.offers import offer_anew
 
-ADMINISTRATOR: Final = "system_admin"
 _LATER_SEEN: Final = 50
 blueprint = Blueprint("operations", __name__)
 

@@ -12,7 +12,7 @@ from web.core.panels import Panel
 from web.core.visibility import sight
 from workflows.definitions import stage_of
 from workflows.organization.roles import split_group
-from workflows.plans.documents import drafters_of, find_document
+from workflows.plans.documents import drafts_for, find_document
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
 from workflows.plans.states import Body
 from workflows.plans.values import mapping, rows, text
@@ -26,7 +26,7 @@ def remarks_panel(read: Reading, task: Task) -> Panel | None:
     """How the remarks stand in each plan that a task is about; above the form where it decides or announces."""
     own = find_document(read.session, task.business_key) if task.business_key else None
     decides = any(split_group(group)[0] in _BODIES for group in task.candidate_groups)
-    drafts = own is not None and drafters_of(own) in current_user.actor.groups
+    drafts = own is not None and drafts_for(current_user.actor.groups, own.level, own.unit)
     if not decides and not drafts:
         return None
     keys = seen_plans(read.session, sight(), [own.plan_key] if own is not None else _before_the_body(task))

@@ -26,11 +26,11 @@ from web.plans.uploads import UploadProblem, Wanted
 from web.tasks.holders import whom
 from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
-from workflows.organization.authority import HEADS
+from workflows.organization.authority import is_head_of
 from workflows.organization.geography import areas_or_nation
 from workflows.plans.answerers import answerers_in
 from workflows.plans.copies import edition_in_force
-from workflows.plans.documents import drafters_of, get_document
+from workflows.plans.documents import drafts_for, get_document
 from workflows.plans.enclosures import DECIDING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
@@ -153,14 +153,13 @@ def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
 
 def may_draft(user: SignedIn, document: Document) -> bool:
     """Tell whether this person keeps the files and answers the remarks of a plan."""
-    return drafters_of(document) in user.actor.groups
+    return drafts_for(user.actor.groups, document.level, document.unit)
 
 
 def may_see_readers(user: SignedIn, document: Document) -> bool:
     """Tell whether somebody answers for who reads the files of a plan."""
-    heads = {f"{role}@{document.unit}" for role in HEADS}
     watches = reader_of(user.actor.capacity, document) is Reader.WATCHER
-    return may_draft(user, document) or watches or not heads.isdisjoint(user.actor.groups)
+    return may_draft(user, document) or watches or is_head_of(user.actor.groups, document.unit)
 
 
 def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:

@@ -22,8 +22,8 @@ from web.task_forms import Hits, Option
 from web.text.formatting import long_date
 from web.text.typed_text import whole
 from workflows.organization.models import HAS_LEFT, Person
+from workflows.organization.roles import ADMINISTRATOR
 
-ADMINISTRATOR: Final = "system_admin"
 LONGEST_REASON: Final = 1_000
 LONGEST_NAMES: Final = 2_000
 MOST_FOUND: Final = 50

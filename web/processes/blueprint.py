@@ -5,4 +5,3 @@ from __future__ import annotations
 from flask import Blueprint
 
 blueprint = Blueprint("processes", __name__)
-ADMINISTRATOR = "system_admin"

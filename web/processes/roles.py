@@ -15,7 +15,7 @@ from engine import DraftState, Process
 from web.core.composition import Reading, directory, reading, transact
 from web.core.page_forms import add_error, page_form, reason_field, schema, text_field
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
 from web.task_forms import BoundForm, TaskForm
 from web.text.ladders import lane_words, present_names, role_words
@@ -30,7 +30,7 @@ from workflows.organization.role_names import (
     rename_role,
     renamings_of,
 )
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import ADMINISTRATOR, ROLES
 from workflows.organization.substitute_rules import substitutes_at
 
 MOST_SHOWN: Final = 50

@@ -8,7 +8,7 @@ from flask_login import current_user
 from web.core.route_guards import oversees
 from web.rights.page import addresses, rooms
 from web.rights.words import standings
-from workflows.organization.authority import who_may
+from workflows.organization.authority import may
 
 blueprint = Blueprint("rights", __name__)
 
@@ -26,7 +26,7 @@ def index() -> str:
         rooms=found,
         standings=known,
         who=who,
-        may_appoint=not who_may("appoint").isdisjoint(current_user.actor.groups),
+        may_appoint=may("appoint", current_user.actor.groups),
         routes=sum(len(room.pages) for room in found),
         lines=sum(len(page.lines) for room in found for page in room.pages),
     )

@@ -19,8 +19,8 @@ from web.text.areas import area_name
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
+from workflows.organization.authority import administers
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.roles import ADMIN
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
 from workflows.organization.staff_lists.proposal import Proposal
@@ -38,7 +38,7 @@ ACTS: Final = {
 
 def for_others() -> bool:
     """Tell whether the signed-in person staffs as administrator, and not as head of the office or its superior."""
-    return ADMIN in current_user.actor.groups
+    return administers(current_user.actor.groups)
 
 
 def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "") -> list[str]:

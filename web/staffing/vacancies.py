@@ -20,7 +20,7 @@ from web.staffing.views import blueprint
 from web.text.areas import area_choices
 from web.text.formatting import bangkok_date, long_date
 from web.text.template_texts import language
-from workflows.organization.authority import who_may
+from workflows.organization.authority import may
 from workflows.organization.titles import unit_name
 from workflows.organization.vacancies import count_vacancies, places_of, vacancies
 
@@ -32,7 +32,7 @@ MONTHS_AHEAD: Final = 12
 def vacant(unit: str) -> str:
     """Show the vacant positions of a unit and of what lies in it, on a day; who opens cycles sees those of all."""
     with reading() as read:
-        opens_cycles = not who_may("start").isdisjoint(current_user.actor.groups)
+        opens_cycles = may("start", current_user.actor.groups)
         area = get_or_unknown(read, unit) if opens_cycles else headed(read, unit)
         on = _day(read)
         at = max(begins(on), read.now)
@@ -41,7 +41,7 @@ def vacant(unit: str) -> str:
         counts = count_vacancies(read.session, places, at, ahead=ahead)
         part = part_of("page", sum(counts.values()))
         found = vacancies(read.session, places, at, ahead=ahead, limit=AT_ONCE, skip=part.skip)
-        may = POLICY.staffing(read.session, current_user.actor, read.now)
+        staffs = POLICY.staffing(read.session, current_user.actor, read.now)
         return render_template(
             "staffing/vacancies.html",
             area=unit,
@@ -53,7 +53,7 @@ def vacant(unit: str) -> str:
             found=found,
             part=part,
             titles=directory().group_titles(read.session, [one.position for one in found]),
-            may={one.position for one in found if may(one.position)},
+            may={one.position for one in found if staffs(one.position)},
         )
 
 

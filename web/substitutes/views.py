@@ -22,7 +22,7 @@ from web.text.formatting import bangkok_date, long_date
 from web.text.ladders import role_words
 from workflows.calendar import moment_of
 from workflows.organization.models import SubstituteRule
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import ADMINISTRATOR, ROLES
 from workflows.organization.substitute_rules import (
     Substitutes,
     SubstitutesChanged,
@@ -35,7 +35,6 @@ from workflows.organization.substitute_rules import (
 )
 from workflows.plans.values import as_day
 
-ADMINISTRATOR: Final = "system_admin"
 MOST_RULES: Final = 50
 blueprint = Blueprint("substitutes", __name__, url_prefix="/substitutes")
 

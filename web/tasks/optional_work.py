@@ -5,15 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
-from engine import AdHocChoice, Instance, Process
+from engine import AdHocChoice, Instance
 from web.core.composition import Reading, composition
 from web.core.double_submit import latest_line
 from web.core.identity import SignedIn
 from web.core.run_words import run_title
-from workflows.organization.doers import choosers, may_have_role
-from workflows.organization.roles import ADMIN, split_group
+from workflows.organization.authority import can_be_asked_to_choose, is_asked_to_choose
 
 RUNS_OF_PAGE: Final = 100
 _AN_ID: Final = re.compile(r"[0-9]{1,18}")
@@ -40,11 +40,7 @@ class OptionalPage:
 def optional_work(read: Reading, user: SignedIn, *, after: str) -> OptionalPage:
     """Return what somebody may begin or end in the present capacity, the newest runs first."""
     groups = user.actor.groups
-    roles = {split_group(one)[0] for one in groups}
-
-    def wanted(process: Process, scope: str) -> bool:
-        return ADMIN in groups or may_have_role(process, scope, roles)
-
+    wanted = partial(can_be_asked_to_choose, groups)
     last = int(after) if _AN_ID.fullmatch(after) else None
     runs = read.optional_work.reached(wanted, limit=RUNS_OF_PAGE + 1, after=last)
     lines = [line for run in runs[:RUNS_OF_PAGE] for line in _lines(read, run, groups)]
@@ -58,7 +54,7 @@ def _lines(read: Reading, instance_id: str, groups: frozenset[str]) -> Iterator[
     run = read.instances.get(instance_id)
     process = read.deployments.process(run.definition_id)
     for choice in open_ones:
-        if not groups.isdisjoint(choosers(process, choice.element_id, run.variables) or {ADMIN}):
+        if is_asked_to_choose(groups, process, choice.element_id, run.variables):
             yield OptionalLine(run.id, _about(read, run), choice, latest_line(read, run.id))
 
 

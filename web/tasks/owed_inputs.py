@@ -11,9 +11,10 @@ from engine import TaskList
 from web.core.composition import Reading
 from web.core.identity import SignedIn
 from web.tasks.inbox import Inbox
+from workflows.plans.documents import drafts_for
 from workflows.plans.inputs import missing_of
 from workflows.plans.models import Cycle, Document
-from workflows.plans.states import DocumentState
+from workflows.plans.states import DocumentState, Level
 
 _MOST_PLANS: Final = 10
 
@@ -30,7 +31,7 @@ class OwedInput:
 
 def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     """Return what has not come to the cluster for which somebody acts, while it takes input."""
-    if user.capacity is None or user.capacity.role != "cluster_office":
+    if user.capacity is None or not drafts_for(user.actor.groups, Level.CLUSTER, user.capacity.unit):
         return []
     taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None))
     plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)

@@ -36,6 +36,7 @@ from web.tasks.page import (
 from web.tasks.way_back import back_asked, to_task
 from web.text.formatting import Urgency
 from web.text.ladders import present_names
+from workflows.organization.authority import administers
 from workflows.organization.lanes import with_present_names
 from workflows.plans.queries import any_cycle
 
@@ -64,7 +65,7 @@ def home() -> AnyResponse:
     """Lead to the inbox; an administrator of an installation without any cycle to what comes first there."""
     if opens("audit.index"):  # an auditor has no tasks
         return redirect(url_for("audit.index"), code=303)
-    if current_user.capacity is not None and current_user.capacity.role == "system_admin":
+    if administers(current_user.actor.groups):
         with reading() as read:
             if not any_cycle(read.session):
                 return redirect(url_for("first_steps.index"), code=303)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
 from workflows.organization.capacities import Directory, capacities_of, is_active
-from workflows.organization.doers import choosers, first_positions, stands_alone
+from workflows.organization.doers import choosers, first_positions, may_have_role, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
 from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
@@ -54,9 +54,51 @@ def who_may(act: str) -> frozenset[str]:
     return frozenset({ADMIN, BESIDE_ADMIN.get(act, ADMIN)})
 
 
+def may(act: str, groups: Collection[str]) -> bool:
+    """Tell whether these positions may do an act everywhere."""
+    return not who_may(act).isdisjoint(groups)
+
+
+def administers(groups: Collection[str]) -> bool:
+    """Tell whether one of these positions is the administrator's: it approves, mends and staffs for all offices."""
+    return ADMIN in groups
+
+
+def is_auditor(groups: Collection[str]) -> bool:
+    """Tell whether one of these positions is an auditor's."""
+    return any(split_group(group)[0] == AUDITOR for group in groups)
+
+
+def is_head_of(groups: Collection[str], unit: str) -> bool:
+    """Tell whether one of these positions heads this very unit."""
+    return any(role in HEADS and home == unit for role, home in map(split_group, groups))
+
+
+def may_read_clocks(groups: Collection[str]) -> bool:
+    """Tell whether these positions read the orders on every due date, whosever work they are about."""
+    return may("set_due", groups) or is_auditor(groups)
+
+
+def may_choose(groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]) -> bool:
+    """Tell whether these positions may begin or end optional work of a run: whoever does one of its tasks, too."""
+    return may("activate", groups) or not choosers(process, element_id, variables).isdisjoint(groups)
+
+
+def is_asked_to_choose(
+    groups: Collection[str], process: Process, element_id: str, variables: Mapping[str, object]
+) -> bool:
+    """Tell whether optional work waits for these positions: for those of its tasks, else for administrators."""
+    return not (choosers(process, element_id, variables) or {ADMIN}).isdisjoint(groups)
+
+
+def can_be_asked_to_choose(groups: Collection[str], process: Process, element_id: str) -> bool:
+    """Tell whether it does so in any run of a version."""
+    return administers(groups) or may_have_role(process, element_id, {split_group(one)[0] for one in groups})
+
+
 def may_start(groups: Collection[str], process: Process, variables: Mapping[str, object]) -> bool:
     """Tell whether these positions may start a process: one that stands alone also whoever does its first step."""
-    if not who_may("start").isdisjoint(groups):
+    if may("start", groups):
         return True
     return stands_alone(process) and not first_positions(process, variables).isdisjoint(groups)
 
@@ -87,14 +129,14 @@ class Authority:
             return
         groups = self._directory.groups_of(session, actor, at)
         if act == "set_due":
-            if groups.isdisjoint(who_may(act)):
+            if not may(act, groups):
                 raise _refused(act, actor, task)
             return
         if act in ESCALATES:
-            if ADMIN not in groups:
+            if not administers(groups):
                 raise _refused(act, actor, task)
             return
-        if act not in REPAIRS or ADMIN not in groups:
+        if act not in REPAIRS or not administers(groups):
             self._check_doer(session, act, task, actor, at, groups=groups)
         if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
             raise NotAuthorized(
@@ -142,7 +184,7 @@ class Authority:
         Raises:
             NotAuthorized: The actor may not.
         """
-        if choosers(process, element_id, instance.variables).isdisjoint(self._directory.groups_of(session, actor, at)):
+        if not may_choose(self._directory.groups_of(session, actor, at), process, element_id, instance.variables):
             self.check(session, "activate", actor, at, instance)
 
     def check_unit(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, unit: str) -> None:
@@ -185,10 +227,10 @@ class Authority:
         capacities = capacities_of(session, actor.id, at) if delegating and heads else ()
         held = heads & {one.position for one in capacities if one.order is None}
 
-        def may(position: str) -> bool:
-            return ADMIN in groups or position in held or not heads.isdisjoint(appointing(position))
+        def staffs(position: str) -> bool:
+            return administers(groups) or position in held or not heads.isdisjoint(appointing(position))
 
-        return may
+        return staffs
 
     def reading(self, session: Session, actor: Actor, at: dt.datetime) -> Callable[[str], bool]:
         """Return what tells of each of many positions whether somebody reads who was in it, and by which orders.
@@ -201,13 +243,12 @@ class Authority:
 
     def audits(self, session: Session, actor: Actor, at: dt.datetime) -> bool:
         """Tell whether somebody acts as auditor: they read who had which authority everywhere, and change none."""
-        return any(split_group(group)[0] == AUDITOR for group in self._directory.groups_of(session, actor, at))
+        return is_auditor(self._directory.groups_of(session, actor, at))
 
     def heads(self, session: Session, unit: str, actor: Actor, at: dt.datetime) -> bool:
         """Tell whether somebody heads a unit, or the province in which an office lies; administrators head all."""
         groups = self._directory.groups_of(session, actor, at)
-        headed = {home for role, home in map(split_group, groups) if role in HEADS}
-        return ADMIN in groups or unit in headed or province_of(unit) in headed
+        return administers(groups) or is_head_of(groups, unit) or is_head_of(groups, province_of(unit) or unit)
 
     def _check_doer(
         self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, groups: frozenset[str]

@@ -119,7 +119,8 @@ DECIDING: Final = frozenset(
     | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
 )
 """The roles that sign, or record what a body has decided: their tasks pass to others only by an order."""
-ADMIN: Final = f"system_admin@{NATION}"
+ADMINISTRATOR: Final = "system_admin"
+ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"
 CYCLE_DESK: Final = f"nesdc@{NATION}"
 
 

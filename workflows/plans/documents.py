@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Final
 
 from sqlalchemy import bindparam, func, select
@@ -40,8 +40,16 @@ def get_document(session: Session, plan_key: str) -> Document:
 
 def drafters_of(document: Document) -> str:
     """Return the candidate group that writes a plan, keeps its files and answers remarks on it."""
-    role = "province_strategy" if document.level == Level.PROVINCE else "cluster_office"
-    return f"{role}@{document.unit}"
+    return _drafters(document.level, document.unit)
+
+
+def drafts_for(groups: Collection[str], level: str, unit: str) -> bool:
+    """Tell whether one of these positions writes the plans of a province or cluster."""
+    return _drafters(level, unit) in groups
+
+
+def _drafters(level: str, unit: str) -> str:
+    return f"province_strategy@{unit}" if level == Level.PROVINCE else f"cluster_office@{unit}"
 
 
 def open_document(session: Session, document: Document, *, instance_id: str, now: dt.datetime) -> None:

@@ -31,10 +31,9 @@ from web.cli.bench.timing import Times
 from workflows.install import open_engine
 from workflows.organization.geography import provinces
 from workflows.organization.models import Holding, Person
-from workflows.organization.roles import group
+from workflows.organization.roles import ADMIN, group
 from workflows.organization.words import write_words
 
-_ADMINISTRATOR: Final = "system_admin@TH"
 _PAGE: Final = "/offices/TH-52/people/new"
 _TYPED: Final = {
     "beginning": "สม",
@@ -102,7 +101,7 @@ def _fill(url: str, people: int) -> str:
             _crowd(uow.session.connection(), people, SystemClock().now())
     finally:
         engine.close()
-    return chairs[_ADMINISTRATOR][0]
+    return chairs[ADMIN][0]
 
 
 def _crowd(connection: Connection, number: int, now: dt.datetime) -> None:

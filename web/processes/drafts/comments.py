@@ -14,13 +14,14 @@ from werkzeug.wrappers import Response
 from engine import Draft, DraftState, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.parts import by_itself
 from web.processes.models import DraftComment
 from web.processes.text.diagrams import steps_by_file
 from web.task_forms.values import clean_text
 from workflows.notifications import MessageKind
 from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
+from workflows.organization.roles import ADMINISTRATOR
 
 MOST_COMMENTS: Final = 200
 LONGEST: Final = 2000

@@ -13,8 +13,9 @@ from sqlalchemy import delete, select
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, transact
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.models import DraftPresence
+from workflows.organization.roles import ADMINISTRATOR
 
 STAYS: Final = dt.timedelta(seconds=60)
 """How long somebody is there after their page has told so last; it does every 20 seconds."""

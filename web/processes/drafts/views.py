@@ -26,7 +26,7 @@ from web.core.approvals import approve_draft
 from web.core.composition import composition, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.new_diagram import new_diagram
@@ -38,6 +38,7 @@ from web.processes.text.findings import told_all
 from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
 from web.text.typed_text import whole
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.scenarios import take_over_scenarios
 
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")

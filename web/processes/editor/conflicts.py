@@ -12,11 +12,12 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.changes.diagram import Sentence
 from web.processes.changes.drafts import changes_of, in_short
 from web.processes.changes.versions import marks_of
 from web.processes.editor.views import chosen_diagram, sent_files
+from workflows.organization.roles import ADMINISTRATOR
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,10 +12,11 @@ from engine import DeploymentRejected, InvalidArgument, LimitExceeded
 from web.core.composition import composition, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.uploads import drawn_in, read_upload
 from web.processes.editor.remedies import is_of_a_file
 from web.processes.text.findings import told_all
+from workflows.organization.roles import ADMINISTRATOR
 
 blueprint.add_app_template_global(is_of_a_file)
 

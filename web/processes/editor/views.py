@@ -29,7 +29,7 @@ from engine import (
 from web.core.composition import Reading, directory, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import packed
 from web.processes.drafts.comments import comments_of, copy_comments
 from web.processes.drafts.merging import SameSteps, save_merged
@@ -47,7 +47,7 @@ from web.text.formatting import date_time
 from web.text.ladders import present_names
 from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
-from workflows.organization.roles import ROLES
+from workflows.organization.roles import ADMINISTRATOR, ROLES
 from workflows.trials.scenarios import copy_scenarios
 
 _BESIDE: Final = ("form", "forms", "decision", "decisions")

@@ -12,10 +12,11 @@ from engine import Draft, Instance, InstanceState, MigrationVerdict
 from web.core.composition import Reading, reading
 from web.core.route_guards import requires_role
 from web.core.run_words import element_names
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import under_way
 from web.processes.migrations.words import reason
 from web.processes.text.run_lines import RunLine, run_lines
+from workflows.organization.roles import ADMINISTRATOR
 
 AT_ONCE: Final = 25
 """Plans that one request tries out; the page asks on by itself until all are."""

@@ -25,9 +25,10 @@ from engine import (
 from web.core.composition import Reading, directory, reading, transact
 from web.core.route_guards import requires_role
 from web.core.run_words import element_names
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.migrations.words import reason
 from web.processes.text.run_lines import RunLine, run_lines
+from workflows.organization.roles import ADMINISTRATOR
 
 ITEMS_OF_PAGE: Final = 50
 STATES: Final[dict[MigrationState, LazyString]] = {

@@ -31,12 +31,13 @@ from web.core.double_submit import key_of
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import requires_role
 from web.core.run_words import element_names, picked_names
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import under_way
 from web.processes.migrations.lacking import Lacking
 from web.processes.migrations.new_steps import NewSteps
 from web.processes.migrations.words import CHOICES, reason, told_times
 from web.processes.text.run_lines import RunLine, run_lines
+from workflows.organization.roles import ADMINISTRATOR
 
 RUNS_SHOWN: Final = 100
 VERSIONS_SHOWN: Final = 50

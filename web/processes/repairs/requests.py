@@ -18,12 +18,13 @@ from web.core.repair_fields import reason_problem
 from web.core.route_guards import opens, oversees, requires_role
 from web.core.run_words import element_names
 from web.core.second_person import ACTS, acts_alone, author, transact_for_two
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.repairs.page import title_of
 from web.processes.repairs.preview import Told, preview, told
 from web.processes.repairs.values import RunValues
 from web.processes.text.repairs import obstacle_words, plan_words
 from workflows.organization.last_administrator import stands_alone
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.second_person import FOR_TWO, acts_for_two, lowered, not_agreed, rules, save_rule
 from workflows.repairs import (
     RepairRequested,

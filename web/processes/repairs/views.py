@@ -21,11 +21,12 @@ from web.core.double_submit import was_done
 from web.core.repair_fields import LONGEST_NAME
 from web.core.route_guards import requires_role
 from web.core.variables import described
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.repairs.forms import ENDS_SOMETHING, TypedRun
 from web.processes.repairs.page import deciding_steps, repair_page, undecided_times, unsaid_in
 from web.processes.repairs.preview import preview, what_stays
 from web.processes.repairs.values import RunValues
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.repairs import needs_second, request_of
 from workflows.repairs.offers import offer_anew
 

@@ -14,8 +14,7 @@ from web.core.double_submit import key_of
 from web.core.route_guards import opens, signed_in
 from web.processes.blueprint import blueprint
 from workflows.effects import own_ended
-from workflows.organization.authority import who_may
-from workflows.organization.doers import choosers
+from workflows.organization.authority import may, may_choose
 
 
 @blueprint.post("/processes/runs/<instance_id>/choose")
@@ -25,7 +24,7 @@ def choose(instance_id: str) -> Response:
 
     The form names the line of history that it was made after: it counts once. Tasks that would end are shown first.
     """
-    if who_may("activate").isdisjoint(current_user.actor.groups) and not _has_a_part(instance_id):
+    if not may("activate", current_user.actor.groups) and not _has_a_part(instance_id):
         abort(403)
     ad_hoc, element, seen = (request.form.get(name, "") for name in ("ad_hoc", "element", "seen"))
     key = key_of(instance_id, ad_hoc, element, seen)
@@ -58,4 +57,4 @@ def _has_a_part(instance_id: str) -> bool:
         except InstanceNotFound:
             return False
         process = read.deployments.process(run.definition_id)
-    return not choosers(process, process.id, run.variables).isdisjoint(current_user.actor.groups)
+    return may_choose(current_user.actor.groups, process, process.id, run.variables)

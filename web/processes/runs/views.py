@@ -37,14 +37,14 @@ from web.core.panels import Subject
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
 from web.core.run_words import JOB_KINDS, JOB_STATES, TOLD_KINDS, element_names, stuck_elements
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.runs.history import RunHistory, run_history
 from web.processes.text.run_data import ToldData, told_data, words_in
 from web.processes.text.run_lines import RunLine, run_lines
 from web.tasks.holders import holders_of
 from workflows.calendar import late_from
 from workflows.clocks.queries import when_they_came
-from workflows.organization.roles import unit_of
+from workflows.organization.roles import ADMINISTRATOR, unit_of
 from workflows.repairs import needs_second
 
 LINES_OF_PAGE: Final = 50

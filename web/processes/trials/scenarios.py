@@ -10,9 +10,10 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.trials.views import in_hand, look_again
 from web.text.typed_text import whole
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.keeping import begin_trial
 from workflows.trials.lending import lend
 from workflows.trials.playing import played

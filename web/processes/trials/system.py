@@ -15,10 +15,11 @@ from engine import DeploymentRejected
 from web.core.composition import Reading, reading, transact
 from web.core.route_guards import requires_role
 from web.core.run_words import element_names
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.trials.forms import data_of, system_form
 from web.processes.trials.views import in_hand, look_again
 from web.task_forms import BoundForm
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.keeping import Kept, change_trial, find_trial
 from workflows.trials.lending import lend
 from workflows.trials.playing import Trial, played

@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 from engine import Awaited, DeploymentRejected
 from web.core.composition import Reading, reading, transact
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.trials.autoplay import go_on
 from web.processes.trials.forms import answered, begin_form, beginning_of, data_of, day_form, message_form, task_form
 from web.processes.trials.page import key_of, read_key, trial_page, why_not
@@ -23,6 +23,7 @@ from web.task_forms import BoundForm
 from web.tasks.holders import holders_of
 from web.text.formatting import bangkok_date
 from workflows.calendar import OFFICE_OPENS, moment_of
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.keeping import Kept, begin_trial, change_trial, find_trial
 from workflows.trials.lending import lend
 from workflows.trials.playing import Hindrance, MoveRefused, Trial, played

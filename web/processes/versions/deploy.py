@@ -14,7 +14,7 @@ from web.core.composition import Reading, composition, directory, reading
 from web.core.double_submit import key_of
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.uploads import Upload, read_upload
@@ -22,6 +22,7 @@ from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.versions.page import author_of
 from web.task_forms import BoundForm
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.scenarios import take_over_scenarios
 
 _OTHERS_TOLD = 20

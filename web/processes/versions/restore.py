@@ -11,13 +11,14 @@ from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
 from web.core.composition import reading
 from web.core.double_submit import key_of
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import told_all
 from web.processes.trials.scenario_words import undone_lines
 from web.processes.versions.page import show_version
+from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.scenarios import take_over_scenarios
 
 LONGEST_REASON = 1_000

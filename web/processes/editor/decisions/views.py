@@ -28,7 +28,7 @@ from web.core.composition import Reading, composition, reading
 from web.core.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.parts import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
 from web.processes.drafts.uploads import read_upload
 from web.processes.editor.decisions.acts import ACTS, Wish, left_out
@@ -42,6 +42,7 @@ from web.processes.text.diagrams import used_at
 from web.processes.text.known_values import KnownValue, known_in
 from web.processes.versions.exports import answer_file
 from web.task_forms import BoundForm, TaskForm
+from workflows.organization.roles import ADMINISTRATOR
 
 Answer = Response | str | tuple[str, int]
 SUFFIX: Final = ".dmn"

@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 from engine import DraftNotEditable, DraftState, form_ids
 from web.core.composition import reading
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.parts import (
     ChangedMeanwhile,
     Changes,
@@ -34,6 +34,7 @@ from web.processes.editor.forms.page import FormPage, forms_of, open_form_page
 from web.processes.editor.typed_together import BEGAN, Inputs, Together
 from web.processes.text.diagrams import used_at
 from web.task_forms import BoundForm, DifferentLine
+from workflows.organization.roles import ADMINISTRATOR
 
 Answer = Response | str | tuple[str, int]
 _EMPTY: Final = {"type": "default", "schemaVersion": 17, "components": []}

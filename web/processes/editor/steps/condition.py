@@ -11,9 +11,10 @@ from engine import (
 )
 from web.core.composition import reading
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.editor.steps.acts import REFUSALS, Act, Sent, keep_change
 from web.processes.editor.steps.page import open_page
+from workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/condition")

@@ -15,9 +15,10 @@ from engine import (
 )
 from web.core.composition import reading, transact
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.changes.drafts import changes_of, in_short
 from web.processes.drafts.parts import origin
+from workflows.organization.roles import ADMINISTRATOR
 
 _UNDONE_AT: Final = {
     "forms": "processes.draft_forms",

@@ -11,12 +11,13 @@ from engine import (
 )
 from web.core.composition import reading
 from web.core.route_guards import requires_role
-from web.processes.blueprint import ADMINISTRATOR, blueprint
+from web.processes.blueprint import blueprint
 from web.processes.drafts.parts import beside, by_itself
 from web.processes.editor.steps.acts import ACTS, Act, Sent, keep_change
 from web.processes.editor.steps.forms import settings_from
 from web.processes.editor.steps.page import open_page
 from web.processes.editor.typed_together import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
+from workflows.organization.roles import ADMINISTRATOR
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/steps")
