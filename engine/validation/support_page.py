@@ -7,7 +7,7 @@ from typing import Final
 
 from engine.bpmn.model import EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
-from engine.problems import Rule, Severity
+from engine.problems import Rule
 from engine.validation.catalogue import GATE_RULES
 from engine.validation.timers import TIMED
 from engine.validation.unknown_elements import HARMLESS_ATTRIBUTES, HARMLESS_ELEMENTS, HARMLESS_VALUES
@@ -47,8 +47,7 @@ _ROWS = """
 where this engine or another dialect asks for something).
 
 The gate is a whitelist. Each row below says `executed`, or the code of the rule that refuses it. The page is written
-from the table in `engine/validation/whitelist.py`; a test holds the two together, another sends each row through the
-gate, and a third deploys each row that says `executed` and runs it to its end.
+from `engine/validation/whitelist.py`; tests send each row through the gate, and run what is executed to its end.
 """
 
 _CYCLES = """
@@ -57,8 +56,6 @@ duration, with a duration and an end, with a start and an end. Where an event co
 first moment. Days and months are those of the zone that the start or end names (`…+01:00[Europe/Berlin]`,
 `…@Europe/Berlin`), through summer time, else of the engine's.
 """
-
-_WEIGHTS: Final = {Severity.ERROR: "refuses", Severity.WARNING: "warns"}
 
 DATA: Final = (
     ("data object, and references to it", "executed: a variable of its process or sub-process, named as the object"),
@@ -123,12 +120,17 @@ def _lines() -> Iterator[str]:
         "\nAny other element or attribute of the standard or of `zeebe:` is refused. "
         "For other engines' extensions see [other tools](other-tools.md).\n"
     )
-    yield "## All rules\n"
-    yield "Each finding also says its remedy, in the editor and by `saanphaen validate`.\n"
+    yield "## What a refusal says\n"
+    named = {*KINDS.values(), *EVENTS_AT.values(), *(marker.rule for marker in MARKERS)}
     yield from _table(
-        ("rule", "weight", "clause", "says"),
-        ((f"`{rule.code}`", _WEIGHTS[rule.severity], rule.clause, rule.message) for rule in GATE_RULES.values()),
+        ("rule", "says"),
+        (
+            (f"`{code}`", rule.message)
+            for code, rule in GATE_RULES.items()
+            if rule in named or any(f"`{code}`" in gate for _, gate in DATA)
+        ),
     )
+    yield "\n`saanphaen validate --rules` prints all rules of the gate, each with weight, clause, message and remedy."
     yield ""
 
 

@@ -13,7 +13,7 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 
 from web.cli.gate_findings import write_problems
-from web.cli.output import say_json
+from web.cli.output import say, say_json
 
 if TYPE_CHECKING:
     from engine import Definitions, GateResult, Limits, Problem
@@ -39,11 +39,25 @@ class _Given:
     problems: list[Problem] = field(default_factory=list)
 
 
+def _list_rules(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:  # noqa: FBT001
+    if not asked:
+        return
+    from engine import GATE_RULES
+
+    for rule in GATE_RULES.values():
+        clause = f" (BPMN {rule.clause})" if rule.clause else ""
+        say(f"{rule.code}: {rule.severity.value}{clause}: {rule.message} · {rule.remedy}")
+    ctx.exit()
+
+
 @click.command("validate", short_help="Tell whether diagrams could be deployed, and why not.")
 @click.argument("files", nargs=-1, required=True)
 @click.option("--json", "as_json", is_flag=True, help="Write one JSON object instead of lines.")
 @click.option("--together", is_flag=True, help="Take FILES as one bundle, as `deploy` does: no id may stand twice.")
 @click.option("--product", is_flag=True, help="What this product asks beside the engine refuses too, as in `deploy`.")
+@click.option(
+    "--rules", is_flag=True, is_eager=True, expose_value=False, callback=_list_rules, help="List the engine's rules."
+)
 @click.pass_context
 def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, together: bool, product: bool) -> None:
     """Check FILES: diagrams, forms and decisions, `-` for standard input.

@@ -129,13 +129,17 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
         ("Python, for development only", python, False),
         ("Front end, for building and testing only", front_end, False),
     ):
-        yield from ("", f"## {heading}", "", "| package | version | licence |", "| --- | --- | --- |")
+        parts: dict[str, list[str]] = {}
         for one in found:
             if one.part.shipped is shipped:
-                yield f"| {one.part.name} | {one.part.version} | {one.licence or 'none stated'} |"
-    yield from ("", "## Why these licences fit", "", "| licence | reason | where |", "| --- | --- | --- |")
+                parts.setdefault(one.licence or "none stated", []).append(f"{one.part.name} {one.part.version}")
+        yield from ("", f"## {heading}", "")
+        yield from (f"- **{licence}**: {', '.join(parts[licence])}" for licence in sorted(parts))
+    reasons: dict[str, list[str]] = {}
     for licence, reason in DEVELOPMENT.items():
-        yield f"| {licence} | {reason} | {'everywhere' if licence in SHIPPED else 'development only'} |"
+        reasons.setdefault(reason if licence in SHIPPED else f"{reason} (development only)", []).append(licence)
+    yield from ("", "## Why these licences fit", "")
+    yield from (f"- {', '.join(names)}: {reason}" for reason, names in reasons.items())
 
 
 def _as_expression(name: str, stated: str) -> str:

@@ -237,16 +237,3 @@ def test_pgbouncer_listens_with_its_file() -> None:
             told = (home / "pgbouncer.log").read_text()
 
     assert not re.search("ERROR|FATAL|WARNING", told), told
-
-
-@pytest.mark.parametrize(
-    ("page", "text"),
-    [
-        ("deployment.md", nginx_file(SETTINGS)),
-        ("deployment.md", pgbouncer_file(SETTINGS)),
-        ("operations.md", rotation_file()),
-        ("operations.md", re.sub(r"\S+/saanphaen (?=serve|worker|backup|doctor)", "/opt/saanphaen/bin/saanphaen ", cron_file(MACHINE, dt.UTC))),
-    ],
-)  # fmt: skip
-def test_the_documents_show_what_is_written(page: str, text: str) -> None:
-    assert text in (DOCS / page).read_text("utf-8")

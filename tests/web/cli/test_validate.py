@@ -11,6 +11,7 @@ from pathlib import Path
 import pytest
 from click.testing import CliRunner, Result
 
+from engine import GATE_RULES
 from tests.support.bpmn import process
 from tests.support.bpmn_xml import bpmn_file, line
 from web.cli import cli
@@ -167,3 +168,12 @@ def test_layout_writes_the_file_with_a_drawing() -> None:
     refused = CliRunner(env={}).invoke(cli, ["layout", "broken.bpmn"])
     assert refused.exit_code == 1
     assert "Traceback" not in refused.output
+
+
+def test_every_rule_is_listed_with_weight_clause_and_remedy():
+    found = validate("--rules")
+
+    told = dict(row.split(": ", 1) for row in found.stdout.splitlines())
+    assert (found.exit_code, list(told)) == (0, list(GATE_RULES))
+    assert told["missing_id"].startswith("error (BPMN 8.3.1): Expected an id, but")
+    assert told["unreachable"] == f"warning: No token can ever reach this element. · {GATE_RULES['unreachable'].remedy}"
