@@ -76,7 +76,7 @@ class CameLate:
     """
 
     wanted: bool
-    begun: Select[tuple[int, dt.datetime]]
+    begun: Select[int, dt.datetime]
 
     def condition(self, task_id: Any) -> ColumnElement[bool]:
         """Return that a task is among those wanted; each is looked up on the way of its list."""

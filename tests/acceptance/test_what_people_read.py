@@ -293,3 +293,17 @@ def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> N
     assert "“เชียงใหม่ บันทึก การประชุม”" in planner.get("/tasks?q=เชียงใหม่+บันทึกการประชุม").text
     assert "data-instead" not in planner.get("/tasks?q=เชียงใหม่+บันทึกผลการประชุม").text
     assert [lines_of(planner, f"q={text}") for text in ("ลำปาง+บันทึกการประชุม", "บันทึกการเดินทาง")] == [[], []]
+
+
+def test_the_inbox_asks_when_the_work_came_and_not_when_it_began_again(story: Bodies) -> None:
+    story.open_cycle("TH-52")
+    story.pass_days(21)
+    story.do("decide_review", MEETING, "revise", unit="TH-52")
+
+    def listed() -> list[int]:
+        return [len(lines_of(story.browser(PLANNERS), f"tab=takeable&due={due}")) for due in ("overdue", "came_late")]
+
+    assert listed() == [0, 1]
+    with story.engine.unit_of_work(SYSTEM) as uow:  # as a repair leaves it
+        uow.session.execute(update(Clock).values(started_at=uow.now - dt.timedelta(days=21)))
+    assert listed() == [1, 0]

@@ -39,9 +39,11 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
         assert (warned.count("เล่มแผนมากกว่าหนึ่งไฟล์"), "แผน.pdf, แผนใหม่.pdf โปรดตรวจสอบ" in warned) == (1, True)
         typed = bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}
         typed |= {f"v:outcomes:s{row}:comment": f"ความเห็นที่ {row}" for row in (0, 1)}
+        unnumbered = story.post(task, "/complete", fields_of(page) | typed | {"v:meeting_no": "ครั้งที่สาม"})
+        assert "ต้องเป็นเลขครั้งที่และปี พ.ศ." in refusal(unnumbered)
         add(story, f"{element}.pdf", "attachment", keep="plan")
 
-        refused = story.post(task, "/complete", fields_of(page) | typed)
+        refused = story.post(task, "/complete", fields_of(unnumbered) | typed)
 
         said, again = refusal(refused), fields_of(refused)
         assert refused.status_code == 409
