@@ -293,6 +293,10 @@ class Reserved(Protocol):
         """Return the variables of a version that say what is decided on: only its own steps change them."""
         ...
 
+    def awaits_word(self, session: Session, run_id: int, at: Collection[str], old: Process, new: Process) -> str:
+        """Return the step among `at` where a run waits to be told a decision that only its old version can take."""
+        ...
+
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
         """Keep that a step which needs no law for that was not done."""
         ...

@@ -49,6 +49,7 @@ class ObstacleCode(StrEnum):
     UNDOING = "undoing"  # something is being undone
     UNDO_CHANGED = "undo_changed"  # what is done would be undone otherwise than the new version says
     DECIDED_THERE = "decided_there"  # only those who decide at a step write what comes of it, and none leads past it
+    AWAITS_WORD = "awaits_word"  # a decision was taken by the rules of its version, and it has not been told yet
     EXPRESSION_FAILED = "expression_failed"  # the new version asks for data that the instance does not have
     # of a time that runs there
     TIME_UNDECIDED = "time_undecided"  # nobody has chosen what becomes of it

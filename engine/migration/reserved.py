@@ -53,3 +53,12 @@ def led_past(
             passed = next(kept_anew(reserved, new, after), None)
         if passed is not None:
             yield Obstacle(ObstacleCode.DECIDED_THERE, passed, after)
+
+
+def awaited_words(
+    tx: Transaction, run_id: int, versions: tuple[Process, Process], steps: Sequence[tuple[str, str]]
+) -> Iterator[Obstacle]:
+    """Yield where an instance is still to be told a decision that the new version would take otherwise."""
+    reserved, at = tx.ports.reserved, [before for before, _after in steps]
+    if reserved is not None and (step := reserved.awaits_word(tx.session, run_id, at, *versions)):
+        yield Obstacle(ObstacleCode.AWAITS_WORD, step)

@@ -17,7 +17,7 @@ from engine.migration import mapping
 from engine.migration.apply import carry_out, undo
 from engine.migration.plan import MigrationPlan, MigrationVerdict, Obstacle, ObstacleCode
 from engine.migration.preview import Preview, preview
-from engine.migration.reserved import led_past
+from engine.migration.reserved import awaited_words, led_past
 from engine.migration.rows import last_move
 from engine.services.authority import check
 from engine.services.deciding_calls import deciding_calls
@@ -142,7 +142,8 @@ class Migrations:
             versions = self._versions(plan.source, plan.target)
             calls = partial(deciding_calls, self._tx, run_id=row["id"])
             passed = led_past(self._tx, row["id"], plan, versions, found.verdict.steps, calls=calls)
-            if wrong := (*passed, *self._other_calls(plan, found)):
+            awaited = awaited_words(self._tx, row["id"], versions, found.verdict.steps)
+            if wrong := (*passed, *awaited, *self._other_calls(plan, found)):
                 return refused(*wrong)
         return found.verdict, found
 

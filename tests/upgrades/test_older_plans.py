@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from sqlalchemy import select
 
+from engine import ObstacleCode
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, Story
 from tests.acceptance.test_nobody_is_stranded import stuck
@@ -73,3 +74,23 @@ def test_a_plan_that_was_moved_answers_a_rejection_though_the_review_was_not(sto
     rejected(story)
     story.do("answer_rejection", {}, "end", unit="TH-52", comment="จะเสนอในรอบหน้า")
     assert (story.document("TH-52").state, cycle_state(story)) == ("rejected", CycleState.CLOSED)
+
+
+@pytest.mark.parametrize("older", [(PLAN,), (PLAN, REVIEW)], ids=" and ".join)
+def test_a_plan_that_a_rejection_has_ended_is_not_moved_before_the_circular(story: Story, older: list[str]) -> None:
+    before_the_region(story, *older)
+    story.body("regional_review", "agree")
+    story.body("policy_resolution", "agree")
+    story.body("cabinet_resolution", "reject", TH_52={"comment": "ขัดกับแผนชาติ"})
+    deploy_definitions(story.engine)
+    (run,) = story.engine.instances(process_id=PLAN)
+
+    verdict = story.engine.migrate(story.engine.plan_migration(PLAN, run.version, run.version + 1), run.id)
+    story.do("circulate", LETTER)
+
+    assert [(one.code, one.element_id) for one in verdict.obstacles] == [(ObstacleCode.AWAITS_WORD, "await_outcome")]
+    assert (story.document("TH-52").state, story.open("TH-52"), cycle_state(story)) == (
+        "rejected",
+        [],
+        CycleState.CLOSED,
+    )

@@ -13,11 +13,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
-from engine import LeftOut, Process, Variables
+from engine import ElementKind, LeftOut, Process, Variables
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any
-from workflows.plans.models import LeftOutStep, Step
-from workflows.plans.states import Body, Outcome
+from workflows.plans.models import Document, LeftOutStep, Step
+from workflows.plans.states import Body, DocumentState, Outcome
+from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.subjects import messages_of, subjects_of
 from workflows.plans.values import mapping, rows, text
 
@@ -38,6 +39,10 @@ SAYS: Final[Mapping[str, str]] = {
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that hand on such a word, or lay plans before a body."""
 
+_ISSUES: Final = "cycle.issue"
+_HANDS_IN: Final = "plan-submitted"
+_TELLS: Final = "review-outcome"
+_THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT, ElementKind.SEND_TASK})
 _NAME: Final = re.compile(r"[^\W\d]\w*")
 _BODIES: Final = tuple(f'"{body}@' for body in Body)
 
@@ -64,12 +69,13 @@ class BodiesDecide:
         return found
 
     def records(self, process: Process) -> Mapping[str, Collection[str]]:
-        """Return the work of a version that keeps the word of a body, each with the steps that say it."""
+        """Return what in a version keeps the word of a body or sends it out, each with the steps that say it."""
         steps = self.steps(process)
         found = {
             work: _leading_to(process, work, [step for step, written in steps.items() if not names.isdisjoint(written)])
             for work, names in _taken(process).items()
         }
+        found = _sent_out(process, steps) | found
         return {work: deciding for work, deciding in found.items() if deciding}
 
     def subjects(self, process: Process) -> Collection[str]:
@@ -80,13 +86,24 @@ class BodiesDecide:
         return subjects_of(process, self.steps(process), [*keeping, *telling])
 
     def required(self, process: Process) -> Collection[str]:
-        """Return the steps of a version that the law asks for."""
-        return self._required(process)
+        """Return the steps of a version that the law asks for, and that which says that criteria were announced."""
+        return [*self._required(process), *_adopting(process)]
 
     def tasks(self, process: Process) -> frozenset[str]:
         """Return the steps that are left out only by a law or rule: those of people, and those that call a process."""
         found = (process.elements[one] for one in (*self.steps(process), *self.required(process)))
         return frozenset(one.id for one in found if one.user_task is not None or one.call is not None)
+
+    def awaits_word(self, session: Session, run_id: int, at: Collection[str], old: Process, new: Process) -> str:
+        """Return where a plan waits for the circular of a rejection that has ended it: no review hears an answer."""
+        if ANSWERS_REJECTION in old.elements or ANSWERS_REJECTION not in new.elements:
+            return ""
+        if (
+            session.scalar(select(Document.state).where(Document.process_instance_id == run_id))
+            != DocumentState.REJECTED
+        ):
+            return ""
+        return next((one for one in at if _TELLS in messages_of(old.elements[one])), "")
 
     def note_skipped(self, session: Session, left_out: LeftOut, now: dt.datetime) -> None:
         """Keep that tasks of a plan were not done, and who let it go on without them."""
@@ -119,6 +136,22 @@ def _taken(process: Process) -> dict[str, set[str]]:
         for given in element.inputs
         if given.target == SAYS.get(element.work.type.text)
     }
+
+
+def _sent_out(process: Process, deciding: Collection[str]) -> dict[str, list[str]]:
+    """Return what issues the criteria or hands a plan in, each with the tasks that come last before it."""
+    elements = process.elements.values()
+    tasks = [*deciding, *(one.id for one in elements if one.user_task is not None and one.id not in deciding)]
+    issuing = (one for one in elements if one.work is not None and one.work.type.text == _ISSUES)
+    handing_in = (one for one in elements if one.kind in _THROWS and _HANDS_IN in messages_of(one))
+    return {one.id: _leading_to(process, one.id, tasks) for one in (*issuing, *handing_in)}
+
+
+def _adopting(process: Process) -> list[str]:
+    """Return the tasks that write criteria together with their circular: no body decides on them afterwards."""
+    tasks = (one for one in process.elements.values() if one.user_task is not None)
+    adopting = [one.id for one in tasks if {"criteria", "circular"} <= {output.target for output in one.outputs}]
+    return adopting if adopting and _taken(process) else []
 
 
 def _leading_to(process: Process, work: str, steps: Collection[str]) -> list[str]:

@@ -33,6 +33,10 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.ITEMS_CHANGED: _l("“%(step)s” is done for others in the new version."),
     ObstacleCode.WORK_CHANGED: _l("Another system is working on “%(step)s”, and that work would change."),
     ObstacleCode.DECIDED_THERE: _l("It would be led past “%(step)s”, where others decide."),
+    ObstacleCode.AWAITS_WORD: _l(
+        "It was decided on by this version, and waits at “%(step)s” to be told. Leave it there: it ends with the "
+        "circular."
+    ),
     ObstacleCode.CALL_CHANGED: _l("Below “%(step)s” another process, or another version of it, would run."),
     ObstacleCode.CHOICES_CHANGED: _l("What may be chosen in “%(step)s” is not the same."),
     ObstacleCode.COMPLEX_GATEWAY: _l("It waits at “%(step)s” for several ways."),
