@@ -8,7 +8,7 @@ from html import unescape
 
 import pytest
 from lxml import html
-from sqlalchemy import update
+from sqlalchemy import select, update
 
 from engine import Task
 from tests.support.bpmn import Builder, process
@@ -16,6 +16,7 @@ from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
 from tests.support.with_law import FIRST, SECOND, files_of, lawful
 from web.accounts.models import Account
+from web.accounts.owners import set_closed
 from workflows.matters import Matter, start_matter
 from workflows.notifications import MessageKind, page
 
@@ -110,6 +111,24 @@ def test_the_task_of_a_closed_account_goes_back_to_its_position(product: Product
 
     now = product.engine.task(task.id)
     assert (now.assignee, now.candidate_groups) == (None, (ADMIN,))
+
+
+def test_who_can_appoint_is_told_at_once_when_a_closed_account_leaves_tasks_to_nobody(product: Product) -> None:
+    position = "province_office_head@TH-52"
+    head, clerk, governor = (product.holder(one).actor.id for one in (position, DESK, "governor@TH-52"))
+    _waiting(product, "offered", position, groups="=who")
+    _waiting(product, "his", head, assignee="=who")
+    _waiting(product, "shared", head, users="=who", groups=DESK)
+
+    def told(person: str) -> set[str]:
+        bell = product.browser(person).get("/notifications").text
+        return set(re.findall("“ตรวจ (offered|his|shared)” ไม่ถึงผู้ใด[^<]*ถูกปิด", bell))
+
+    with product.engine.unit_of_work() as uow:
+        account = uow.session.scalars(select(Account).where(Account.person_id == head)).one()
+        set_closed(uow, account, closed=True, by=FIRST, reason=WHY, demo=True)
+
+    assert (told(FIRST), told(governor), told(clerk)) == ({"his", "offered"}, {"offered"}, set())
 
 
 def test_no_administrator_says_who_does_a_step_of_the_law(product: Product, admin: Browser) -> None:

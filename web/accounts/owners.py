@@ -12,6 +12,7 @@ from engine import SYSTEM, UnitOfWork
 from web.accounts import service
 from web.accounts.account_log import keep_acts
 from web.accounts.models import Account
+from web.accounts.unattended import tell_of_left_tasks
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.kinds import WayIn
 
@@ -38,7 +39,7 @@ def note_act(uow: UnitOfWork, account: Account, what: WayIn, *, by: str, reason:
     (tell_owners if account.has_begun else keep_acts)(uow, [account.person_id], what, by=by, reason=reason)
 
 
-def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str) -> None:
+def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reason: str, demo: bool = False) -> None:
     """Close an account, which ends its sessions, or open it again; what is so already leaves no record."""
     uow.session.refresh(account, ["disabled_at"], with_for_update=True)
     if closed == (account.disabled_at is not None):
@@ -46,5 +47,6 @@ def set_closed(uow: UnitOfWork, account: Account, *, closed: bool, by: str, reas
     note_act(uow, account, WayIn.CLOSED if closed else WayIn.OPENED, by=by, reason=reason)
     if closed:
         service.disable_account(uow.session, account, now=uow.now)
+        tell_of_left_tasks(uow, account.person_id, demo=demo)
     else:
         service.enable_account(account)

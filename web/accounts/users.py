@@ -125,7 +125,8 @@ def set_closed(account_id: int) -> Response | tuple[str, int]:
         return _page(account_id, reason=reason, problem=problem), 422
 
     def act(uow: UnitOfWork) -> None:
-        owners.set_closed(uow, _account(uow, account_id), closed=closes, by=author().id, reason=reason)
+        demo = composition().settings.demo
+        owners.set_closed(uow, _account(uow, account_id), closed=closes, by=author().id, reason=reason, demo=demo)
 
     name = _name(known)
     said = _("Close the account of %(name)s", name=name) if closes else _("Open the account of %(name)s", name=name)

@@ -125,10 +125,11 @@ def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
 def disable(login: str, reason: str) -> None:
     """Take the right to sign in from LOGIN; all open sessions end."""
     from web.accounts.owners import set_closed
-    from web.cli.context import opened
+    from web.cli.context import opened, read_settings
 
+    demo = read_settings().demo
     with opened() as engine, engine.unit_of_work() as uow:
-        set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason)
+        set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason, demo=demo)
     say(f"{login} may no longer sign in.")
 
 

@@ -9,11 +9,11 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import Instance, UnitOfWork
+from web.accounts.unattended import Unattended, unattended_in
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.people_picker import Positions, anybody
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import requires_role
-from web.operations.unattended import Unattended, unattended_in
 from web.operations.views import blueprint
 from web.processes.repairs.page import title_of
 from web.task_forms.records import Lookup, look_up

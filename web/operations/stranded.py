@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Final
 from flask import url_for
 from flask_babel import gettext as _
 
+from web.accounts.unattended import Unattended, unattended
 from web.core.composition import Reading, composition, directory
-from web.operations.unattended import Unattended, unattended
 from web.processes.repairs.page import putting_right, title_of
 from web.processes.repairs.values import RunValues
 from workflows.organization.capacities import filled

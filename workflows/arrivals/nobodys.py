@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterable, Iterator
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
@@ -53,6 +54,16 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
     for position in sorted(set(positions) - filled(uow.session, positions, uow.now)):
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
         tell_of_nobodys(uow.session, waiting, uow.now)
+
+
+def tell_of_shut_out(session: Session, tasks: Collection[Task], person: str, now: dt.datetime) -> None:
+    """Tell of open tasks that reach nobody because this person can no longer sign in."""
+    unnamed = [task for task in tasks if task.assignee or not task.candidate_groups]
+    offered = (task for task in tasks if task.candidate_groups and not task.assignee and not is_before_any_plan(task))
+    waiting = {task.candidate_groups[0]: task for task in offered}
+    notices = [*_notices_of_unnamed(session, unnamed, now), *_notices(session, waiting, now)]
+    others = (one for one in notices if one.person_id != person)
+    notify(session, [replace(one, facts={**one.facts, "shut_out": True}) for one in others], now=now)
 
 
 def _notices_of_unnamed(session: Session, tasks: Iterable[Task], now: dt.datetime) -> Iterator[Notice]:

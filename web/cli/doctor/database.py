@@ -23,6 +23,7 @@ from engine import (
     open_database,
     words_are_indexed,
 )
+from web.accounts.unattended import unattended
 from web.audit.anchors.delivery import channels_of
 from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
 from web.cli.doctor.database_access import shut_out
@@ -32,7 +33,6 @@ from web.cli.doctor.report_mail import addresses_of_administrators
 from web.core.config.databases import is_read_only, revision_at
 from web.core.config.settings import Settings
 from web.operations.models import WorkerSign
-from web.operations.unattended import unattended
 from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
 from web.operations.worker import LATE_AFTER
 from web.text.notifications import trouble_in_words

@@ -10,8 +10,8 @@ from sqlalchemy import select
 
 from engine import TaskFilter
 from web.accounts.models import Account, who_signs_in
-from workflows.arrivals.nobodys import is_before_any_plan, persons_of
-from workflows.organization.capacities import active_among, holders_of_any
+from workflows.arrivals.nobodys import is_before_any_plan, persons_of, tell_of_shut_out
+from workflows.organization.capacities import active_among, capacities_of, holders_of_any
 from workflows.organization.vacancies import existing
 
 if TYPE_CHECKING:
@@ -63,6 +63,17 @@ def unattended_in(read: UnitOfWork, instance_id: str, *, demo: bool) -> list[Una
     """Return those of one run."""
     pages = _waiting(read, TaskFilter(instance_id=instance_id))
     return [one for tasks in pages for one in _among(read, tasks, demo=demo)]
+
+
+def tell_of_left_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> None:
+    """Tell whoever can appoint of the tasks that reach nobody since somebody's account was closed."""
+    positions = {one.position for one in capacities_of(uow.session, person, uow.now)}
+    wanted = [TaskFilter(assignee=person), TaskFilter(candidate_user=person, unassigned=True)]
+    if unreached := positions - _People(uow, positions, demo=demo).reached:
+        wanted.append(TaskFilter(candidate_groups=unreached, unassigned=True))
+    for tasks in (page for some in wanted for page in _waiting(uow, some)):
+        left = {one.task_id for one in _among(uow, tasks, demo=demo)}
+        tell_of_shut_out(uow.session, [task for task in tasks if task.id in left], person, uow.now)
 
 
 def _who_can_come(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:
