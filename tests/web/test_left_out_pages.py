@@ -97,6 +97,7 @@ def test_a_whole_consultation_is_skipped_only_by_a_rule_and_never_reads_as_done(
         part = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab={tab}").text).get_element_by_id("parts")
         assert BOTH in part.text_content(), tab
         assert tab != "consultations" or "กำลังดำเนินการ" not in part.text_content()
+        assert tab != "consultations" or part.xpath('normalize-space(.//h3/span[contains(@class, "chip")])') == BOTH
     task = drafting.task(LAMPANG, "committee_resolution").id
     before_the_body = words(planner.get(f"/tasks/{task}").text)
     assert f"รับฟังความคิดเห็น: {BOTH}" in before_the_body

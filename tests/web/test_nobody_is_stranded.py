@@ -54,7 +54,7 @@ def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -
 
 
 def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url: str, tmp_path, monkeypatch) -> None:
-    monkeypatch.setattr("web.operations.unattended.PAGE", 2)  # they stand on several pages
+    monkeypatch.setattr("web.accounts.unattended.PAGE", 2)  # they stand on several pages
     product = Product(sqlite_url, tmp_path)
     plan = f"{product.open_cycle(['TH-52'])}/TH-52"
     product.act(plan, "work_plan", {})

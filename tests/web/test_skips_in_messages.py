@@ -2,14 +2,28 @@
 
 from __future__ import annotations
 
+import uuid
+from dataclasses import replace
+from io import BytesIO
+
+from lxml import html
+from openpyxl import load_workbook
+
 from engine import Actor, RepairAct, RepairPlan, RepairStep
 from tests.support.drafting import CYCLE, LAMPANG
 from tests.support.product import Product
 from tests.support.repairs import WHY
+from tests.web.for_two.test_authority_for_two import AUDITOR
 from tests.web.test_audit_report import report
 from tests.web.test_left_out_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
 from tests.web.test_plan_pages import words
+from web.notifications.mail_rendering import write_letter
+from workflows.notifications import Channel, MessageKind
+from workflows.notifications import page as messages
+from workflows.notifications.dispatch import Parcel
 
+LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
+BARE = '//*[not(contains(@class, "visually-hidden") or parent::dd)]/text()[normalize-space() = "ข้าม"]'  # dd: data
 NATIONAL = ("ทีมบูรณาการกลาง", "อ.ก.น.บ. ภาค", "ก.น.บ.", "คณะรัฐมนตรี")
 
 
@@ -28,6 +42,7 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     skip(drafting, CYCLE, "screen")
     drafting.act(CYCLE, "close_intake", {"comment": "ปิดรับ"})
     skip(drafting, CYCLE, "regional_review", "policy_resolution", "cabinet_resolution")
+    head = words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
     drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
     planner = drafting.browser("demo-th52-planner")
     history = words(planner.get(f"/tasks/{drafting.task(LAMPANG, 'announce').id}").text)
@@ -42,3 +57,39 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert [body for body in NATIONAL if f"{body} · {BOTH}" not in history] == []
     assert f"มีผลใช้แล้ว · ประกาศแผน: {BOTH}" in words(planner.get(f"/plans/{LAMPANG}").text)
     assert not {"differences", "unfounded"} & report(drafting).keys()
+    assert f"คณะรัฐมนตรี: {BOTH} · " in head
+
+    board = html.fromstring(planner.get(f"/cycles/{CYCLE}").text)
+    cells = {one.get("href", "").partition("#stage-")[2]: one.text_content() for one in board.xpath(LEFT_OUT_CELLS)}
+    assert cells == dict.fromkeys(("consultation", "committee", "submission", "review", "announcement"), BOTH)
+    admin, auditor = drafting.browser(FIRST), drafting.browser(AUDITOR)
+    run = drafting.engine.instances(business_key=LAMPANG, process_id="provincial-plan")[0].id
+    for reader, address in (
+        (planner, f"/plans/{LAMPANG}?tab=all"),
+        (planner, f"/plans/{LAMPANG}?tab=diagram"),
+        (admin, f"/processes/runs/{run}"),
+        (auditor, "/audit"),
+        (auditor, f"/audit/plans/{LAMPANG}"),
+    ):
+        page = html.fromstring(reader.get(address).text)
+        assert (BOTH in page.text_content(), page.xpath(BARE)) == (True, []), address
+    sheet = load_workbook(BytesIO(auditor.get("/audit?sheet=1").data)).worksheets[0]
+    said = [value for row in sheet.iter_rows(values_only=True) for value in row]
+    assert (said.count(BOTH), said.count("ข้าม")) == (6 + len(NATIONAL), 0), "decided on, and told to the plan"
+    assert [one for one in letters_of_skips(drafting) if BOTH not in one] == []
+
+
+def letters_of_skips(product: Product) -> list[str]:
+    """Return the mails that the planner's messages about skips make, each by itself."""
+    person, now = "demo-th52-planner", product.clock.now()
+    with product.app.test_request_context(), product.engine.reading() as read:
+        told = [
+            one for one in messages(read.session, person) if one.kind in {MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT}
+        ]
+        parcel = Parcel(
+            id=1, key=uuid.UUID(int=1), person=person, channel=Channel.EMAIL, language="th", digest=False, attempts=1,
+            since=now, until=now, messages=(),
+        )  # fmt: skip
+        about_skips = [one for one in told if one.kind is MessageKind.LEFT_OUT or one.facts.get("outcome") == "skipped"]
+        assert len(about_skips) > len(NATIONAL)
+        return [write_letter(read, replace(parcel, messages=(one,))).text for one in about_skips]

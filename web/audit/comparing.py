@@ -16,7 +16,8 @@ from web.audit.histories import told
 from web.audit.results import Found
 from web.audit.unfounded import unfounded_decisions, unsigned_letters
 from web.core.composition import Reading, composition
-from web.core.skipped_tasks import people_of
+from web.core.signers import decision_skipped_by
+from web.core.skipped_tasks import people_of, skipped_outcome
 from web.text import labels
 from web.text.formatting import date_time
 from workflows.files.intact import Damage, damage_of
@@ -125,7 +126,7 @@ def _decisions(
     """Yield the decisions that stand otherwise in the history, or only in one of the two."""
     replaced = {line.details.get("corrects") for line in lines.values()}
     for one in printed:
-        said = _decision(one.body, one.outcome, one.word, one.edition, one.at)
+        said = _decision(one.body, one.outcome, decision_skipped_by(one) or one.word, one.edition, one.at)
         if (line := lines.get(one.id)) is None:
             follows_one = any(number < one.id for number in lines)
             if one.edition is not None and (follows_one or not _is_too_old(read, one.at)):
@@ -135,21 +136,21 @@ def _decisions(
         shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.is_replaced]
         if [*kept, line.details.get("word", one.word), line.actor, one.id in replaced] != shown:
             words = _("The report and the history differ. Report: %(report)s. History: %(history)s.",
-                      report=said, history=_decided(line))  # fmt: skip
+                      report=said, history=_decided(read, line))  # fmt: skip
             yield one.id, words
     for number in sorted(lines.keys() - {one.id for one in printed}):
-        yield number, _only_in_history(_decided(lines[number]))
+        yield number, _only_in_history(_decided(read, lines[number]))
 
 
 def _decision(body: str, outcome: str, chosen: str, edition: object, at: dt.datetime) -> str:
-    word = _("Skipped") if outcome == Outcome.SKIPPED else labels.word_of(body, outcome, chosen)
+    word = labels.word_of(body, outcome, chosen)
     on = _("on edition %(number)s", number=edition) if edition else ""
     return " · ".join(filter(None, [f"{labels.label(labels.BODIES, body)} {word}", on, date_time(at)]))
 
 
-def _decided(line: HistoryEntry) -> str:
+def _decided(read: Reading, line: HistoryEntry) -> str:
     body, outcome, word = (text(line.details, name) for name in ("body", "outcome", "word"))
-    said = _decision(body, outcome, word, line.details.get("edition"), line.at)
+    said = _decision(body, outcome, skipped_outcome(read, line) or word, line.details.get("edition"), line.at)
     return f"{said} ({_('Chain %(chain)s, line %(line)s', chain=line.instance_id, line=line.seq)})"
 
 

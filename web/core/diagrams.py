@@ -2,15 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
 from typing import Any
 
 from lxml import etree
 
-from engine import RepairAct
+from engine import HistoryEntry, RepairAct
 from web.core.composition import Reading
+from web.core.skipped_tasks import skipped_in_repair
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"
@@ -39,7 +40,7 @@ class Standing:
     marks: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
-    skipped: frozenset[str]  # of these, what nobody has done: a repair went past it
+    skipped: Mapping[str, str]  # of these, what nobody has done, and who went past it by a repair
 
 
 def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), first: str | None = None) -> Standing:
@@ -60,16 +61,16 @@ def standing_of(read: Reading, instance_id: str, *, late: Collection[str] = (), 
     return Standing(marks, here, sorted(read.history.entered(instance_id) - here), _skipped(read, instance_id))
 
 
-def _skipped(read: Reading, instance_id: str) -> frozenset[str]:
+def _skipped(read: Reading, instance_id: str) -> dict[str, str]:
     """Return the steps that a repair has gone past, and that nobody has finished since."""
-    skipped: dict[str, int] = {}
+    skipped: dict[str, HistoryEntry] = {}
     for line in reversed(read.history.latest(instance_id, kinds=("instance_repaired",))):
         steps: Any = line.details.get("steps", ())
         passed = (step for step in steps if step["act"] in {RepairAct.SKIP, RepairAct.LEAVE_OUT})
-        skipped |= {element: line.seq for step in passed for element in step.get("at", ())}
+        skipped |= {element: line for step in passed for element in step.get("at", ())}
     finished = read.history.latest(instance_id, kinds=("task_completed",)) if skipped else []
-    since = {line.element_id for line in finished if line.seq > skipped.get(line.element_id or "", line.seq)}
-    return frozenset(skipped.keys() - since)
+    since = {line.element_id for line in finished if line.seq > skipped.get(line.element_id or "", line).seq}
+    return {element: skipped_in_repair(read, line) for element, line in skipped.items() if element not in since}
 
 
 @lru_cache(maxsize=64)

@@ -5,9 +5,9 @@ from __future__ import annotations
 from flask import Flask
 
 from web.core.composition import directory, reading_at_hand
-from web.core.skipped_tasks import skipped_words
+from web.core.skipped_tasks import skipped_decision, skipped_words
 from workflows.organization.capacities import split_capacity
-from workflows.plans.queries.left_out import LeftOutView, instead_of_one
+from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
 
@@ -22,9 +22,10 @@ def decision_skipped_by(decision: DecisionView) -> str:
     """Return the same of a decision; empty where a body has decided."""
     if decision.outcome != Outcome.SKIPPED:
         return ""
+    if decision.left_out is not None:
+        return skipped_by(decision.left_out)
     with reading_at_hand() as read:
-        instead = decision.left_out or instead_of_one(read.session, decision.id)
-        return skipped_words(read, instead.people, instead.at) if instead is not None else ""
+        return skipped_decision(read, decision.id)
 
 
 def deputy_of(decision: DecisionView) -> str:

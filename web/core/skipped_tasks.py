@@ -7,11 +7,14 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from typing import Final, cast
 
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry, RepairAct, Task, TaskState
 from web.core.composition import Reading, directory
-from workflows.plans.queries.left_out import left_out_under
-from workflows.plans.values import rows, text
+from workflows.plans.models import Decision, Document
+from workflows.plans.queries.left_out import instead_of_one, left_out_under
+from workflows.plans.states import Outcome
+from workflows.plans.values import mapping, number, rows, text
 
 _MOST_REPAIRS: Final = 1_000
 
@@ -20,6 +23,32 @@ def skipped_words(read: Reading, people: Sequence[str], at: dt.datetime) -> str:
     """Return what stands instead of a signature, in the names that people had then."""
     names = directory().names_then(read.session, people)
     return str(_("Skipped by %(names)s", names=", ".join(names.at(person, at) or person for person in people)))
+
+
+def skipped_decision(read: Reading, decision_id: int | None) -> str:
+    """Return those words for a decision; empty where a body has decided."""
+    instead = instead_of_one(read.session, decision_id) if decision_id is not None else None
+    return skipped_words(read, instead.people, instead.at) if instead is not None else ""
+
+
+def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
+    """Return them for a line of history that attests a decision, or by which a plan was told of one."""
+    if entry.details.get("outcome") == Outcome.SKIPPED:
+        return skipped_decision(read, number(entry.details, "decision"))
+    review = mapping(mapping(entry.details.get("variables")).get("review"))
+    if entry.kind != "message_received" or review.get("outcome") != Outcome.SKIPPED:
+        return ""
+    of_plan = select(Decision.id).join(Document, Document.id == Decision.document_id)
+    wanted = of_plan.where(
+        Document.process_instance_id == int(entry.instance_id), Decision.body == text(review, "body")
+    )
+    last = wanted.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= entry.at).order_by(Decision.id.desc())
+    return skipped_decision(read, read.session.scalar(last.limit(1)))
+
+
+def skipped_in_repair(read: Reading, repair: HistoryEntry) -> str:
+    """Return them for the steps that a repair went past; the system does so where an agenda has become empty."""
+    return skipped_words(read, people_of(repair), repair.at) if repair.actor != SYSTEM.id else str(_("Not needed"))
 
 
 def skipped_tasks(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:

@@ -11,6 +11,7 @@ from flask_babel import ngettext
 from markupsafe import Markup
 
 from web.core.assets import icon
+from web.core.signers import skipped_by
 from web.notifications.new_task_texts import say_reason
 from web.text import labels
 from web.text.formatting import came_late_done_words, came_late_words, short_date
@@ -64,7 +65,7 @@ class CellWords:
     """Says the cells of one page; what is the same is said once."""
 
     def __init__(self) -> None:
-        self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str], Said] = {}
+        self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str, object], Said] = {}
         self._icons = {state: icon(name) for state, name in ICONS.items()}
 
     def __call__(self, cell: BoardCell) -> Said:
@@ -75,6 +76,7 @@ class CellWords:
             cell.came_late,
             cell.due if cell.state is CellState.UPCOMING else None,
             cell.body,
+            cell.left_out,
         )
         found = self._said.get(key)
         if found is None:
@@ -142,7 +144,7 @@ def _say(cell: BoardCell) -> tuple[str, str]:
             if days
             else _("after the due date"),
         ),
-        CellState.LEFT_OUT: lambda: (_("Skipped"), _("by administrators")),
+        CellState.LEFT_OUT: lambda: ("", skipped_by(cell.left_out) if cell.left_out else _("Skipped")),
         CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.REFUSED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
         CellState.REJECTED: lambda: (

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from engine import Instance, InstanceState
@@ -25,7 +25,7 @@ class Run:
     tokens: list[dict[str, object]]
     here: frozenset[str]
     done: list[str]
-    skipped: frozenset[str]
+    skipped: Mapping[str, str]
     steps: tuple[Step, ...]
 
 

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.core.signers import skipped_by
+from web.core.signers import decision_skipped_by, skipped_by
 from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
 from workflows.calendar import came_late, how_pressing
@@ -101,6 +101,8 @@ def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> s
         cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
         if cabinet is None or not cabinet.consents:
             return waiting
+        if instead := decision_skipped_by(cabinet):
+            return f"{labels.label(labels.BODIES, cabinet.body)}: {instead} · {waiting}"
         return str(
             _("Cabinet has resolved: %(word)s. %(waiting)s", word=labels.decision_word(cabinet), waiting=waiting)
         )

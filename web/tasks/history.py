@@ -13,14 +13,13 @@ from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
-from web.core.skipped_tasks import skipped_lines, skipped_words
+from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
 from workflows.organization.capacities import split_capacity
 from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.models import Decision, Document
 from workflows.plans.movers import REVIEW
-from workflows.plans.queries.left_out import instead_of_one
 from workflows.plans.states import NATIONAL, Outcome
 from workflows.plans.values import mapping, text
 
@@ -135,22 +134,12 @@ def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     values = mapping(entry.details.get("variables")) if entry.kind == "message_received" else {}
     review, sent = mapping(values.get("review")), mapping(values.get("cluster_input"))
     if body := text(review, "body"):
-        skipped = _skipped_by(read, entry, body) if review.get("outcome") == Outcome.SKIPPED else ""
+        skipped = skipped_outcome(read, entry)
         said = [labels.label(labels.BODIES, body), skipped or labels.word_of(body, text(review, "outcome"), "")]
         if number := text(review, "circular"):
             said.append(_("made known by circular %(number)s", number=number))
         return " · ".join(said), text(review, "comment")
     return (_("The input of the province %(name)s has come", name=text(sent, "name")) if sent else ""), ""
-
-
-def _skipped_by(read: Reading, entry: HistoryEntry, body: str) -> str:
-    """Return who has skipped the decision of which a message tells a plan."""
-    of_plan = select(Decision.id).join(Document, Document.id == Decision.document_id)
-    wanted = of_plan.where(Document.process_instance_id == int(entry.instance_id), Decision.body == body)
-    last = wanted.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= entry.at).order_by(Decision.id.desc())
-    found = read.session.scalar(last.limit(1))
-    instead = instead_of_one(read.session, found) if found is not None else None
-    return skipped_words(read, instead.people, instead.at) if instead is not None else ""
 
 
 def _is_by_a_body(entry: HistoryEntry) -> bool:

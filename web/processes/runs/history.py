@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Any, Final
 
 from flask_babel import LazyString
@@ -15,7 +16,7 @@ from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
 from web.core.former_names import NamesThen
 from web.core.run_words import KINDS
-from web.core.skipped_tasks import skipped_lines
+from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.core.variables import described
 from web.processes.repairs.values import RunValues
 from web.processes.text.known_values import KnownValues
@@ -71,6 +72,7 @@ class _Known:
     words: KnownValues
     capacities: Mapping[str, str]
     skipped: Mapping[tuple[str, int], str]  # by whom, of the lines by which skipped tasks ended
+    instead: Callable[[HistoryEntry], str]  # the same, of a line that attests or tells a decision
 
 
 def run_history(
@@ -99,6 +101,7 @@ def run_history(
         capacities={one: directory().capacity_title(read.session, one) for one in acted_as},
         words=words,
         skipped=skipped_lines(read, shown),
+        instead=partial(skipped_outcome, read),
     )
     lines = [_line(entry, known) for entry in shown]
     return RunHistory(lines, shown[-1].seq if len(entries) > limit else None)
@@ -118,7 +121,7 @@ def _line(entry: HistoryEntry, known: _Known) -> RunLine:
         at=entry.at,
         text=f"{text}: {about}" if about else text,
         who=" · ".join(part for part in (_who(entry, known.then), _capacity(entry, known)) if part),
-        outcome=labels.outcome_word(entry.details, step),
+        outcome=known.instead(entry) or labels.outcome_word(entry.details, step),
         comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
         more=_more(entry, known),
         hash=entry.hash,

@@ -65,7 +65,7 @@ class RunPage:
     step_names: Mapping[str, str]
     tokens: Sequence[Mapping[str, object]]
     done: Sequence[str]
-    skipped: frozenset[str]
+    skipped: Mapping[str, str]
     here: frozenset[str]
     data: ToldData
     tasks: Sequence[

@@ -7,6 +7,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from functools import cached_property
 from typing import Final
 
 from sqlalchemy import case, exists, func, literal, null, or_, select, union_all
@@ -16,7 +17,14 @@ from workflows.calendar import came_late, late_from
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
-from workflows.plans.queries.left_out import CONSULTATION, consultations_without_tasks
+from workflows.plans.queries.left_out import (
+    CONSULTATION,
+    LeftOutView,
+    consultations_without_tasks,
+    instead_of_body,
+    left_out_by_stage,
+    left_out_under,
+)
 from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState, Subject
 from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
@@ -72,6 +80,7 @@ class BoardCell:
     came_late: bool = False  # the date had passed before it came: the days are those since then, until it was done
     body: str = ""  # that has not approved the plan
     reason: str = ""  # why not
+    left_out: LeftOutView | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -158,7 +167,7 @@ class _Finished:
     took: int | None  # working days of the longest that came after its date; None where none did
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class _Facts:
     """All that the cells are made of, read at once."""
 
@@ -177,6 +186,15 @@ class _Facts:
     kept: frozenset[int]  # the documents that are not to be revised
     clusters: Mapping[str | None, CycleUnit]
     counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
+
+    @cached_property
+    def left_out(self) -> tuple[LeftOutView, ...]:
+        """What the plans and their cycle have gone on without; read only where a cell says so."""
+        return left_out_under(self.session, {self.cycle.code, *(one.plan_key for one in self.documents.values())})
+
+    @cached_property
+    def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
+        return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
 
     def due(self, step: str, unit: str) -> dt.datetime | None:
         return self.dues.get((step, unit)) or self.dues.get((step, ""))
@@ -319,12 +337,13 @@ def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pen
         # It is the provinces that have the tasks: the cluster has waited for them.
         return _done(facts, unit, stage, due, came=document.opened_at, at=document.inputs_closed_at)
     done = facts.finished.get((document.id, stage.code)) if document is not None else None
+    if document is not None and done is not None and done.left_out:
+        instead = facts.left_out_by_stage.get((document.id, stage.code))
+        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name, left_out=instead)
     return _over(stage, due, done) if done is not None else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
 
 
 def _over(stage: Stage, due: dt.datetime | None, done: _Finished) -> BoardCell:
-    if done.left_out:
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, done.name)
     if done.working_days_late or done.missed:
         return BoardCell(stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name)
     return BoardCell(stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None)
@@ -354,7 +373,8 @@ def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | 
         return BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
     at, outcome = facts.reviewed[document.id]
     if outcome == Outcome.SKIPPED:
-        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name)
+        instead = instead_of_body(Body.CABINET, at, facts.left_out)
+        return BoardCell(stage.code, CellState.LEFT_OUT, due, 0, None, stage.name, left_out=instead)
     return _done(facts, document.unit, stage, due, came=document.submitted_at, at=at)
 
 

@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep
+from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.states import Outcome
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
@@ -67,6 +67,23 @@ def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict
     return found
 
 
+def left_out_by_stage(
+    session: Session, documents: Sequence[Document], left_out: Sequence[LeftOutView]
+) -> dict[tuple[int, str], LeftOutView]:
+    """Return the last of these that each stage of some plans has gone without, by plan and stage."""
+    ids, of_tasks = (
+        {one.plan_key: one.id for one in documents},
+        {task: one for one in left_out for task in one.task_ids},
+    )
+    steps = select(Step.task_id, Step.document_id, Step.stage).where(
+        Step.document_id.in_(ids.values()), Step.outcome == Outcome.SKIPPED
+    )
+    found = [((plan or 0, stage), of_tasks[task]) for task, plan, stage in session.execute(steps) if task in of_tasks]
+    whole = consultations_left_out(session, ids)
+    found += [((ids[key], CONSULTATION), one) for key, own in whole.items() for one in own]
+    return dict(sorted(found, key=lambda pair: pair[1].at))
+
+
 def consultations_without_tasks(documents: Sequence[int]) -> Select[int, str]:
     """Select plan and name of the step where a consultation was skipped while no task was open, and none followed."""
     made_up = exists().where(
@@ -83,15 +100,20 @@ def consultations_without_tasks(documents: Sequence[int]) -> Select[int, str]:
 
 def instead_of(decision: Decision, left_out: tuple[LeftOutView, ...]) -> LeftOutView | None:
     """Return what stands instead of a decision; None where a body has decided."""
-    if decision.outcome != Outcome.SKIPPED:
-        return None
-    found = (one for one in left_out if one.body.partition("@")[0] == decision.body and one.at <= decision.at)
+    return instead_of_body(decision.body, decision.at, left_out) if decision.outcome == Outcome.SKIPPED else None
+
+
+def instead_of_body(body: str, at: dt.datetime, left_out: Sequence[LeftOutView]) -> LeftOutView | None:
+    """Return what stands instead of the decision that a body would have taken at a moment."""
+    found = (one for one in left_out if one.body.partition("@")[0] == body and one.at <= at)
     return max(found, key=lambda one: one.at, default=None)
 
 
 def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
     """Return the same for a decision that a list shows without its plan."""
-    decision = session.get_one(Decision, decision_id)
+    decision = session.get(Decision, decision_id)
+    if decision is None or decision.outcome != Outcome.SKIPPED:
+        return None
     if decision.document_id is None:
         return instead_of(decision, left_out_in(session, session.get_one(Cycle, decision.cycle_id)))
     return instead_of(decision, left_out_of(session, session.get_one(Document, decision.document_id)))

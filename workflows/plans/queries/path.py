@@ -14,7 +14,7 @@ from workflows.calendar import came_late, day_of, end_of, late_from
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
-from workflows.plans.queries.left_out import CONSULTATION, CONSULTING, LeftOutView, instead_of
+from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
 from workflows.plans.steps import ANSWERS_REJECTION, Stage, stages_of
@@ -242,11 +242,8 @@ def _standing(
     started = min((step.opened_at for step in mine), default=None)
     if any(step.state == StepState.OPEN for step in mine):
         return _Standing(StageState.CURRENT, started)
-    own = {step.task_id for step in mine}
-    whole = CONSULTING if stage.code == CONSULTATION else None
-    skipped = [one for one in left_out if one.element_id == whole or not own.isdisjoint(one.task_ids)]
-    if skipped and cell.state is CellState.LEFT_OUT:
-        return _Standing(StageState.LEFT_OUT, started, left_out=skipped[-1])
+    if cell.left_out is not None:
+        return _Standing(StageState.LEFT_OUT, started, left_out=cell.left_out)
     finished = max((step.done_at for step in mine if step.done_at is not None), default=None)
     return _Standing(StageState.DONE if mine else StageState.UPCOMING, started, finished)
 
