@@ -116,7 +116,7 @@ class TrialPage:
 def trial_page(read: Reading, draft: Draft, kept: Kept, trial: Trial, *, day: BoundForm | None = None) -> TrialPage:
     """Return how a trial stands; `read` is of the installation."""
     run, incidents = trial.run, trial.incidents
-    standing = Standing([], frozenset(), [], frozenset())
+    standing = Standing([], frozenset(), [], {})
     steps: Sequence[Step] = ()
     if run is not None:
         with trial.reading() as own:
