@@ -82,14 +82,19 @@ def test_a_usual_calendar_raises_no_question(criteria: TaskForm) -> None:
     assert len(bound.values["calendar"]) == len(CALENDAR)  # type: ignore[arg-type]
 
 
-def test_the_real_calendar_of_a_year_raises_none_but_that_it_has_passed(criteria: TaskForm) -> None:
-    year = data(2570)
+@pytest.mark.parametrize("name", ["cycle-criteria", "cycle-announced"])
+def test_the_real_calendar_of_a_year_raises_none_but_that_it_has_passed(engine: ProcessEngine, name: str) -> None:
+    year, form = data(2570), form_of(engine, name)
+    letter = {"v:document_number": ["ว 1"], "v:document_date:day": ["23"], "v:document_date:month": ["11"]}
+    letter["v:document_date:year"] = ["2569"]
 
-    bound = criteria.submit(year, typed(criteria, year, **REAL))
+    bound = form.submit(year, {**typed(form_of(engine, "cycle-criteria"), year, **REAL), **letter})
 
     passed = [step for step, day in REAL.items() if dt.date.fromisoformat(day) < TODAY]
     names = {step.code: step.name for step in CALENDAR}
-    assert set(told(bound).values()) == {f"{names[step]}: วันที่นี้ผ่านมาแล้ว ถูกต้องหรือไม่" for step in passed}
+    closes = {"cluster_inputs": "กลุ่มจังหวัดจะปิดรับข้อมูลทันทีโดยไม่รอจังหวัด และจะไม่เปิดรับอีกแม้ปรับกำหนดเวลาภายหลัง "}
+    asked = {f"{names[step]}: วันที่นี้ผ่านมาแล้ว {closes.get(step, '')}ถูกต้องหรือไม่" for step in passed}
+    assert ("cluster_inputs" in passed, set(told(bound).values())) == (True, asked)
 
 
 def test_what_was_entered_is_told_by_step_with_days_in_words(criteria: TaskForm) -> None:

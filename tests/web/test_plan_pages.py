@@ -273,7 +273,7 @@ def test_an_addendum_is_told_from_input_in_time(drafting: Product) -> None:
 
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
 
-    assert "ส่งหลังวันปิดรับ รอพิจารณา" in page
+    assert "ส่งหลังปิดรับแล้ว รอพิจารณา" in page
     assert "หลังวันปิดรับข้อมูล" in page
 
 

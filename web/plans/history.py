@@ -13,7 +13,7 @@ from web.text.formatting import long_date, short_date
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView
-from workflows.plans.states import InputState, Outcome, StepState, Subject
+from workflows.plans.states import Outcome, StepState, Subject
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,11 +99,9 @@ def _circulars(circulars: Iterable[Circular]) -> Iterator[Happening]:
 def _inputs(page: PlanPage) -> Iterator[Happening]:
     """Yield the closing of a cluster's intake, with whom it went without, and each input that came."""
     if page.inputs_closed_at is not None:
-        came = {row.province for row in page.inputs if row.state == InputState.RECEIVED}
-        came |= {row.province for row in page.inputs if row.received_at and row.received_at < page.inputs_closed_at}
-        without = dict.fromkeys(
-            _("Province %(name)s", name=row.name) for row in page.inputs if row.province not in came
-        )
+        members = [row for row in page.inputs if not row.joined_after_closing]
+        came = {row.province for row in members if row.received_at and not row.after_closing}
+        without = dict.fromkeys(_("Province %(name)s", name=row.name) for row in members if row.province not in came)
         text = _("The intake was closed with the input of all provinces")
         if without:
             text = _("The intake was closed without the input of %(names)s", names=", ".join(without))
@@ -112,7 +110,9 @@ def _inputs(page: PlanPage) -> Iterator[Happening]:
         if row.received_at is not None:
             text = _("The input of the province %(name)s has come", name=row.name)
             late = f" · {_('after the cut-off date')}" if row.late else ""
-            yield Happening(at=row.received_at, icon="clock" if row.late else "check-lg", text=f"{text}{late}")
+            if row.in_time_but_closed:
+                late = f" · {labels.IN_TIME_BUT_CLOSED}"
+            yield Happening(at=row.received_at, icon="clock" if late else "check-lg", text=f"{text}{late}")
 
 
 def _left_out(page: PlanPage) -> Iterator[Happening]:

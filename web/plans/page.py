@@ -39,7 +39,7 @@ from workflows.plans.queries.circulars import circulars_to
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
-from workflows.plans.queries.registers import EditionView
+from workflows.plans.queries.registers import EditionView, input_from
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.return_files import sent_to
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, Level, ObservationState
@@ -192,7 +192,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),
         is_closed=document.state in FINAL_STATES,
-        names=people.names_then(session, _people(page)),
+        names=people.names_then(session, _people(page, dates)),
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
         outlook=None
@@ -235,6 +235,7 @@ def render_page(
         most=MOST_HAPPENINGS,
         sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
         findings=findings_of(read, document, view.page) if "data" in codes else None,
+        own_input=input_from(read.session, document) if "dates" in codes else None,
         runs=runs,
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,
@@ -289,12 +290,14 @@ def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
     return {task: names[person] for task, person in held.items() if person in names}
 
 
-def _people(page: PlanPage) -> Collection[str]:
+def _people(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
     files = [*page.files, *(file for edition in page.editions for file in edition.files)]
     named: Iterable[str | None] = (
         *(step.actor for step in page.steps),
         *(edition.created_by for edition in page.editions),
         *(file.uploaded_by for file in files),
+        *(moved.actor for due in dates for moved in due.reissues),
+        *(sending.actor for sending in page.sendings),
         *(decision.actor for decision in page.decisions),
         *(person for one in page.left_out for person in one.people),
         *(remark.closed_by for remark in page.observations),

@@ -27,7 +27,8 @@ from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
 from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.inputs import is_signed
+from workflows.plans.inputs import is_signed, missing_of
+from workflows.plans.models import Cycle
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.review import intake_now
@@ -46,6 +47,7 @@ def register(panels: Panels) -> None:
     panels.add_proposal("edition", propose_edition)
     panels.add_news(REVIEW, "close_intake", _intake_now)
     panels.add_news("cluster-plan", "settle_addendum", _signed_now)
+    panels.add_news("cluster-plan", "consolidate", _missing_now)
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):
@@ -70,6 +72,15 @@ def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the remarks that an edition still has to answer."""
     is_postponed = task.element_id == ANSWERS_POSTPONEMENT
     return {"open_remarks": remarks_to_answer(read.session, task.business_key or "", before_meeting=is_postponed)}
+
+
+def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the provinces that have sent nothing by now: inputs come after the closing too."""
+    cluster = find_document(read.session, task.business_key or "")
+    cycle = read.session.get(Cycle, cluster.cycle_id) if cluster is not None else None
+    if cluster is None or cycle is None:
+        return {}
+    return {"missing": [{"unit": one.unit, "name": one.name} for one in missing_of(read.session, cycle, cluster)]}
 
 
 def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:

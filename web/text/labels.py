@@ -260,9 +260,10 @@ CARRIED_BY: dict[str, LazyString] = {
     "end": _l("Carried on, as the plan ended without an announcement"),
     "announcement": _l("Still open when the plan was announced"),
 }
+IN_TIME_BUT_CLOSED = _l("in time, but the cluster had closed its inputs before")
 INPUT_STATES: dict[str, LazyString] = {
     "received": _l("received"),
-    "addendum": _l("late, to be considered as an addendum"),
+    "addendum": _l("came after the closing, to be considered as an addendum"),
     "accepted": _l("addendum taken into this edition"),
     "carried_over": _l("kept for an addendum or the next edition"),
 }

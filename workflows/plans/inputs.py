@@ -13,7 +13,7 @@ from engine import Actor
 from workflows.plans.cycles import due_row, units_of
 from workflows.plans.documents import find_document, get_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document
+from workflows.plans.models import ClusterInput, Cycle, CycleUnit, DataReturn, Document, Step
 from workflows.plans.results import tell_input, tell_inputs_closed
 from workflows.plans.sendings import sent_last
 from workflows.plans.states import FINAL_STATES, DocumentState, InputState
@@ -77,7 +77,7 @@ def input_key(cluster_key: str, province: str) -> str:
 def submit_input(
     session: Session, cycle: Cycle, province: Document, given: object, *, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
-    """Keep a province's input to its cluster plan; after the cut-off it is an addendum.
+    """Keep a province's input to its cluster plan; once the cluster has closed its inputs it is an addendum.
 
     Raises:
         PlanNotFound: The province has no cluster in this cycle.
@@ -88,7 +88,6 @@ def submit_input(
         raise PlanNotFound(f"Expected a cluster for {province.unit} in this cycle, but there is none.")
     values = mapping(given)
     closed = cluster.inputs_closed_at is not None
-    due = due_row(session, cycle, "cluster_inputs", cluster.unit)
     sent = ClusterInput(
         document_id=cluster.id,
         province=province.unit,
@@ -96,7 +95,7 @@ def submit_input(
         summary=text(values, "summary"),
         received_at=now,
         sent_by=actor.id,
-        late=due is not None and now > due.due,
+        late=_is_late(session, cycle, province, now),
         state=InputState.ADDENDUM if closed else InputState.RECEIVED,
         comment="",
     )
@@ -106,6 +105,16 @@ def submit_input(
         _settle(session, cluster, [sent], InputState.CARRIED_OVER, now=now)
     key = input_key(cluster.plan_key, province.unit)
     return {"unit": province.unit, "name": home.name, "late": closed, "key": key, "signed": is_signed(cluster)}
+
+
+def _is_late(session: Session, cycle: Cycle, province: Document, now: dt.datetime) -> bool:
+    """Tell whether a province sends after its own date, as its task and its page tell it."""
+    tasks = select(Step).where(Step.document_id == province.id, Step.due_step == "cluster_inputs")
+    task = session.scalar(tasks.order_by(Step.id.desc()).limit(1))
+    if task is not None and task.due is not None:
+        return (task.done_at or now) > task.due
+    due = due_row(session, cycle, "cluster_inputs", province.unit)
+    return due is not None and now > due.due
 
 
 def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:

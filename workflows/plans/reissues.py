@@ -16,7 +16,7 @@ from workflows.plans.cycles import due_row
 from workflows.plans.errors import CalendarRefused
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document, Step
 from workflows.plans.states import CycleState, StepState
-from workflows.plans.steps import CALENDAR_NAMES
+from workflows.plans.steps import CALENDAR_NAMES, steps_of
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +47,9 @@ class Preview:
     in_the_past: bool  # so has the new one
     late_before: int  # of the moved tasks
     late_after: int
+    stay_closed: tuple[str, ...]  # titles of the plans whose collection is over: no date opens it again
+    overtaken: tuple[tuple[str, dt.datetime], ...]  # later steps that would be due before it: name and date
+    undercut: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after it
 
 
 def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:
@@ -131,6 +134,7 @@ def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.
         raise CalendarRefused(f"Expected a step of the calendar, but {step!r} is none.", steps=step)
     new = end_of(due)
     moved = moves(session, cycle, step, due, unit)
+    earlier, later = _other_dates(session, cycle, step, unit)
     return Preview(
         step=step,
         name=CALENDAR_NAMES.get(step, step),
@@ -142,7 +146,39 @@ def preview(session: Session, cycle: Cycle, *, step: str, due: dt.date, now: dt.
         in_the_past=new < now,
         late_before=sum(task.due is not None and task.due < now for task, _moment in moved),
         late_after=sum(moment < now for _task, moment in moved),
+        stay_closed=tuple(_closed_collections(session, cycle, step, unit)),
+        overtaken=tuple((name, date) for name, date in later if date < new),
+        undercut=tuple((name, date) for name, date in earlier if date > new),
     )
+
+
+def _other_dates(
+    session: Session, cycle: Cycle, step: str, unit: str
+) -> tuple[list[tuple[str, dt.datetime]], list[tuple[str, dt.datetime]]]:
+    """Return the steps above and below one in the calendar, by name, with their dates for a unit or for all."""
+    rows = select(CycleDue).where(CycleDue.cycle_id == cycle.id, CycleDue.unit.in_(["", unit]))
+    dates = {row.step: row.due for row in session.scalars(rows.order_by(CycleDue.unit))}  # its own comes last
+    codes = [one.code for one in steps_of(cycle.kind) if one.code in dates]
+    if step not in codes:
+        return [], []
+    named, place = [(CALENDAR_NAMES[code], dates[code]) for code in codes], codes.index(step)
+    return named[:place], named[place + 1 :]
+
+
+def _closed_collections(session: Session, cycle: Cycle, step: str, unit: str) -> Sequence[str]:
+    """Return the plans that have stopped collecting what is due at a step, of those whom its new date concerns."""
+    concerned = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id)
+    concerned = concerned.where(CycleUnit.unit == unit if unit else CycleUnit.unit.not_in(_with_own_date(cycle, step)))
+    plans = select(Document.title).where(Document.cycle_id == cycle.id).order_by(Document.unit)
+    own = Document.unit.in_(concerned.with_only_columns(CycleUnit.unit))
+    if step == "cluster_inputs":
+        fed = Document.unit.in_(concerned.with_only_columns(CycleUnit.cluster))
+        return session.scalars(plans.where(own | fed, Document.inputs_closed_at.is_not(None))).all()
+    if step == "data_returns":
+        collecting = select(Step.id).where(Step.document_id == Document.id, Step.stage == step)
+        over = collecting.exists() & ~collecting.where(Step.state == StepState.OPEN).exists()
+        return session.scalars(plans.where(own, over)).all()
+    return ()
 
 
 def _with_own_date(cycle: Cycle, step: str) -> Select[str]:

@@ -14,7 +14,7 @@ from engine import TaskNotActive, UnitOfWork
 from workflows.calendar import day_of
 from workflows.errors import DomainError
 from workflows.plans import commands
-from workflows.plans.cycles import get_cycle
+from workflows.plans.cycles import due_row, get_cycle
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, Document, Step
 from workflows.plans.reissues import following
@@ -89,7 +89,9 @@ def withdraw_reissue(uow: UnitOfWork, code: str, reissue_id: int, *, reason: str
         unit=date.unit,
         withdraws=row.id,
     )
-    date.follows = bool(date.unit) and first == row.id
+    of_all = due_row(session, cycle, date.step, "")
+    went_with_all = of_all is not None and of_all.original_due == date.original_due  # else it has joined with its own
+    date.follows = bool(date.unit) and first == row.id and went_with_all
     session.flush()
     return kept
 

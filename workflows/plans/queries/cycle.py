@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import math
 from collections.abc import Collection
 from dataclasses import dataclass, replace
 
@@ -10,7 +11,7 @@ from sqlalchemy import exists, func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.cycles import get_cycle
-from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Decision, Step
+from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.left_out import left_out_in
 from workflows.plans.queries.path import StepView, step_view
@@ -166,18 +167,37 @@ def cycle_page(session: Session, code: str, *, now: dt.datetime, working_days: W
 
 
 def calendar_of(session: Session, cycle_id: int, unit: str) -> tuple[DueView, ...]:
-    """Return the dates that hold for one unit, each with the re-issues for all and for the unit."""
-    cycle = session.get(Cycle, cycle_id)
+    """Return the dates that hold for one unit, each with the re-issues that have moved it for that unit."""
+    cycle, member = session.get(Cycle, cycle_id), session.get(CycleUnit, (cycle_id, unit))
     if cycle is None:
         return ()
-    found: dict[str, DueView] = {}
-    for due in _calendar(session, cycle):
-        if due.unit not in ("", unit):
-            continue
-        general = found.get(due.step)
-        earlier = general.reissues if general is not None else ()
-        found[due.step] = replace(due, reissues=(*earlier, *due.reissues))
-    return tuple(found.values())
+    calendar = _calendar(session, cycle)
+    own = {due.step: due for due in calendar if due.unit == unit}
+    dates = tuple(_for_unit(due, own.get(due.step)) for due in calendar if not due.unit)
+    if member is None or not member.joining:
+        return dates
+    began = session.scalar(select(Document.opened_at).where(Document.cycle_id == cycle_id, Document.unit == unit))
+    return tuple(_since(due, began) for due in dates)
+
+
+def _for_unit(general: DueView, own: DueView | None) -> DueView:
+    """Return a unit's date with its own re-issues, and those for all that were made while it went with all."""
+    if own is None:
+        return general
+    if not own.reissues or own.original_due != general.original_due:  # it has joined with this date
+        return own
+    first, *later = own.reissues
+    shared = [one for one in general.reissues if one.id < first.id]
+    if later and later[0].withdraws:  # with all again, until it got another date of its own
+        until = later[1].id if later[1:] else math.inf
+        shared += [one for one in general.reissues if later[0].id < one.id < until]
+    return replace(own, reissues=tuple(sorted((*shared, *own.reissues), key=lambda one: one.id)))
+
+
+def _since(due: DueView, began: dt.datetime | None) -> DueView:
+    """Return a date without what became of it before a unit joined: its first date is the one that it found."""
+    felt = tuple(one for one in due.reissues if began is not None and one.at >= began)
+    return replace(due, original_due=felt[0].old_due if felt else due.due, reissues=felt)
 
 
 def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -13,6 +13,7 @@ from workflows.plans.documents import get_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import row_of
+from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
 from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view
 from workflows.plans.queries.registers import (
@@ -36,6 +37,7 @@ from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, obse
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
 from workflows.plans.standing import RESOLVED, SET_BACK, Pending, standings_of
 from workflows.plans.states import Level, StepState
+from workflows.plans.steps import STAGES
 
 
 @dataclass(frozen=True, slots=True)
@@ -138,6 +140,10 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     row = row_of(session, cycle, unit, now=now, working_days=working_days)
     cells = {one.stage: one for one in row.cells}
     stages = path_of(session, cycle, document, steps, left_out=left_out, cells=cells, is_kept=row.is_kept)
+    if unit.joining:  # its first dates are those that it found
+        first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
+        of_stage = {stage.code: first.get(stage.due_step) for stage in STAGES[Level(unit.level)]}
+        stages = tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
     return PlanPage(
         summary=summary_of(document, cycle, unit, row.plan_state),
         cycle_name=cycle.name,

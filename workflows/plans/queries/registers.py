@@ -159,6 +159,13 @@ class InputView:
     projects: str
     summary: str
     comment: str
+    after_closing: bool = False  # it came when the cluster had closed its inputs, whatever its date
+    joined_after_closing: bool = False  # the province was not in the cycle then
+
+    @property
+    def in_time_but_closed(self) -> bool:
+        """Tell whether it met its date, and is an addendum all the same."""
+        return self.after_closing and not self.late
 
 
 def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> DecisionView | None:
@@ -261,8 +268,11 @@ def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
 
 def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     """Return the inputs to a cluster plan; member provinces that sent nothing are named with an empty moment."""
-    members = session.scalars(
-        select(CycleUnit)
+    home, closed = session.get(CycleUnit, (document.cycle_id, document.unit)), document.inputs_closed_at
+    assert home is not None
+    members = session.execute(
+        select(CycleUnit, Document.opened_at)
+        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
         .where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.cluster == document.unit)
         .order_by(CycleUnit.unit)
     ).all()
@@ -272,19 +282,37 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     ):
         rows.setdefault(row.province, []).append(row)
     views: list[InputView] = []
-    for member in members:
+    for member, began in members:
         came: Sequence[ClusterInput] = rows.get(member.unit, ())
+        joined = closed is not None and member.joining > home.joining and (began is None or began > closed)
         views += [
             InputView(
-                member.unit, member.name, row.received_at, row.late, row.state, row.projects, row.summary, row.comment
+                member.unit, member.name, row.received_at, row.late, row.state, row.projects, row.summary, row.comment,
+                after_closing=closed is not None and row.state != InputState.RECEIVED and row.received_at >= closed,
+                joined_after_closing=joined,
             )
             for row in came
-        ]
-        if not came:
+        ]  # fmt: skip
+        if not came and member.feeds(home):
             views.append(
-                InputView(member.unit, member.name, None, late=False, state="", projects="", summary="", comment="")
-            )
+                InputView(
+                    member.unit, member.name, None, late=False, state="", projects="", summary="", comment="",
+                    joined_after_closing=joined,
+                )
+            )  # fmt: skip
     return tuple(views)
+
+
+def input_from(session: Session, province: Document) -> InputView | None:
+    """Return the latest input of a province as its cluster sees it; None where it has no cluster in the cycle."""
+    member = session.get(CycleUnit, (province.cycle_id, province.unit))
+    if member is None or member.cluster is None:
+        return None
+    cluster = session.scalar(
+        select(Document).where(Document.cycle_id == province.cycle_id, Document.unit == member.cluster)
+    )
+    sent = inputs_to(session, cluster) if cluster is not None else ()
+    return next((row for row in reversed(sent) if row.province == province.unit), None)
 
 
 def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
