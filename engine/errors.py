@@ -12,6 +12,8 @@ from typing import TYPE_CHECKING, ClassVar
 if TYPE_CHECKING:
     from engine.problems import Problem
 
+_LISTED = 10  # problems in one message
+
 
 class EngineError(Exception):
     """The engine rejected the command."""
@@ -187,5 +189,18 @@ class DeploymentRejected(EngineError):
 
     def __init__(self, problems: Sequence[Problem]) -> None:
         self.problems = tuple(problems)
-        listing = "; ".join(f"{p.file}:{p.element_id or '-'}: {p.rule}: {p.message}" for p in problems[:10])
-        super().__init__(f"Expected files that the engine executes exactly, but found {len(self.problems)}: {listing}")
+        refusing = [one for one in problems if one.severity == "error"] or problems
+        told = [f"{one.file}:{one.element_id or '-'}: {one.rule}: {one.message}" for one in refusing[:_LISTED]]
+        if len(refusing) > _LISTED:
+            told.append(f"and {len(refusing) - _LISTED} more")
+        super().__init__(
+            f"Expected files that the engine executes exactly, but found {self.counted}: {'; '.join(told)}"
+        )
+
+    @property
+    def counted(self) -> str:
+        """How many there are, in words: `1 error (and 2 warnings)`."""
+        errors = sum(one.severity == "error" for one in self.problems)
+        counts = {"error": errors, "warning": len(self.problems) - errors}
+        first, *rest = [f"{n} {word}{'' if n == 1 else 's'}" for word, n in counts.items() if n] or ["a problem"]
+        return f"{first} (and {rest[0]})" if rest else first

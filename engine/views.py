@@ -181,6 +181,7 @@ class Job:
     token: str | None = None  # that waits for it, by id
     variables: Mapping[str, object] = field(default_factory=dict)
     headers: Mapping[str, str] = field(default_factory=dict)
+    business_key: str | None = None  # of its run, where open external work is fetched or looked up
 
 
 @dataclass(frozen=True, slots=True)

@@ -27,9 +27,10 @@ def as_they_are(tx: Transaction, rows: Sequence[Columns]) -> list[Job]:
         if job.kind is not JobKind.EXTERNAL or job.state in (JobState.DONE, JobState.CANCELLED):
             return job
         try:
-            handed = of_run(row["instance_id"])(row["wait_id"])
+            business_key, handed_at = of_run(row["instance_id"])
+            handed = handed_at(row["wait_id"])
         except KeyError as gone:  # a part of its state
             raise ConcurrentUpdate(instance_id=job.instance_id) from gone
-        return job if handed is None else replace(job, variables=handed)
+        return replace(job, business_key=business_key, variables=job.variables if handed is None else handed)
 
     return [shown(row) for row in rows]

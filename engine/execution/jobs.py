@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import bindparam, insert, select, update
@@ -39,7 +39,10 @@ ANOTHER_ROUND: Final = {
     "lock_until": None,
 }
 """What a job becomes when it is tried again after a repair."""
-_OFFER_FAILED: Final = _WORK_OF_RUN.where(_J.state == JobState.FAILED).values(ANOTHER_ROUND)
+_FAILED_WORK: Final = select(_J.id, _J.wait_id).where(
+    _J.instance_id == bindparam("run"), OPEN, _J.kind == JobKind.EXTERNAL, _J.state == JobState.FAILED
+)
+_OFFER_AGAIN: Final = update(JobRow).where(_J.id == bindparam("key")).values(ANOTHER_ROUND)
 _TAKE: Final = Prepared(
     update(JobRow)
     .where(_J.id == bindparam("key"), _J.state == JobState.WAITING, ~_J.held)
@@ -110,10 +113,11 @@ def hold_jobs(tx: Transaction, run_id: int, *, hold: bool) -> None:
         tx.connection.execute(_OFFERED_NOW, {"run": run_id, "at": tx.now})
 
 
-def offer_failed_work(run: Run) -> None:
+def offer_failed_work(run: Run, attempts_at: Callable[[Run, str], int]) -> None:
     """Offer the external work of a run again that has failed for good; its incident ends when a worker takes it."""
     tx = run.tx
-    tx.connection.execute(_OFFER_FAILED, {"run": run.id, "at": tx.now, "left": tx.config.job_retries})
+    for job in tx.connection.execute(_FAILED_WORK, {"run": run.id}).all():
+        tx.connection.execute(_OFFER_AGAIN, {"key": job.id, "at": tx.now, "left": attempts_at(run, job.wait_id)})
 
 
 def take_job(tx: Transaction, job_id: int) -> bool:

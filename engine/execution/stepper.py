@@ -34,6 +34,7 @@ __all__ = [
     "LoadedProcess",
     "StepFailed",
     "advance",
+    "attempts_at",
     "begin",
     "choices",
     "context_of",
@@ -62,6 +63,8 @@ _LOAD_ONE: Final = Prepared(select(_P.data).where(_P.instance_id == bindparam("r
 _DEFINITION: Final = Prepared(
     select(InstanceRow.__table__.c.definition_id).where(InstanceRow.__table__.c.id == bindparam("run"))
 )
+_I: Final = InstanceRow.__table__.c
+_FOR_WORKERS: Final = select(_I.definition_id, _I.business_key).where(_I.id == bindparam("run"))
 _ADD: Final = Prepared(insert(StatePartRow))
 _WRITE: Final = Prepared(
     update(StatePartRow)
@@ -155,9 +158,16 @@ def visible_variables(
     return dict(_look(tx, run_id, part, definition_id, head).variables(wait_id, part))
 
 
-def handed_to_workers(tx: Transaction, run_id: int) -> Callable[[str], dict[str, Any] | None]:
-    """Return what tells, by its wait, which variables a job of a run has now; nothing is written."""
-    return _look(tx, run_id, _HEAD).handed_at
+def handed_to_workers(tx: Transaction, run_id: int) -> tuple[str | None, Callable[[str], dict[str, Any] | None]]:
+    """Return a run's business key, and what tells, by its wait, which variables a job has now; nothing is written."""
+    row = tx.connection.execute(_FOR_WORKERS, {"run": run_id}).one()
+    return row.business_key, _look(tx, run_id, _HEAD, row.definition_id).handed_at
+
+
+def attempts_at(run: Run, wait_id: str) -> int:
+    """Return how often the work at a wait or a parked token is tried: as its element says, else as anything else."""
+    said = _look(run.tx, run.id, _HEAD, run.definition_id).attempts_of(wait_id.partition(":")[0])
+    return run.tx.config.job_retries if said is None else max(1, said)
 
 
 def tokens(tx: Transaction, run_id: int) -> list[Token]:

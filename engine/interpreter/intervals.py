@@ -11,12 +11,21 @@ from zoneinfo import ZoneInfo
 _SOLIDUS: Final = re.compile(r"/(?![^\[\]]*\])")  # not one in the name of a zone
 _DATE: Final = re.compile(r"\d{4}(?P<dash>-?)(?:(\d\d)(?P=dash)(\d\d)|(W\d\d)(?P=dash)(\d))", re.ASCII)
 _CLOCK: Final = re.compile(r"\d\d(?:(?P<colon>:?)(\d\d)(?:(?P=colon)(\d\d)(?:[.,]\d+)?)?)?", re.ASCII)
-_ZONE: Final = re.compile(r"(?:(?:Z|[+-]\d\d:?\d\d)(?:\[[\w/+\-]{1,64}\])?|\[[\w/+\-]{1,64}\])\Z", re.ASCII)
+_ZONE: Final = re.compile(r"(?:(?:Z|[+-]\d\d(?::?\d\d)?)(?:\[[\w/+\-]{1,64}\])?|\[[\w/+\-]{1,64}\])\Z", re.ASCII)
 _AT_ZONE: Final = re.compile(
     r"@([\w+\-]{1,64}(?:/[\w+\-]{1,64})*?)(?=/(?:P[\dT]|\d)|\Z)", re.ASCII
 )  # as FEEL writes it
+_MONTH_AND_DAY: Final = re.compile(r"\d\d-\d\d", re.ASCII)  # is no hour with an offset
 _HOUR: Final = 2  # digits
 _MIDNIGHT: Final = re.compile(r"T24(?=(?::?00){0,2}(?:[.,]0+)?(?:Z|[+-]|\Z))", re.ASCII)
+
+
+class UnknownZone(ValueError):
+    """A moment names a time zone that there is not."""
+
+    def __init__(self, name: str) -> None:
+        self.name = name
+        super().__init__(f"Expected a time zone such as Asia/Bangkok, but there is none called {name!r}.")
 
 
 def read_moment(text: str) -> dt.datetime:
@@ -38,13 +47,13 @@ def zone_of(text: str) -> ZoneInfo | None:
     """Return the zone that a moment names: `…+01:00[Europe/Berlin]`, `…@Europe/Berlin`; None where it names none.
 
     Raises:
-        ValueError: There is no such zone.
+        UnknownZone: There is no such zone.
     """
     name = _bracketed(text.strip()).partition("[")[2].removesuffix("]")
     try:
         return ZoneInfo(name) if name else None
-    except (KeyError, OSError) as error:
-        raise ValueError(f"Expected the name of a time zone, but got {name!r}.") from error
+    except (KeyError, OSError, ValueError) as error:
+        raise UnknownZone(name) from error
 
 
 def _bracketed(text: str) -> str:
@@ -91,7 +100,7 @@ def _meanings(start: str, end: str) -> Iterator[str]:
         whole = date if end.startswith("T") else _completed(_DATE, date, day)
         if whole is not None:
             yield f"{whole}{separator}{clock}"
-    else:
+    elif _MONTH_AND_DAY.fullmatch(end) is None:
         zone = _ZONE.search(end)
         clock, said = (end, "") if zone is None else (end[: zone.start()], zone[0])
         whole = _completed(_CLOCK, _ZONE.sub("", time), clock)

@@ -252,7 +252,7 @@ class LoadedProcess:
         return tuple(self._instance.parked)
 
     def attempts_of(self, token: str) -> int | None:
-        """Return how often the work at a parked token is tried, where its element says so."""
+        """Return how often the work at a token is tried, where its element says so."""
         found = self._instance.find(token)
         work = None if found is None else found.task_spec.element.work
         if found is None or work is None:

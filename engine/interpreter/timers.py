@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 
 from engine.bpmn.model import Timer, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import parts_of, read_moment, zone_of
+from engine.interpreter.intervals import UnknownZone, parts_of, read_moment, zone_of
 
 _DURATION: Final = re.compile(
     r"(?P<sign>[-+]?)P(?=.)(?:(?P<years>\d+)Y)?(?:(?P<months>\d+)M)?(?:(?P<weeks>\d+)W)?(?:(?P<days>\d+)D)?"
@@ -125,7 +125,7 @@ def resolve(timer: Timer, value: Any, now: dt.datetime, zone: dt.tzinfo, until: 
     except (OverflowError, ValueError, TypeError) as error:
         if isinstance(error, UnreadableTimer):
             raise
-        if isinstance(error, UnreadableCron):
+        if isinstance(error, UnreadableCron | UnknownZone):
             raise UnreadableTimer(str(error)) from error
         raise UnreadableTimer(f"Expected a moment that the calendar has, but {value!r} gives none: {error}.") from error
 
@@ -180,6 +180,8 @@ def _moment(value: Any, zone: dt.tzinfo) -> dt.datetime:
     if isinstance(value, str):
         try:
             moment = read_moment(value)
+        except UnknownZone as error:
+            raise UnreadableTimer(str(error)) from error
         except ValueError as error:
             raise UnreadableTimer(f"Expected an ISO 8601 date and time, but got {value!r}.") from error
     elif isinstance(value, dt.date) and not isinstance(value, dt.datetime):

@@ -86,11 +86,14 @@ class Obstacle:
     code: ObstacleCode
     element_id: str = ""
     to: str = ""
-    message: str = ""  # what is known of this case; it always ends with what to do
+    message: str = ""  # what is known of this case; it begins with its element, and ends with what to do
 
     def __post_init__(self) -> None:
         if not self.message.endswith(advice := ADVICE[self.code]):
             object.__setattr__(self, "message", f"{self.message} {advice}".lstrip())
+        places = " -> ".join(f"`{one}`" for one in dict.fromkeys((self.element_id, self.to)) if one)
+        if places and not self.message.startswith(f"{places}: "):
+            object.__setattr__(self, "message", f"{places}: {self.message}")
 
 
 @dataclass(frozen=True, slots=True)

@@ -119,5 +119,5 @@ class RepairRefused(EngineError):
 
     def __init__(self, verdict: RepairVerdict) -> None:
         self.verdict = verdict
-        found = "; ".join(f"{one.element_id or '-'}: {one.code} {one.message}".strip() for one in verdict.obstacles)
+        found = "; ".join(f"{one.code}: {one.message}" for one in verdict.obstacles)
         super().__init__(f"Expected a repair after which the run is sound, but found: {found}")

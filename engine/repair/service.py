@@ -14,6 +14,7 @@ from engine.execution.jobs import offer_failed_work
 from engine.execution.open_rows import OpenRows
 from engine.execution.rows import instance_view
 from engine.execution.run_locks import lock_run
+from engine.execution.stepper import attempts_at
 from engine.execution.transaction import Run, Transaction
 from engine.migration.plan import Obstacle, ObstacleCode
 from engine.repair.apply import REPAIRED, carry_out, items_at, only_in
@@ -117,7 +118,7 @@ class Repairs:
             if step.act is RepairAct.RETRY:
                 self._retry(run, step)
         if any(step.act is RepairAct.SET for step in steps):
-            offer_failed_work(run)
+            offer_failed_work(run, attempts_at)
         verdict = carry_out(run, plan, steps, reason, revision=revision, **approval)
         self._tx.dispatch()
         return verdict

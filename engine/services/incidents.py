@@ -11,6 +11,7 @@ from engine.execution.incidents import resolve_incident
 from engine.execution.jobs import ANOTHER_ROUND, insert_immediate
 from engine.execution.rows import AnyRow, incident_view, instance_view
 from engine.execution.run_locks import lock_run
+from engine.execution.stepper import attempts_at
 from engine.execution.transaction import Run, Transaction
 from engine.services.authority import check
 from engine.services.ids import number
@@ -25,6 +26,7 @@ _N: Final = IncidentRow.__table__.c
 _J: Final = JobRow.__table__.c
 _I: Final = InstanceRow.__table__.c
 _FIND: Final = select(IncidentRow.__table__).where(_N.id == bindparam("key"))
+_WORK_AT: Final = select(_J.wait_id).where(_J.id == bindparam("key"), _J.kind.in_([JobKind.EXTERNAL, JobKind.CONTINUE]))
 # External work stays on offer while nobody takes it, or since a value was corrected, and is an incident meanwhile.
 _RETRY: Final = (
     update(JobRow)
@@ -79,7 +81,7 @@ class Incidents:
         return self._tx.connection.execute(statement).scalar_one()
 
     def retry(self, incident_id: int) -> Incident:
-        """Try the failed job again, after a repair; the incident is resolved.
+        """Try the failed job again, after a repair, as often as its diagram says; the incident is resolved.
 
         External work whose handler this engine has is done by that. Work that nobody takes, and that nothing here
         can do, is on offer already: its incident stays open until somebody takes it.
@@ -90,7 +92,9 @@ class Incidents:
             NotAuthorized: The actor may not.
         """
         run, row = self._lock(incident_id, "retry_incident")
-        values = {"key": row["job_id"], "at": self._tx.now, "left": self._tx.config.job_retries}
+        wait_id = self._tx.connection.execute(_WORK_AT, {"key": row["job_id"]}).scalar()
+        attempts = self._tx.config.job_retries if run is None or wait_id is None else attempts_at(run, wait_id)
+        values = {"key": row["job_id"], "at": self._tx.now, "left": attempts}
         job = self._tx.connection.execute(_RETRY, values).first() if row["job_id"] else None
         if job is None:
             raise StateConflict(
@@ -102,7 +106,7 @@ class Incidents:
         elif run is not None and self._begins_anew(run, job, row["code"]):
             place = {"element_id": job.element_id, "wait_id": job.wait_id, "part": job.part}
             facts = {"instance_id": run.id, "definition_id": run.definition_id, "payload": {"anew": True}}
-            insert_immediate(self._tx, JobKind.CONTINUE, **place, **facts)
+            insert_immediate(self._tx, JobKind.CONTINUE, **place, **facts, retries=attempts)
         elif row["code"] == NO_WORKER:
             return incident_view(row)
         return self._close(run, row)

@@ -9,7 +9,7 @@ from typing import Final
 
 from engine.bpmn.model import Element, EventKind, Expression, Process, TimerKind
 from engine.interpreter.cron import UnreadableCron, looks_like_cron, read_cron
-from engine.interpreter.intervals import has_zone, parts_of, read_moment
+from engine.interpreter.intervals import UnknownZone, has_zone, parts_of, read_moment, zone_of
 from engine.validation.catalogue import settings as c
 from engine.validation.report import Report
 from engine.validation.whitelist import Position
@@ -150,14 +150,26 @@ def _is_same_day(timer: Expression, due: Expression) -> bool:
     return day is not None and text.startswith(f"{day[1]}T00:00")
 
 
+def _unknown_zone(text: str) -> str | None:
+    for part in parts_of(text) if len(text) <= _LONGEST else ():
+        try:
+            if part.endswith("]") and is_moment(part.partition("[")[0]):
+                zone_of(part)
+        except UnknownZone as unknown:
+            return unknown.name
+    return None
+
+
 def _check_text(kind: TimerKind, value: Expression, element: Element, report: Report) -> None:
     text = value.text.strip()
     if value.is_feel or "${" in text or "#{" in text:
         return
     if _IS[kind](text):
         moment = next((part for part in parts_of(text) if is_moment(part)), None)  # its zone is that of the next, too
-        if moment is not None and not has_zone(moment):
+        if moment is not None and read_moment(moment).tzinfo is None:
             report(c.TIMER_WITHOUT_ZONE, element, value=moment)
+    elif (zone := _unknown_zone(text)) is not None:
+        report(c.TIMER_UNKNOWN_ZONE, element, name=zone)
     elif kind is TimerKind.CYCLE and len(text) <= _LONGEST and _CRON.fullmatch(text):
         report(c.TIMER_CRON, element, value=text)
     else:

@@ -265,6 +265,7 @@ CASES: list[tuple[str, str | None, bytes]] = [
     ("error_uncaught", "x", bpmn_file(S + '<bpmn:endEvent id="x"><bpmn:errorEventDefinition errorRef="E"/></bpmn:endEvent>' + line("s", "x"), roots=ROOTS)),
     ("timer_missing", "x", catch("<bpmn:timerEventDefinition/>")),
     ("timer_syntax", "x", catch(timer("timeDuration", "5 days"))),
+    ("timer_unknown_zone", "x", catch(timer("timeDate", "2026-10-01T09:00:00[Asia/Bankok]"))),
     ("timer_without_zone", "x", catch(timer("timeDate", "2026-10-01T09:00:00"))),
     ("timer_before_due", "b", mid('<bpmn:userTask id="x">' + ext('<zeebe:taskSchedule dueDate="2027-03-29"/>') + "</bpmn:userTask>" + boundary(timer("timeDate", "2027-03-29T00:00:00+07:00"), "b", host="x") + line("b", "e"))),
     ("timer_cron", "x", starting(timer("timeCycle", "0 9 * * MON-FRI"))),

@@ -169,6 +169,7 @@ ANSWERS: dict[str, Sequence[Any]] = {
     "answer_gone": ["h"], "answer_may_be_blank": ["f"], "link_name_missing": ["l"], "link_dangling": ["l"], "start_key_unused": [""], "unit_fixed": [""],
     "message_name_missing": ["own", ["message-key", None]], "start_name_not_literal": ["own"], "signal_missing": ["s"],
     "code_missing": ["E9"], "code_not_literal": ["E9"],
+    "timer_unknown_zone": ["2026-10-01T09:00:00+07:00"],
     "timer_syntax": ["P5D"], "timer_without_zone": ["2026-10-01T09:00:00+07:00"], "timer_cron": ["0 0 9 * * MON-FRI"],
     "buddhist_year": ["2027-01-01T00:00:00+07:00"], "timer_before_due": ["2027-03-30T00:00:00+07:00"],
     **dict.fromkeys(("feel_function", "feel_syntax", "expression_expected", "expression_empty", "foreign_language", "result_gone"), ("=true",)),

@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import re
 
-from flask_babel import force_locale
+from flask_babel import force_locale, gettext
 
 from engine.validation import Known, validate
 from tests.support.bpmn import process
 from tests.support.broken_rules import CASES
 from tests.support.web import Office
 from web.processes.drafts.new_diagram import new_diagram
-from web.processes.text.findings import told_all
+from web.processes.text.findings import rules, told_all
 
 SAID = {  # what has to be written just so
     "UTF", "ISO", "DOCTYPE", "MON", "FRI", "activationCount",
@@ -37,6 +37,26 @@ def test_every_finding_is_told_in_plain_thai(office: Office) -> None:
 
     assert foreign == set()
     assert marked == set(), "what a file says stands in quotation marks, as people write them"
+
+
+def test_thai_leaves_out_no_fact_but_the_english_words_of_a_parser(office: Office) -> None:
+    with office.app.test_request_context(), force_locale("th"):
+        left_out = {
+            (code, fact)
+            for code, rule in rules().items()
+            for text in (rule.message, rule.remedy)
+            for fact in re.findall(r"\{\w+\}", text)
+            if fact not in gettext(text)
+        }
+
+    assert left_out == {("feel_syntax", "{reason}"), ("malformed_xml", "{reason}")}  # both tell their place
+
+
+def test_a_broken_file_is_told_with_its_line(office: Office) -> None:
+    with office.app.test_request_context(), force_locale("th"):
+        told = [one.with_line for one in told_all(validate({"a.bpmn": b"<a>\n<b>\n</a>"}).problems)]
+
+    assert re.search(r"เนื้อหาไม่สมบูรณ์ \(บรรทัด\S* 3\)", " ".join(told))
 
 
 def test_findings_call_steps_by_their_names(office: Office) -> None:

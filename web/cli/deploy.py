@@ -40,7 +40,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
             _tell([engine.deploy(files, note=note, version_tag=version_tag)])
         except DeploymentRejected as rejected:
             write_problems(rejected.problems)
-            click.echo(f"Nothing was deployed: {len(rejected.problems)} problems.", err=True)
+            click.echo(f"Nothing was deployed: {rejected.counted}.", err=True)
             ctx.exit(1)
 
 

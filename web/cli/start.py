@@ -44,6 +44,7 @@ def command(*, process: str, subject: str, unit: str, office: str, variables: di
 def _check(uow: UnitOfWork, matter: Matter) -> None:
     """Refuse what the pages would not offer an administrator."""
     from workflows.matters import areas_for, offices_for
+    from workflows.organization.doers import UNIT, kinds_of
     from workflows.organization.roles import ADMIN
 
     process = uow.deployments.process(uow.deployments.latest(matter.process_id).id)
@@ -53,7 +54,14 @@ def _check(uow: UnitOfWork, matter: Matter) -> None:
             f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
         )
     if matter.unit not in areas:
-        raise click.BadParameter(f"Expected a unit such as {areas[0]}, but got {matter.unit!r}.", param_hint="--unit")
+        kind = kinds_of(process)[UNIT]
+        raise click.BadParameter(
+            f"Expected a {kind} such as {areas[0]}, but got {matter.unit!r}: the roles of {process.id} are at a {kind}."
+            if kind
+            else f"Expected no unit, but got {matter.unit!r}: no role of {process.id} is at the unit of its run. "
+            "Leave --unit out.",
+            param_hint="--unit",
+        )
     offices = offices_for(uow.session, process, [ADMIN], matter.unit)
     if offices is None and matter.office:
         raise click.BadParameter(

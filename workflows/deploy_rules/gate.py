@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
@@ -42,7 +43,7 @@ if TYPE_CHECKING:
 UNKNOWN_ROLE: Final = Rule(
     "unknown_role",
     "Expected a role of the table of roles, but found `{role}`.",
-    "Choose one of the roles, written `role@unit`.",
+    "Choose one of the roles, written `role@unit`: {known}.",
 )
 UNKNOWN_OFFICE: Final = Rule(
     "unknown_office",
@@ -152,14 +153,21 @@ class KnownRoles:
         problems: list[Problem] = []
         for element in _elements(definitions):
             unknown = {role for text in _texts(element) for role in _roles_in(text)} - self._roles
-            problems += [_problem(definitions, element, UNKNOWN_ROLE, role=role) for role in sorted(unknown)]
-            problems += [_problem(definitions, element, UNKNOWN_ROLE, role=name) for name in _without_unit(element)]
+            problems += [
+                self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
+            ]
             settings = element.user_task
             if settings is not None and settings.assignee is None:
                 groups = settings.candidate_groups
                 nobody = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
                 problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
         return problems
+
+    def _unknown(self, definitions: Definitions, element: Element, role: str) -> Problem:
+        """Name all roles: their list is ours, and is not shortened as what a file says is."""
+        known = ", ".join(sorted(self._roles))
+        problem = _problem(definitions, element, UNKNOWN_ROLE, role=role, known=known)
+        return replace(problem, remedy=UNKNOWN_ROLE.remedy.format(known=known), facts={**problem.facts, "known": known})
 
 
 def known_offices(session: Session, file: str, process: Process, _in_force: Process | None) -> Sequence[Problem]:

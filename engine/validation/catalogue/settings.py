@@ -107,6 +107,12 @@ TIMER_SYNTAX = Rule(
     "Write for example {example}, or a FEEL expression that begins with `=`.",
     clause="10.5.5",
 )
+TIMER_UNKNOWN_ZONE = Rule(
+    "timer_unknown_zone",
+    "Expected a time zone that exists, but there is none called `{name}`.",
+    "Write its name as in `Asia/Bangkok`, or an offset such as +07:00 instead.",
+    clause="10.5.5",
+)
 TIMER_WITHOUT_ZONE = Rule(
     "timer_without_zone",
     "The time `{value}` names no zone: it is read in the zone of the engine.",

@@ -119,7 +119,7 @@ def test_unchanged_times_are_kept_and_one_that_is_over_is_told(memory_driver: Dr
     (asked,) = driver.engine.try_migration(moving, run.id).obstacles
     assert (asked.to, asked.message) == (
         "late",
-        "Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
+        "`late`: Choose `keep`, `restart` or `rebase` for this time in the plan's `times`.",
     )
     assert driver.engine.try_migration(moving.edited(times={"late": "restart"}), run.id).fires_at_once == ()
     verdict = driver.engine.migrate(moving.edited(times={"late": "rebase", "nag": "rebase"}), run.id)
@@ -133,3 +133,9 @@ def test_every_obstacle_says_what_to_do_once() -> None:
     assert all(Obstacle(code).message for code in ObstacleCode)
     told = Obstacle(ObstacleCode.SUSPENDED, message="Since Monday.")
     assert replace(told).message == "Since Monday. The run is suspended; `resume` it first."
+
+
+def test_an_obstacle_names_its_elements_once() -> None:
+    told = Obstacle(ObstacleCode.KIND_CHANGED, "ask", "decide", "It was a task.")
+    assert replace(told).message == told.message
+    assert told.message.startswith("`ask` -> `decide`: It was a task. ")

@@ -98,6 +98,11 @@ def test_timer_texts_that_are_refused(kind: str, text: str):
         ("R/2026-10-01/05", "timer_without_zone"),
         ("R/2026-10-02T09:00:00Z/2026-10-01T09:00:00Z", "timer_syntax"),
         ("R/PT0S/2026-10-01T09:00:00Z", "timer_syntax"),
+        ("R/2027-01-15T16:30:00+07/P1D", None),
+        ("R/2027-01-15T16:30:00+07[Asia/Bangkok]/17:30:00", None),
+        ("R/2027-01-15T16:30:00/02-15", "timer_syntax"),
+        ("R/2027-01-15T16:30:00[Asia/Bankok]/P1D", "timer_unknown_zone"),
+        ("R/P1D/2027-01-15T16:30:00@Asia/Bankok", "timer_unknown_zone"),
         ("=period", None),
         ("R0/PT1H", "timer_syntax"),
         ("R/PT0S", "timer_syntax"),
@@ -147,3 +152,13 @@ def test_an_error_that_somebody_around_or_a_caller_may_catch_is_no_concern():
 
     assert not validate({"a.bpmn": caught}).problems
     assert not validate({"a.bpmn": mid(sub), "b.bpmn": caller}).problems
+
+
+@pytest.mark.parametrize("text", ["2027-01-15T16:30:00+07", "2027-01-15T16:30-03", "2027-01-15 16:30+07:00"])
+def test_every_offset_that_is_honoured_is_a_zone(text: str):
+    assert validate({"a.bpmn": catch(timer("timeDate", text))}).problems == ()
+
+
+def test_a_mistyped_zone_is_named():
+    (found,) = validate({"a.bpmn": catch(timer("timeDate", "2027-01-15T16:30:00+07:00[Asia/Bankok]"))}).problems
+    assert found.message == "Expected a time zone that exists, but there is none called `Asia/Bankok`."

@@ -8,6 +8,7 @@ from pathlib import Path
 from tests.support.bpmn import process
 from tests.support.command import Command
 from workflows.install import open_engine
+from workflows.organization.roles import ROLES
 
 
 def test_the_shipped_processes_are_deployed_once(prepared: Command) -> None:
@@ -52,4 +53,21 @@ def test_problems_are_written_one_a_line_and_nothing_is_deployed(prepared: Comma
     lines = answer.stdout.splitlines()
     assert {"unknown_role", "unknown_form"} <= {line.split(": ")[1] for line in lines}
     assert all(re.fullmatch(r"work\.bpmn:\S+: (warning: )?[a-z_]+: .+ · .+", line) for line in lines)
-    assert "Nothing was deployed" in answer.stderr
+    (role,) = (line for line in lines if ": unknown_role: " in line)
+    assert role.endswith(f": {', '.join(sorted(ROLES))}.")
+    assert f"Nothing was deployed: {sum(': warning: ' not in line for line in lines)} errors" in answer.stderr
+
+
+def test_a_unit_that_a_process_cannot_have_is_refused_with_the_reason(prepared: Command, tmp_path: Path) -> None:
+    for key, groups in (("ask", "nesdc@TH"), ("local", '="governor@" + unit')):
+        (tmp_path / f"{key}.bpmn").write_bytes(
+            process(key).start().user_task("do", groups=groups, form="do").end().xml()
+        )
+    (tmp_path / "do.form").write_text('{"id": "do", "components": []}', "utf-8")
+    assert prepared("deploy", *(str(tmp_path / name) for name in ("ask.bpmn", "local.bpmn", "do.form"))).exit_code == 0
+
+    of_none = prepared("start", "ask", "--subject", "x", "--unit", "TH-52")
+    of_provinces = prepared("start", "local", "--subject", "x")
+
+    assert "no role of ask is at the unit of its run. Leave --unit out." in of_none.stderr
+    assert "but got 'TH': the roles of local are at a province." in of_provinces.stderr

@@ -69,7 +69,7 @@ def begin_draft() -> Response | tuple[str, int]:
     try:
         drawn = drawn_in(upload.files)
     except DeploymentRejected as unreadable:
-        return list_page(told_all(unreadable.problems)[0].message), 422
+        return list_page(told_all(unreadable.problems)[0].with_line), 422
 
     if sent and not drawn:
         return list_page(str(_NO_DIAGRAM)), 422

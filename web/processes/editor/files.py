@@ -41,7 +41,7 @@ def change_draft_files(draft_id: int) -> Response | tuple[str, int]:
         try:
             changes = {**upload.files, **drawn_in(upload.files)}
         except DeploymentRejected as unreadable:
-            return _page(draft_id, told_all(unreadable.problems)[0].message), 422
+            return _page(draft_id, told_all(unreadable.problems)[0].with_line), 422
     revision = request.form.get("revision", 0, type=int)
     try:
         transact(lambda uow: uow.drafts.save(draft_id, changes, revision=revision, undoable=True))

@@ -198,6 +198,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "error_uncaught": _draw("caught"),
     "timer_missing": _TIME,
     "timer_syntax": _TIME,
+    "timer_unknown_zone": _TIME,
     "timer_without_zone": _TIME,
     "timer_cron": _TIME,
     "timer_before_due": _TIME,

@@ -139,6 +139,11 @@ class ToldProblem:
         return self.rule in NEED_GROUNDS
 
     @property
+    def with_line(self) -> str:
+        """The message and its line of the file, for where it is shown by itself."""
+        return f"{self.message} ({_('line %(number)s', number=self.line)})" if self.line else self.message
+
+    @property
     def mark(self) -> str:
         """What tells this finding from the others of the same diagram, from one page to the next."""
         return key_of(self.rule, self.element_id, sorted(self.facts.items()))[:16]
