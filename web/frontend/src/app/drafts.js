@@ -1,4 +1,6 @@
 // Keeps what is typed: htmx saves while typing; here the fields that the server wants hidden, and the last save on leaving.
+import { isCut } from "./line.js";
+import { hasArrived } from "./unsent.js";
 
 const LONGEST_WAIT = 3000; // for a save that hangs
 
@@ -33,9 +35,10 @@ export function startDrafts() {
     const form = event.target.closest?.("form[data-draft]");
     if (!form) return;
     onTheWay.delete(form);
-    sendHeld(form);
+    queueMicrotask(() => sendHeld(form)); // htmx tells only after this that the line is cut
     const next = following.get(form);
     if (!event.detail.successful) {
+      kept.delete(form); // a beacon has fared no better
       following.delete(form); // the page stays, with what is typed and why it was not saved
       next?.other.closest("dialog")?.close();
       return;
@@ -46,8 +49,18 @@ export function startDrafts() {
       return;
     }
     following.delete(form);
-    if (form.querySelector(".draft-state [role=alert]")) next?.other.closest("dialog")?.close();
-    else next?.other.requestSubmit(next.button);
+    if (form.querySelector(".draft-state [role=alert]")) {
+      next?.other.closest("dialog")?.close();
+      return;
+    }
+    hasArrived(form);
+    next?.other.requestSubmit(next.button);
+  });
+
+  document.addEventListener("line-back", () => {
+    for (const form of document.querySelectorAll("form[data-draft]")) {
+      if (changed.get(form) !== kept.get(form)) form.dispatchEvent(new Event("change", { bubbles: true }));
+    }
   });
 
   // Uniting, handing over and giving back take along the draft that the server has: that is saved first.
@@ -104,6 +117,7 @@ export function startDrafts() {
   });
 
   const saveNow = () => {
+    if (isCut()) return; // a beacon would be lost without a word; leaving is asked about instead
     for (const form of document.querySelectorAll("form[data-draft]")) {
       if (changed.get(form) === kept.get(form) || form.dataset.sent) continue;
       kept.set(form, changed.get(form));

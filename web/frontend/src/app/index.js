@@ -14,6 +14,7 @@ import { startGrid } from "./grid.js";
 import { startInbox } from "./inbox.js";
 import { startKeyboard } from "./keyboard.js";
 import { startLengths } from "./lengths.js";
+import { startLine } from "./line.js";
 import { startLists } from "./lists.js";
 import { startSessions } from "./sessions.js";
 import { startRecordSearch } from "./record-search.js";
@@ -23,6 +24,7 @@ import { startPush } from "./push.js";
 import { startSameChoice } from "./same-choice.js";
 import { startUnits } from "./units.js";
 import { startTabs } from "./tabs.js";
+import { startUnsent } from "./unsent.js";
 import { startUploads } from "./uploads.js";
 
 document.addEventListener("htmx:configRequest", (event) => {
@@ -54,16 +56,8 @@ document.addEventListener("htmx:beforeRequest", (event) => {
   failed = null;
 });
 
-// The line was cut: say so where the eye is, and what is safe.
-document.addEventListener("htmx:sendError", () => {
-  const notice = document.querySelector("#offline-notice");
-  if (notice) notice.hidden = false;
-});
-document.addEventListener("htmx:afterOnLoad", () => {
-  const notice = document.querySelector("#offline-notice");
-  if (notice) notice.hidden = true;
-});
-
+startUnsent();
+startLine(); // before all that send forms
 startChosenFiles();
 startLengths();
 startPasswords();

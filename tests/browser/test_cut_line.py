@@ -1,0 +1,86 @@
+"""The server is away while somebody types: a form is held, or its text is there again after Back."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, Route, expect
+
+from tests.support.browser import served, sign_in
+from tests.support.product import Product
+from tests.web.test_shown_editions import PLANNER, to_the_draft
+
+pytestmark = pytest.mark.browser
+
+STORED = "sessionStorage.getItem('unsent')"
+
+
+def _refuse(route: Route) -> None:
+    route.abort("connectionrefused")
+
+
+def _send_into_nothing(page: Page, button: str, field: str, text: str) -> None:
+    """Type and send in one go, so that no save can tell the page first; the server is back afterwards."""
+    page.route("**/*", _refuse)
+    with page.expect_event("framenavigated"):
+        page.locator(field).evaluate(
+            """(field, [button, text]) => {
+                field.value = text;
+                field.dispatchEvent(new Event("input", { bubbles: true }));
+                field.form.querySelector(button).click();
+            }""",
+            [button, text],
+        )
+    assert page.url.startswith("chrome-error:")
+    page.wait_for_timeout(100)  # nobody presses Back at once
+    page.unroute("**/*")
+
+
+def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
+    product = Product(sqlite_url, tmp_path)
+    key, planner = to_the_draft(product), product.holder(PLANNER).actor
+    product.act(key, "draft", {"edition": 1})
+    task = product.task(key, "plan_meeting").id
+    product.engine.claim(task, planner)
+    place, send = "[name='v:place']", ".outcome .btn-primary"
+    with served(product.app) as address:
+        sign_in(desk, address, person=planner.id)
+        desk.goto(f"{address}/tasks/{task}")
+
+        desk.route("**/*", _refuse)
+        desk.fill(place, "พิมพ์ตอนระบบปิด")
+        desk.locator(place).blur()
+        expect(desk.locator("#offline-notice")).to_be_visible()
+        desk.click(send)
+        expect(desk.locator("#held-notice")).to_contain_text("ยังไม่ได้ส่ง")
+        expect(desk.locator("#held-notice")).to_be_in_viewport()
+        desk.unroute("**/*")
+        desk.click(send)  # asks at once whether the line is back
+        expect(desk.locator("#held-notice")).to_contain_text("เชื่อมต่อได้แล้ว")
+        expect(desk.locator(".draft-state")).to_contain_text("บันทึกร่างแล้ว")
+        desk.reload()
+        expect(desk.locator(place)).to_have_value("พิมพ์ตอนระบบปิด")
+
+        _send_into_nothing(desk, send, place, "ใหม่กว่าร่าง")
+        desk.go_back(wait_until="commit")
+        expect(desk.locator("[data-brought-back]")).to_be_visible()
+        expect(desk.locator(place)).to_have_value("ใหม่กว่าร่าง")
+        assert desk.evaluate(STORED) is None
+        assert product.task(key, "plan_meeting").id == task  # shown, not finished
+
+        desk.goto(f"{address}/tasks/{task}")
+        _send_into_nothing(desk, send, place, "ของคนก่อน")
+        desk.context.clear_cookies()
+        sign_in(desk, address, person=product.holder("governor@TH-51").actor.id)
+        desk.goto(address)
+        assert desk.evaluate(STORED) is None
+
+        desk.context.clear_cookies()
+        sign_in(desk, address, person=planner.id)
+        desk.goto(f"{address}/tasks/{task}/hand-over")
+        _send_into_nothing(desk, "button[type=submit]:not([disabled])", "[name=reason]", "ไปราชการ")
+        desk.go_back()
+        expect(desk.locator("[name=reason]")).to_have_value("ไปราชการ")
+        expect(desk.locator("[data-brought-back] textarea")).to_have_value("ไปราชการ")
+    product.close()

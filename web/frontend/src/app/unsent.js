@@ -1,0 +1,128 @@
+// What was typed and is not known to have arrived outlives the browser's error page, and is there again after Back.
+// It stays in this tab only, for who typed it, and is forgotten as soon as the next page shows that the server was there.
+
+const KEY = "unsent";
+const KEPT_FOR = 2 * 60 * 60 * 1000;
+const CLOCKS_DIFFER = 20;
+const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
+const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [type=hidden])";
+
+const person = document.documentElement.dataset.person;
+const here = () => location.pathname + location.search;
+const typed = new Map(); // by form: the names of the fields that the server may not have
+let returned = null; // what is on its way back into the page of its task
+
+export const hasArrived = (form) => typed.delete(form);
+
+export function startUnsent() {
+  const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
+  const askedAt = Date.now() - performance.now();
+  const wasSentAgain = person && type === "reload" && redirectCount > 0;
+  const isAnswered = (one) => askedAt < one.at + CLOCKS_DIFFER || wasSentAgain;
+  const all = read().filter((one) => Date.now() - one.at < KEPT_FOR && (!person || one.person === person));
+  write(all.filter((one) => !isAnswered(one)));
+  if (person && all.some((one) => one.returned && isAnswered(one))) tell([]);
+
+  document.addEventListener("input", ({ target }) => {
+    const form = target.closest("form[method=post]");
+    if (form) typed.set(form, (typed.get(form) ?? new Set()).add(target.getAttribute("name")));
+  });
+  document.addEventListener(
+    "submit",
+    ({ target }) => {
+      if (!target.matches("[data-sign-out]")) return;
+      typed.clear();
+      write([]);
+    },
+    true,
+  );
+  if (!person) return;
+
+  let left = 0;
+  window.addEventListener("pagehide", () => {
+    const open = [...typed.keys()].filter((form) => form.isConnected && form.matches("[data-draft], [data-sent]"));
+    const kept = open.filter((form) => !form.querySelector(SECRETS)).map(describe);
+    left = Date.now();
+    write([...read(), ...[...kept, ...(returned ? [returned] : [])].map((one) => ({ ...one, at: left }))]);
+  });
+  // A page that the browser has kept whole has its text.
+  window.addEventListener("pageshow", (event) => event.persisted && write(read().filter((one) => one.at !== left)));
+  document.addEventListener("htmx:load", bringBack); // of the page, and of a task beside the list
+}
+
+function describe(form) {
+  const entries = [...new FormData(form)].filter(([name, value]) => name !== "csrf_token" && typeof value === "string");
+  const names = [...typed.get(form)];
+  const texts = [...form.querySelectorAll(TEXTS)].filter((field) => field.value && names.includes(field.name));
+  return { person, page: here(), to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
+}
+
+function bringBack() {
+  for (const one of read()) {
+    const forms = [...document.querySelectorAll("form[method=post]")].filter((form) => form.getAttribute("action") === one.to);
+    const isTask = forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
+    if (returned || (!isTask && one.page !== here())) continue;
+    write(read().filter(({ at, to }) => at !== one.at || to !== one.to));
+    if (isTask) {
+      showInTask(one);
+      continue;
+    }
+    if (forms.length === 1) fill(forms[0], one);
+    tell(one.texts);
+  }
+}
+
+// The server knows the rows of a task, and what was saved elsewhere meanwhile; so asked, it finishes nothing.
+function showInTask(one) {
+  const form = Object.assign(document.createElement("form"), { method: "post", action: one.to, hidden: true });
+  const token = document.querySelector('meta[name="csrf-token"]').content;
+  for (const [name, value] of [["csrf_token", token], ["draft_keep", "look"], ...one.entries]) {
+    form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
+  }
+  returned = { ...one, returned: true };
+  document.body.append(form);
+  form.submit();
+}
+
+function fill(form, { entries, names }) {
+  const left = [...entries];
+  for (const field of form.querySelectorAll("textarea, select, input:not([type=hidden], [type=file])")) {
+    if (!names.includes(field.name)) continue;
+    const isSent = ({ value }) => entries.some((entry) => entry[0] === field.name && entry[1] === value);
+    if (field.matches("select")) for (const option of field.options) option.selected = isSent(option);
+    else if (!field.matches(TEXTS)) field.checked = isSent(field);
+    else {
+      const place = left.findIndex(([name]) => name === field.name);
+      if (place >= 0) field.value = left.splice(place, 1)[0][1];
+    }
+    field.dispatchEvent(new Event("input", { bubbles: true }));
+  }
+}
+
+// The texts are shown too: their fields may be folded away, or gone.
+function tell(texts) {
+  const place = document.querySelector("#offline-notice");
+  const notice = Object.assign(document.createElement("div"), { className: "notice notice-due d-block", role: "alert" });
+  const words = Object.assign(document.createElement("p"), { textContent: place.dataset.unsent });
+  const copy = { className: "form-control mt-2", readOnly: true, ariaLabel: place.dataset.unsent, value: texts.join("\n\n") };
+  notice.append(words, ...(copy.value ? [Object.assign(document.createElement("textarea"), copy)] : []));
+  notice.dataset.broughtBack = "";
+  place.after(notice);
+}
+
+function read() {
+  try {
+    return JSON.parse(sessionStorage.getItem(KEY)) ?? [];
+  } catch {
+    return []; // the browser allows no storage
+  }
+}
+
+function write(all) {
+  try {
+    if (all.length > 0) sessionStorage.setItem(KEY, JSON.stringify(all));
+    else sessionStorage.removeItem(KEY);
+  } catch {
+    // the browser allows no storage
+  }
+}
