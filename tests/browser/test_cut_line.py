@@ -78,9 +78,10 @@ def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_pat
 
         desk.context.clear_cookies()
         sign_in(desk, address, person=planner.id)
-        desk.goto(f"{address}/tasks/{task}/hand-over")
-        _send_into_nothing(desk, "button[type=submit]:not([disabled])", "[name=reason]", "ไปราชการ")
+        desk.goto(f"{address}/away")
+        day = "main form input[inputmode=numeric] >> nth=0"
+        _send_into_nothing(desk, "button.btn-primary", day, "27")
         desk.go_back()
-        expect(desk.locator("[name=reason]")).to_have_value("ไปราชการ")
-        expect(desk.locator("[data-brought-back] textarea")).to_have_value("ไปราชการ")
+        expect(desk.locator(day)).to_have_value("27")
+        expect(desk.locator("[data-brought-back] textarea")).to_have_value("27")
     product.close()
