@@ -81,7 +81,7 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     remedies = re.findall(
         r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
     )
-    assert [admin.get(address).status_code for address in remedies] == [200, 200, 200]
+    assert [admin.get(address).status_code for address in remedies] == [200] * 4, "the vacant one has an order, too"
     product.close()
 
 

@@ -1,4 +1,4 @@
-"""The register of who changed who may: appointments, acting orders, and what else two people decide about that."""
+"""The register of who changed who may: appointments, orders, absences, and what else two people decide about that."""
 
 from __future__ import annotations
 
@@ -18,23 +18,25 @@ from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
 from web.core.acting import order_in_words
 from web.core.composition import Reading, directory
+from web.core.done_by_two import with_approver
 from web.core.former_names import NamesThen
 from web.core.second_person import ACTS
 from web.text.formatting import date_time
 from workflows.organization.acting import ActingKind
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import Absence, ActingOrder, Holding
 from workflows.repairs import RequestState
-from workflows.repairs.authors import authors_of
+from workflows.repairs.authors import authors_of, enders_of
 from workflows.repairs.models import ActRequest
 
-Row = TypeVar("Row", Holding, ActingOrder, ActRequest)
+Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence)
 _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),
+    "absence": _l("Away from the office"),
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
-_TABLES: Final = (Holding, ActingOrder, ActRequest)  # within one moment lines are ordered by table, then by id
+_TABLES: Final = (Holding, ActingOrder, ActRequest, Absence)  # lines of one moment: by table, then by id
 _DONE: Final = ActRequest.state == RequestState.APPROVED
 
 
@@ -57,7 +59,9 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
     acts = [act for act in _OTHER_ACTS if asked.act in {"", act}]
     by = [_took_part(asked.person)] if asked.person else []
     others = page(ActRequest, ActRequest.answered_at, _DONE, ActRequest.act.in_(acts), *by)
-    lines = [*_terms(read, terms), *_others(read, others)]
+    theirs = [or_(Absence.person_id == asked.person, Absence.substitute_id == asked.person)] if asked.person else []
+    absences = page(Absence, Absence.recorded_at, *theirs) if asked.act in {"", "absence"} else []
+    lines = [*_terms(read, terms), *_others(read, others), *_absences(read, absences)]
     return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
 
 
@@ -70,19 +74,19 @@ def _naming(table: type[Holding | ActingOrder], person: str) -> list[ColumnEleme
         return []
     for_two = select(ActRequest.answered_at).where(_DONE, _took_part(person))
     named = (column == person for column in (table.person_id, table.recorded_by, table.ended_by))
-    return [or_(*named, table.recorded_at.in_(for_two))]
+    return [or_(*named, table.recorded_at.in_(for_two), table.ended_at.in_(for_two))]
 
 
-def _place(row: Holding | ActingOrder | ActRequest, at: dt.datetime) -> str:
+def _place(row: Holding | ActingOrder | ActRequest | Absence, at: dt.datetime) -> str:
     return f"{ticks_of(at)}-{_TABLES.index(type(row))}-{row.id}"
 
 
 def _terms(read: Reading, terms: Sequence[Holding | ActingOrder]) -> Iterator[Found]:
-    authors = authors_of(read.session, terms)
-    people = {who or "" for term in terms for who in (term.person_id, term.ended_by)}.union(*authors)
+    authors, enders = authors_of(read.session, terms), enders_of(read.session, terms)
+    people = {term.person_id for term in terms}.union(*authors, *enders)
     names = directory().names_then(read.session, people)
     titles = directory().group_titles(read.session, {term.position for term in terms})
-    for term, (author, approver) in zip(terms, authors, strict=True):
+    for term, (author, approver), ender in zip(terms, authors, enders, strict=True):
         at, is_order = term.recorded_at, isinstance(term, ActingOrder)
         yield Found(
             place=_place(term, at),
@@ -92,20 +96,41 @@ def _terms(read: Reading, terms: Sequence[Holding | ActingOrder]) -> Iterator[Fo
             about=_name(names, term.person_id, at),
             url=url_for("staffing.person", person_id=term.person_id),
             comment=term.end_reason,
-            facts=list(_facts(term, names)),
+            facts=list(_facts(term, names, *ender)),
             proof=f"{term.position}#{term.id}" if is_order else term.position,  # as the history names the capacity
         )
 
 
-def _facts(term: Holding | ActingOrder, names: NamesThen) -> Iterator[str]:
+def _facts(term: Holding | ActingOrder | Absence, names: NamesThen, ender: str, approver: str = "") -> Iterator[str]:
     if isinstance(term, ActingOrder):
         yield order_in_words(ActingKind(term.kind), term.number, term.dated)
     if term.valid_to is None:
         yield str(_("since %(when)s", when=date_time(term.valid_from)))
     else:
         yield f"{date_time(term.valid_from)} – {date_time(term.valid_to)}"
-    if term.ended_by is not None:
-        yield str(_("ended by %(who)s", who=_name(names, term.ended_by, None)))
+    if ender:
+        both = {one: _name(names, one, None) for one in (ender, approver)}
+        yield str(_("ended by %(who)s", who=with_approver(both, ender, approver)))
+
+
+def _absences(read: Reading, absences: Sequence[Absence]) -> Iterator[Found]:
+    people = {
+        who or "" for one in absences for who in (one.person_id, one.substitute_id, one.recorded_by, one.ended_by)
+    }
+    names = directory().names_then(read.session, people)
+    for one in absences:
+        at = one.recorded_at
+        substitute = _("Substitute: %(who)s", who=_name(names, one.substitute_id, at))
+        yield Found(
+            place=_place(one, at),
+            at=at,
+            act=str(_KINDS["absence"]),
+            who=_name(names, one.recorded_by, at),
+            about=_name(names, one.person_id, at),
+            url=url_for("staffing.person", person_id=one.person_id),
+            comment=one.reason,
+            facts=[substitute, *_facts(one, names, one.ended_by or "")],
+        )
 
 
 def _others(read: Reading, acts: Sequence[ActRequest]) -> Iterator[Found]:

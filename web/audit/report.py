@@ -35,6 +35,7 @@ def report(cycle: str, unit: str) -> str:
         wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
         view = build_view(read, current_user, document)
+        moved_by = {change.actor for due in view.dates for change in due.reissues}
         return render_template(
             "audit/report.html",
             view=view,
@@ -43,6 +44,8 @@ def report(cycle: str, unit: str) -> str:
             compared=compare(read, document, view.page),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,
-            names=directory().names_then(read.session, {current_user.person_id, *(one.person_id for one in readers)}),
+            names=directory().names_then(
+                read.session, {current_user.person_id, *(one.person_id for one in readers), *moved_by}
+            ),
             proof=proof_of(read),
         )

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 
 from flask_babel import gettext as _
 
@@ -15,6 +15,7 @@ from workflows.organization.acting import ActingKind
 from workflows.organization.capacities import Holder, names_of
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.titles import order_words
+from workflows.plans.queries.for_colleagues import away_during
 
 
 def order_in_words(kind: ActingKind, number: str, dated: dt.date | None) -> str:
@@ -37,3 +38,13 @@ def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
         return f"{order_in_words(mine[0].kind, order.number, order.dated)} · {time}"
     away = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
     return str(_("for %(person)s (%(reason)s) · %(time)s", person=away, reason=absence.reason, time=time))
+
+
+def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
+    """Return, of those tasks that were done by the substitute of a colleague in the same position, who was away."""
+    away = away_during(read.session, task_ids) if task_ids else {}
+    names = names_of(read.session, set[str]().union(*away.values())) if away else {}
+    return {
+        task: _("at that time the substitute of %(who)s, who was away", who=", ".join(names[one] for one in people))
+        for task, people in away.items()
+    }

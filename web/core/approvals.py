@@ -8,7 +8,7 @@ from flask import flash
 from flask_babel import gettext as _
 from flask_login import current_user
 
-from engine import Draft, DraftState, RepairPlan, RepairRefused, UnitOfWork
+from engine import Draft, DraftState, ObstacleCode, RepairPlan, RepairRefused, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
 from workflows.organization.authority import administers
 from workflows.organization.last_administrator import stands_alone
@@ -79,7 +79,7 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
     """Ask another administrator for a repair; where there is one alone it is done at once, and the history says so.
 
     Raises:
-        RepairRefused: There is one alone, and something is in the way.
+        RepairRefused: Something is in the way already; nobody is asked.
     """
 
     def act(uow: UnitOfWork) -> RepairRequested:
@@ -91,6 +91,9 @@ def ask_second_person(plan: RepairPlan, reason: str) -> RepairRequested:
         return request
 
     try:
+        verdict = composition().engine.preview_repair(plan)
+        if any(one.code is not ObstacleCode.SUSPENDED for one in verdict.obstacles):  # that one only makes it wait
+            raise RepairRefused(verdict)  # noqa: TRY301 (told like one that the act itself meets)
         request = transact(act)
     except RepairRefused:  # perhaps because the same form came twice at the same moment
         with reading() as read:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from enum import StrEnum
 from typing import Final, TypeVar
 
@@ -15,8 +16,8 @@ from flask_login import current_user
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
-from engine import Actor, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact
+from engine import Actor, ConcurrentUpdate, UnitOfWork
+from web.core.composition import Reading, composition, directory, reading, transact, trying
 from web.core.inner_requests import inner_request
 from web.core.route_guards import opens
 from web.core.sent_forms import CARRIED
@@ -108,6 +109,7 @@ def transact_for_two(act: str, says: Sequence[str], do: Callable[[UnitOfWork], R
     """Do an act in one transaction, as `transact` does; where a second person is asked for it, ask one instead.
 
     While there is one administrator, or the rule leaves it to one, it is done at once, and kept that it was.
+    Before another is asked it is tried, and taken back: what it raises then, whoever sends it hears at once.
 
     Args:
         act: Which of `ACTS`.
@@ -132,6 +134,8 @@ def transact_for_two(act: str, says: Sequence[str], do: Callable[[UnitOfWork], R
         way = way_of(read, act)
     if way is not Way.TWO:
         return transact(kept_as_alone(act, says, do))
+    with suppress(ConcurrentUpdate), trying() as trial:  # a lost race says nothing against it
+        do(trial)
     raise WaitsForAnother(transact(lambda uow: ask_for_act(uow, act, "\n".join(says), _sent())))
 
 

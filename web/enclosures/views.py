@@ -15,8 +15,9 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, reading
 from web.core.diagrams import steps_of
+from web.core.done_by_two import who_did
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
@@ -115,14 +116,14 @@ def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str 
 
 def _asked(read: Reading) -> list[Asked]:
     found = {step: rules_of(read.session, step) for step in STEPS}
-    people = {rule.changed_by for rules in found.values() for rule in rules.values() if rule.changed_by}
-    names = directory().names_of(read.session, sorted(people)) if people else {}
+    changes = {(rule.changed_by, rule.changed_at) for rules in found.values() for rule in rules.values()}
+    names = who_did(read.session, ["enclosures"], changes)
     called = _step_names()
     asked = []
     for step, rules in found.items():
         changed = [(rule.changed_at, rule.changed_by) for rule in rules.values() if rule.changed_at is not None]
         at, by = max(changed, default=(None, ""))
-        asked.append(Asked(_key(step), PROCESSES[step.process_id], called[step], rules, at, names.get(by, by)))
+        asked.append(Asked(_key(step), PROCESSES[step.process_id], called[step], rules, at, names.get((by, at), by)))
     return asked
 
 

@@ -2,14 +2,18 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from flask import abort, render_template, request
 
-from web.core.composition import directory, reading
+from engine import SYSTEM
+from web.core.composition import Reading, reading
+from web.core.done_by_two import who_did
 from web.core.route_guards import background, opens, requires_role, signed_in
 from web.holidays.moved_due_dates import move_on
 from web.holidays.views import blueprint
 from web.text.areas import area_name
-from workflows.calendar.queries import changed_in, revisions
+from workflows.calendar.queries import Revision, changed_in, revisions
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.recounts.queries import find_recount, moved_clocks, moved_units, recounts_of
 
@@ -28,7 +32,7 @@ def changes() -> str:
             "holidays/changes.html",
             revisions=shown,
             recounts=recounts_of(read.session, [revision.id for revision in shown]),
-            names=directory().names_of(read.session, {revision.by for revision in shown}),
+            names=_makers(read, shown),
             next=shown[-1].id if len(found) > LISTED else None,
             may_manage=opens("holidays.change"),
         )
@@ -57,7 +61,7 @@ def change(revision: int) -> str:
             if recount
             else [],
             area_name=area_name,
-            by=directory().names_of(read.session, {found[0].by}).get(found[0].by, ""),
+            by=_makers(read, found).get(found[0].id, ""),
         )
 
 
@@ -73,3 +77,10 @@ def go_on(revision: int) -> str:
     with reading() as read:
         recount = find_recount(read.session, revision)
         return render_template("holidays/_progress.html", revision_id=revision, recount=recount)
+
+
+def _makers(read: Reading, some: Sequence[Revision]) -> dict[int, str]:
+    """Return who has made each of some revisions; what came with the product nobody has."""
+    made = [one for one in some if one.by != SYSTEM.id]
+    names = who_did(read.session, ["days_off"], ((one.by, one.at) for one in made))
+    return {one.id: names[one.by, one.at] for one in made}

@@ -12,8 +12,9 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.core.composition import Reading, directory
+from web.core.composition import Reading
 from web.core.diagrams import steps_of
+from web.core.done_by_two import who_did
 from web.core.page_forms import choices
 from web.task_forms import BoundForm
 from web.text.ladders import SaidRung, role_words, say_rungs
@@ -80,11 +81,11 @@ def _versions(session: Session, name: str) -> list[Version]:
         .limit(MOST_VERSIONS)
     )
     rows = session.execute(found).all()
-    names = directory().names_of(session, {revision.actor for _version, revision in rows}) if rows else {}
+    names = who_did(session, ["reminders"], ((revision.actor, revision.at) for _version, revision in rows))
     return [
         Version(
             version.version, version.title, say_rungs(read_rungs(version.rungs)), revision.at,
-            names.get(revision.actor, revision.actor), revision.reason,
+            names[revision.actor, revision.at], revision.reason,
         )
         for version, revision in rows
     ]  # fmt: skip

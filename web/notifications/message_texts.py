@@ -18,7 +18,8 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, reading
+from web.core.done_by_two import who_did
 from web.core.route_guards import requires_role
 from web.core.second_person import transact_for_two
 from web.notifications import template_language
@@ -203,7 +204,7 @@ def _page(read: Reading, asked: Asked, typed: Typed) -> str:
         words=template_language.WORDS,
         blocks=template_language.BLOCKS,
         versions=versions,
-        authors=directory().names_of(read.session, {version.saved_by for version in versions}),
+        authors=who_did(read.session, ["texts"], ((version.saved_by, version.saved_at) for version in versions)),
         longest_reason=LONGEST_REASON,
     )
 

@@ -231,7 +231,8 @@ def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
 def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
     effective, result, note = (_text(facts, name) for name in ("effective", "result", "note"))
     if "act" in facts:
-        return str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
+        told = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
+        return f"{told} ({note})" if note and result == "outdated" else told
     if "request" in facts:
         return str(_REPAIRS[result]) % {"reason": note}
     said = {"process": _text(facts, "name")}

@@ -2,24 +2,21 @@
 
 from __future__ import annotations
 
-from contextlib import suppress
 from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.datastructures import MultiDict
-from werkzeug.exceptions import HTTPException
 from werkzeug.wrappers import Response
 
-from engine import EngineError
 from web.core.approvals import may_approve_repair, waiting_proposals, waiting_repairs
 from web.core.composition import directory, reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import opens, oversees, requires_role
-from web.core.second_person import ACTS, OF_ACCOUNTS, do_as_sent
+from web.core.second_person import ACTS, OF_ACCOUNTS
+from web.operations.lapsed import do_or_hear_why
 from web.operations.views import blueprint
-from workflows.errors import DomainError
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
 from workflows.repairs import ActAsked, RequestAnswered, RequestState, act_asked, acts_asked, close_act
@@ -97,17 +94,16 @@ def _approve(asked: ActAsked) -> str | Response:
 
     What the act shows a single time, a slip with a link, is shown to whoever approves.
     """
-    number, answer = asked.id, None
+    number = asked.id
     page = url_for("operations.asked_act", number=number)
     if asked.sent.endpoint.startswith(OF_ACCOUNTS) and not current_user.confirmed:
         flash(_("Nothing is done yet. Prove who you are, then approve it once more."), "due")
         return redirect(url_for("own_password.confirm", next=page), code=303)
-    with suppress(DomainError, EngineError, HTTPException):  # then it still waits
-        answer = do_as_sent(asked)
+    answer, why = do_or_hear_why(asked)
     with reading() as read:
         asked = act_asked(read.session, number)
     if asked.is_waiting:
-        transact(lambda uow: close_act(uow, number, RequestState.OUTDATED, note=""))
+        transact(lambda uow: close_act(uow, number, RequestState.OUTDATED, note=why))
         flash(_("It fits no longer, and nothing was changed. Whoever asked has been told and can do it anew."), "late")
     elif asked.answered_by != current_user.person_id:
         flash(_("Somebody was faster: look at how it stands now."), "due")

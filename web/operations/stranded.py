@@ -37,6 +37,7 @@ class StrandedLine:
     remedy_url: str
     posts: bool  # the remedy is done at once, not a page that leads on
     give_url: str = ""  # where its task is given to somebody, beside the remedy
+    order_url: str = ""  # where somebody is let act in a vacant position
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,6 +50,7 @@ class UnattendedLine:
     remedy: str
     remedy_url: str
     give_url: str = ""
+    order_url: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -85,6 +87,10 @@ def _give_url(instance_id: str, task_id: str) -> str:
     return url_for("operations.choose_doer", instance_id=instance_id, task=task_id)
 
 
+def _order_url(position: str) -> str:
+    return url_for("staffing.show", position=position, order=1, _anchor="order")
+
+
 def _of_persons(read: Reading, task: Unattended) -> StrandedLine:
     """Return the line of a task that waits for persons who cannot come."""
     names = directory().names_of(read.session, task.persons)
@@ -105,7 +111,8 @@ def _why(task: Unattended) -> tuple[str, ...]:
         where = url_for("processes.repair", instance_id=task.instance_id)
         return *_no_such_position(), where, _give_url(task.instance_id, task.task_id)
     if task.is_vacant:
-        return _("Nobody holds this position."), _("Appoint somebody"), url_for("staffing.office", unit=unit)
+        where = url_for("staffing.office", unit=unit)
+        return _("Nobody holds this position."), _("Appoint somebody"), where, "", _order_url(task.groups[0])
     if task.account is None:
         return _("Whoever holds it has no account."), _("Invite people"), url_for("inviting.show", area=unit)
     reason = _("Whoever holds it cannot sign in: the invitation is not used yet, or the account is closed.")
@@ -160,7 +167,16 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
             position=", ".join(titles),
         )  # fmt: skip
         where = url_for("staffing.vacant", unit=unit)
-        return StrandedLine(mover.title, page, mover.since, reason, str(_("Appoint somebody")), where, posts=False)
+        return StrandedLine(
+            mover.title,
+            page,
+            mover.since,
+            reason,
+            str(_("Appoint somebody")),
+            where,
+            posts=False,
+            order_url=_order_url(next(one for one in mover.groups if one in there)),
+        )
     reason = _("The plan was handed in, and no body has it before it.")
     where = url_for("cycles.open_intake", code=mover.cycle)
     return StrandedLine(mover.title, page, mover.since, reason, str(_("Open the intake now")), where, posts=True)

@@ -19,6 +19,7 @@ from engine import (
     JobState,
     RepairAct,
     RepairPlan,
+    RepairRefused,
     RepairStep,
     StateConflict,
     TaskFilter,
@@ -30,10 +31,11 @@ from web.core.diagrams import standing_of, steps_of
 from web.core.refusal_rules import RULES
 from web.core.repair_fields import LONGEST_NAME, TypedRepair
 from web.core.route_guards import requires_role
-from web.core.run_words import stuck_elements
+from web.core.run_words import element_names, stuck_elements
 from web.core.variables import KIND_NAMES, described, feel_text
 from web.operations.stuck import StuckLine, read_stuck, stuck_lines
 from web.processes.repairs.values import RunValues
+from web.processes.text.repairs import obstacle_words
 from web.tasks.holders import NAMED, with_the_rest
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.second_person import acts_for_two
@@ -111,8 +113,8 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
                 return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
             if instance_id is not None:
                 transact(lambda uow: _set(uow, instance_id, typed, once=_once(incident_id, typed)))
-        except InvalidVariables:
-            typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
+        except (InvalidVariables, RepairRefused) as refused:
+            _tell_refusal(typed, refused, str(instance_id))
     if typed.errors:
         with reading() as read:
             return _render(read, incident_id, typed), 422
@@ -240,3 +242,12 @@ def _resolver(read: Reading, incident: Incident) -> str:
     if incident.resolved_by is None:
         return ""
     return directory().names_of(read.session, [incident.resolved_by]).get(incident.resolved_by, incident.resolved_by)
+
+
+def _tell_refusal(typed: TypedRepair, refused: InvalidVariables | RepairRefused, instance_id: str) -> None:
+    if isinstance(refused, InvalidVariables):
+        typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
+        return
+    with reading() as read:
+        names = element_names(read.deployments.process(read.instances.get(instance_id).definition_id))
+    typed.refuse("name", " ".join(dict.fromkeys(obstacle_words(one, names) for one in refused.verdict.obstacles)))

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
@@ -25,6 +25,7 @@ class Happening:
     text: str
     actor: str = ""
     capacity: str = ""
+    for_whom: str = ""  # where the actor was the substitute of a colleague
     outcome: str = ""
     word: str = ""  # of the outcome, where a body chose it
     remarks: Sequence[str] = ()
@@ -42,7 +43,7 @@ class Happening:
     @property
     def alike(self) -> str:
         """What it has in common with its repeats; what was decided, said or sent on stands by itself."""
-        return "" if self.weighty or self.outcome or self.comment or self.edition else self.text
+        return "" if self.weighty or self.outcome or self.comment or self.edition or self.for_whom else self.text
 
 
 def history_of(
@@ -51,12 +52,16 @@ def history_of(
     submissions: Sequence[HandedIn],
     circulars: Sequence[Circular],
     answers: Mapping[str, tuple[str, str]],
+    *,
+    substitutions: Mapping[str, str],
 ) -> list[Happening]:
     """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
     decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
     steps = [*_steps(page, answers), *_repairs(page)]
     found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
+    away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
+    found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
     return sorted(found, key=lambda happening: happening.at, reverse=True)
 
 

@@ -13,6 +13,7 @@ from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task, TaskFilter
+from web.core.acting import substitutions
 from web.core.composition import Reading, composition, directory
 from web.core.former_names import NamesThen
 from web.core.identity import SignedIn
@@ -222,7 +223,8 @@ def render_page(
     happenings = []
     if "history" in codes:
         answers = answers_to_rejections(read, view.page)
-        happenings = history_of(view.page, view.dates, view.submissions, circulars, answers)
+        away = substitutions(read, [step.task_id for step in view.page.steps])
+        happenings = history_of(view.page, view.dates, view.submissions, circulars, answers, substitutions=away)
     return render_template(
         "plans/plan.html",
         circular=circulars[-1] if circulars else None,

@@ -1,10 +1,11 @@
-"""What others have done in a position by acting orders, as its page lists it."""
+"""What others have done in a position by acting orders or as substitutes, as its page lists it."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from web.core.acting import substitutions
 from web.core.composition import Reading, composition, directory
 from web.core.panels import Subject
 from web.staffing.paging import AT_ONCE, Part, part_of
@@ -19,6 +20,7 @@ class DoneLine:
     subject: Subject | None  # none that the reader sees
     who: str
     order: str
+    for_whom: str  # where a colleague did it, who needs no order
 
 
 def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Part]:
@@ -30,5 +32,9 @@ def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Pa
     subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
     names = directory().names_of(read.session, {one.actor for one in steps})
     orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
-    lines = [DoneLine(one, subjects.get(one.business_key), names[one.actor], orders[one.capacity]) for one in steps]
+    away = substitutions(read, [one.task_id for one in steps])
+    lines = [
+        DoneLine(one, subjects.get(one.business_key), names[one.actor], orders[one.capacity], away.get(one.task_id, ""))
+        for one in steps
+    ]
     return lines, part

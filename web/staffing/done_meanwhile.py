@@ -8,7 +8,7 @@ from typing import Final
 
 from web.core.composition import Reading, composition, directory
 from web.core.panels import Subject
-from workflows.organization.absences import orders_of
+from workflows.organization.absences import held_by, orders_of
 from workflows.organization.models import Absence
 from workflows.plans.queries.by_order import DoneByOrder, done_by_order
 
@@ -31,10 +31,15 @@ def done_meanwhile(read: Reading, absences: Sequence[Absence]) -> list[DoneMeanw
     last = next(begun, None)
     if last is None:
         return []
-    titles = directory().group_titles(read.session, {order.position for order in orders_of(read.session, [last.id])})
+    ordered = {order.position for order in orders_of(read.session, [last.id])}
+    titles = directory().group_titles(
+        read.session, ordered.union(held_by(read.session, last.person_id, last.valid_from))
+    )
     found = []
     for position, title in sorted(titles.items()):
         steps = done_by_order(read.session, position, limit=SHOWN + 1, skip=0, absence_id=last.id)
+        if not steps and position not in ordered:
+            continue
         names = directory().names_then(read.session, [step.actor for step in steps])
         subjects = composition().panels.subjects(read, sorted({step.business_key for step in steps}))
         told = [(step, names.at(step.actor, step.at), subjects.get(step.business_key)) for step in steps[:SHOWN]]

@@ -111,9 +111,22 @@ def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
         return "start", str(_("This person may act here from %(date)s on. Choose that day or a later one.", date=day))
     if refused.facts.get("why") == "office":
         return "person", str(_("Only people of the same office act in this position. Choose another."))
-    return "person", str(
-        _("The person is in this position already, nobody holds it who could delegate, or another is in the place.")
-    )
+    if refused.facts.get("why") == "vacant":
+        return "kind", str(
+            _(
+                "Nobody holds this position in that time who could delegate. "
+                "For a vacant position choose acting in the place of the holder."
+            )
+        )
+    if refused.facts.get("why") == "taken":
+        return "start", str(
+            _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
+        )
+    if refused.facts.get("why") == "there":
+        return "person", str(
+            _("This person holds this position or acts in it in that time already. Choose another, or other days.")
+        )
+    return "number", str(_("An order needs its number."))
 
 
 def taken_words(refused: PositionTaken) -> str:

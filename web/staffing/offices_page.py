@@ -11,6 +11,7 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from web.core.composition import Reading, directory
+from web.core.done_by_two import who_did
 from web.staffing.allowed import POLICY
 from web.staffing.paging import AT_ONCE, Part, part_of
 from web.staffing.terms import Corrected, as_corrected
@@ -28,6 +29,7 @@ from workflows.organization.staff import (
     offices_below,
 )
 from workflows.organization.vacancies import UNNEEDED, count_vacancies, places_of, vacant_among
+from workflows.repairs.authors import OF_STAFF, Written
 
 _LONGEST_SEARCH: Final = 100
 
@@ -51,7 +53,7 @@ class OfficeView:
     missing_districts: int
     vacancies: int  # in all that it is made of
     corrections: Sequence[Corrected]
-    names: Mapping[str, str]  # of who corrected
+    names: Mapping[Written, str]  # of who corrected
 
     @property
     def is_office(self) -> bool:
@@ -98,7 +100,7 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
         missing_districts=_missing_districts(read, unit),
         vacancies=0 if unit.kind in IN_PROVINCES else sum(count_vacancies(session, inside, now).values()),
         corrections=as_corrected(corrections),
-        names=directory().names_of(session, {row.recorded_by for row in corrections}),
+        names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at) for row in corrections)),
     )
 
 

@@ -15,11 +15,14 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.terms import as_terms
 from web.task_forms import BoundForm
 from web.text.formatting import bangkok_date
+from workflows.organization.acting import ActingKind
 from workflows.organization.models import Unit
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.staff import count_terms, terms_in
+from workflows.organization.substitutes import holders_at
 
 LONGEST_PERSON: Final = 64
+_IN_PLACE: Final = {"kind": str(ActingKind.IN_PLACE)}  # the only kind of order that a vacant position takes
 
 
 def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | None = None) -> str:
@@ -43,7 +46,8 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
         appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
-        ordering=bound.get("order") or forms["order"].open(today),
+        ordering=bound.get("order")
+        or forms["order"].open(today if holders_at(read.session, position, read.now) else today | _IN_PLACE),
         ending=bound.get("end") or forms["end"].open({}),
         failed=next(iter(bound), ""),
         which=request.form.get("which", ""),

@@ -14,6 +14,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, follow_addresses, follow_names, reading, transact
+from web.core.done_by_two import who_did
 from web.core.page_forms import (
     add_error,
     choice_field,
@@ -64,6 +65,7 @@ from workflows.organization.roles import split_group
 from workflows.organization.staff import terms_of
 from workflows.organization.successions import move
 from workflows.plans.values import as_day
+from workflows.repairs.authors import OF_STAFF, enders_of
 
 AT_ONCE: Final = "at_once"
 """The act by which somebody whose last day is today leaves now, and not at midnight."""
@@ -144,7 +146,8 @@ def _tell_if_ended(read: Reading, bound: BoundForm, found: Person) -> None:
     holding = next((one for one in terms_of(read.session, found.id)[0] if str(one.id) == asked), None)
     if holding is None or holding.valid_to is None or any(str(one.id) == asked for one in held):
         return
-    who = directory().names_of(read.session, [holding.ended_by or ""]).get(holding.ended_by or "", _("Somebody else"))
+    ((ender, _approver),) = enders_of(read.session, [holding])
+    who = directory().names_of(read.session, [ender]).get(ender, _("Somebody else"))
     words = _(
         "%(who)s has ended this position meanwhile. Last day: %(date)s. What you typed is still here: if the end is a "
         "mistake, take it back on another page and save again.",
@@ -341,7 +344,7 @@ def _page(read: Reading, found: Person, bound: Mapping[str, BoundForm] | None = 
         chosen=chosen.id if chosen is not None else None,
         mending=bound.get(CORRECT) or (open_correction(read, chosen) if chosen is not None else None),
         corrections=as_corrected(corrections),
-        names=directory().names_of(session, {row.recorded_by for row in corrections}),
+        names=who_did(session, OF_STAFF, ((row.recorded_by, row.recorded_at) for row in corrections)),
     )
 
 

@@ -12,12 +12,13 @@ from flask_babel import gettext as _
 from engine import SYSTEM
 from web.core.acting import order_in_words
 from web.core.composition import Reading, directory
+from web.core.done_by_two import with_approver
 from web.text import labels
 from web.text.formatting import bangkok_date, long_date, short_date
 from workflows.organization.acting import ActingKind
 from workflows.organization.corrections import UNTOLD
 from workflows.organization.models import ActingOrder, Correction, Holding
-from workflows.repairs.authors import authors_of
+from workflows.repairs.authors import authors_of, enders_of
 
 _ENDS: Final = frozenset({"valid_to", "left_at"})
 _MOMENTS: Final = _ENDS | {"valid_from", "closed_at"}
@@ -46,11 +47,11 @@ class Term:
 
 def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]:
     """Return holdings and orders as pages show them: what goes on first, then what comes, then what was."""
-    authors = authors_of(read.session, rows)
-    named = {who or "" for row in rows for who in (row.person_id, row.ended_by)}.union(*authors)
+    authors, enders = authors_of(read.session, rows), enders_of(read.session, rows)
+    named = {row.person_id for row in rows}.union(*authors, *enders)
     names = directory().names_of(read.session, named)
     terms = []
-    for row, (author, approver) in zip(rows, authors, strict=True):
+    for row, (author, approver), ender in zip(rows, authors, enders, strict=True):
         never = row.valid_to is not None and row.valid_to <= row.valid_from
         over = never or (row.valid_to is not None and row.valid_to <= read.now)
         by_order = isinstance(row, ActingOrder)
@@ -62,7 +63,7 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
                 row.id, "order" if by_order else "holding", row.person_id, names.get(row.person_id, row.person_id),
                 row.position, words, row.valid_from, row.valid_to, not over and row.valid_from <= read.now, over,
                 row.end_reason, never, row.ended_by is not None, () if never else tuple(_noted(row)),
-                tuple(_by(row, author, approver, names)),
+                tuple(_by(row, author, approver, ender, names)),
             )
         )  # fmt: skip
     return sorted(terms, key=lambda term: (term.never, term.over, not term.now))
@@ -76,14 +77,16 @@ def _noted(row: Holding | ActingOrder) -> Iterator[str]:
         yield str(_("end entered on %(date)s", date=short_date(row.acted_until)))
 
 
-def _by(row: Holding | ActingOrder, author: str, approver: str, names: Mapping[str, str]) -> Iterator[str]:
+def _by(
+    row: Holding | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: Mapping[str, str]
+) -> Iterator[str]:
     by_two = approver not in {"", author}
     if by_two or (isinstance(row, ActingOrder) and author != SYSTEM.id):
         yield str(_("entered by %(who)s", who=names.get(author, author)))
     if by_two:
         yield f"{_('Approved by')}: {names.get(approver, approver)}"
     if row.ended_by is not None and row.ended_by != SYSTEM.id:
-        yield str(_("ended by %(who)s", who=names.get(row.ended_by, row.ended_by)))
+        yield str(_("ended by %(who)s", who=with_approver(names, *ender)))
 
 
 @dataclass(frozen=True, slots=True)

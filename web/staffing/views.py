@@ -32,7 +32,7 @@ from web.text.areas import area_choices
 from web.text.formatting import long_date
 from workflows.errors import DomainError
 from workflows.notifications.orders import tell_of_order
-from workflows.organization.acting import ActingKind, expect_able, make_order, withdraw_order
+from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.first_days import first_moment
 from workflows.organization.geography import NATION, province_of
@@ -107,10 +107,6 @@ def change(position: str) -> str | tuple[str, int] | Response:
             return position_page(read, position, {act: bound}), 422
     try:
         with reading() as read:
-            if act == "order":  # whoever writes it hears this, before another is asked to approve it
-                person = str(bound.values["person"])
-                start = first_moment(read.session, position, person, begins(bound.values["start"]))
-                expect_able(read.session, person, position, start)
             said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
         done = transact_for_two(
             ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_others() and bool(said)
@@ -150,9 +146,9 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
     reason = str(values["reason"])
     name = directory().names_of(uow.session, [row.person_id])[row.person_id]
     if isinstance(row, Holding):
-        end_holding(uow.session, row.id, end=end, reason=reason, actor=author())
+        end_holding(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
     else:
-        withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author())
+        withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
     if end > uow.now:
         return str(_("What was entered for %(who)s is called off.", who=name))
     return str(_("%(who)s is out of this position. Open tasks go back to it.", who=name))

@@ -13,7 +13,8 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, reading
+from web.core.done_by_two import who_did
 from web.core.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
 from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
@@ -128,7 +129,7 @@ def _page(read: Reading, role: str, bound: BoundForm) -> str:
         form=bound,
         seen=rules[0].id if rules else 0,
         rules=[(_said_of(rule), rule) for rule in rules],
-        names=directory().names_of(read.session, {rule.saved_by for rule in rules}),
+        names=who_did(read.session, ["substitutes"], ((rule.saved_by, rule.saved_at) for rule in rules)),
     )
 
 

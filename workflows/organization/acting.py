@@ -76,6 +76,7 @@ def make_order(
                 f"Expected a person who has no authority in {position} yet, but {person_id} has.",
                 position=position,
                 person=person_id,
+                why="there",
             )
     _check_kind(session, position, kind, start, end)
     if actor.id != SYSTEM.id:
@@ -94,7 +95,9 @@ def lock(session: Session, rows: Select[str]) -> None:
     session.execute(rows.order_by(rows.selected_columns[0]).with_for_update(key_share=True))
 
 
-def withdraw_order(session: Session, order_id: int, *, end: dt.datetime, reason: str, actor: Actor) -> ActingOrder:
+def withdraw_order(
+    session: Session, order_id: int, *, end: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
+) -> ActingOrder:
     """Let an acting order end at a moment, at once or earlier than it says; the row stays.
 
     Raises:
@@ -104,7 +107,7 @@ def withdraw_order(session: Session, order_id: int, *, end: dt.datetime, reason:
     order = session.get(ActingOrder, order_id)
     if order is None:
         raise UnknownRecord(f"Expected an acting order, but {order_id} is none.", order=order_id)
-    bring_to_end(order, end, reason, actor)
+    bring_to_end(order, end, reason, actor, now=now)
     session.flush()
     return order
 
@@ -138,7 +141,9 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
     if kind is not ActingKind.IN_PLACE:
         delegators = select(Holding.id).where(Holding.position == position, overlaps(Holding, start, end))
         if session.scalar(delegators.limit(1)) is None:
-            raise OrderRefused(f"Expected a holder of {position} who delegates, but there is none.", position=position)
+            raise OrderRefused(
+                f"Expected a holder of {position} who delegates, but there is none.", position=position, why="vacant"
+            )
         return
     others = select(ActingOrder).where(
         ActingOrder.position == position, ActingOrder.kind == kind, overlaps(ActingOrder, start, end)
@@ -149,4 +154,5 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
             f"Expected one person in the place of {position} at a time, but {taken.person_id} is, by {taken.number}.",
             position=position,
             by=taken.person_id,
+            why="taken",
         )

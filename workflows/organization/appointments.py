@@ -334,7 +334,7 @@ def bring_to_end(
     if not isinstance(row, Absence):
         if row.ended_by is None:
             row.was_until = known
-        row.acted_until = acted_until(row, end, now or end)
+        row.acted_until, row.ended_at = acted_until(row, end, now or end), now
     row.valid_to, row.ended_by, row.end_reason = end, actor.id, reason.strip()
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 
-from sqlalchemy import BindParameter, ColumnElement, ForeignKey, Index, and_, or_, text
+from sqlalchemy import ColumnElement, ForeignKey, Index, SQLColumnExpression, and_, or_, text
 from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
@@ -31,7 +31,7 @@ class Period:
     valid_to: Mapped[Moment | None]
 
 
-At = dt.datetime | BindParameter[dt.datetime]
+At = dt.datetime | SQLColumnExpression[dt.datetime] | SQLColumnExpression[dt.datetime | None]
 """A moment, or the place of one in a statement that is made once."""
 
 
@@ -72,6 +72,7 @@ class Term(Period):
     """The time of a person in a position, whose end somebody may say, also afterwards."""
 
     ended_by: Mapped[Txt | None]
+    ended_at: Mapped[Moment | None]  # when that was written, where it is known
     end_reason: Mapped[Txt]
     was_until: Mapped[Moment | None]  # the end that was known before somebody said another one
     acted_until: Mapped[Moment | None]  # of an end that was written afterwards: until then the person could act
@@ -156,6 +157,7 @@ class Absence(Base, Period):
     __tablename__ = "org_absence"
     __table_args__ = (
         Index("ix_org_absence_person_id", "person_id", "valid_from"),
+        Index("ix_org_absence_recorded_at", "recorded_at"),  # for auditors, the latest first
         Index("ix_org_absence_beginning", "valid_from", sqlite_where=BEGINNING, postgresql_where=BEGINNING),
     )
 

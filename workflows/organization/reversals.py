@@ -201,7 +201,7 @@ def _go_on(session: Session, row: Holding | ActingOrder, actor: Actor, now: dt.d
         if (other := session.scalars(others.limit(1)).first()) is not None:
             raise _taken_by(other)
         row.valid_to, row.acted_until, row.settled_at = end, None, None
-    row.ended_by, row.end_reason, row.was_until = None, "", None
+    row.ended_by, row.ended_at, row.end_reason, row.was_until = None, None, "", None
     session.flush()
 
 
@@ -214,7 +214,7 @@ def _set_end(
     if end is None or end > now:
         row.settled_at = None
     if end is None:
-        row.ended_by, row.end_reason, row.was_until = None, "", None
+        row.ended_by, row.ended_at, row.end_reason, row.was_until = None, None, "", None
     session.flush()
 
 

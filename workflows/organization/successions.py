@@ -79,7 +79,9 @@ def succeed(
         if before.valid_to is None or before.valid_to > start:
             bring_to_end(before, start, reason, actor, now=now)
             session.flush()
-    _end_acting(session, position, max(start, now), reason, actor)  # until today they have acted by their order
+    _end_acting(
+        session, position, max(start, now), reason, actor, now=now
+    )  # until today they have acted by their order
     follows = before.id if before is not None else None
     return appoint(session, person_id, position, start=start, title=title, replaces=follows, actor=actor, now=now)
 
@@ -106,14 +108,16 @@ def written_since(session: Session, person_id: str, since: dt.datetime) -> set[s
     return set(session.scalars(union(*later)))
 
 
-def _end_acting(session: Session, position: str, at: dt.datetime, reason: str, actor: Actor) -> None:
+def _end_acting(
+    session: Session, position: str, at: dt.datetime, reason: str, actor: Actor, *, now: dt.datetime
+) -> None:
     """End the orders by which somebody acts in the place of a holder: from now on there is one."""
     if not role_of(get_position(session, position).role).sole:
         return
     in_place = (ActingOrder.position == position) & (ActingOrder.kind == ActingKind.IN_PLACE)
     still = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > at)
     for order in session.scalars(select(ActingOrder).where(in_place, still)).all():
-        bring_to_end(order, max(at, order.valid_from), reason, actor)
+        bring_to_end(order, max(at, order.valid_from), reason, actor, now=now)
     session.flush()
 
 

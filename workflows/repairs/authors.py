@@ -1,9 +1,10 @@
-"""Who has asked for a position or an order, and who has approved it: the request was answered in its transaction."""
+"""Who has asked for an act and who has approved it: the request was answered in the transaction of the act."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Final
+import datetime as dt
+from collections.abc import Collection, Sequence
+from typing import Final, TypeAlias
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -12,21 +13,38 @@ from workflows.organization.models import ActingOrder, Holding
 from workflows.repairs.models import ActRequest
 from workflows.repairs.requests import RequestState
 
-_ACTS: Final = {Holding: ("appoint", "dismiss", "account_access"), ActingOrder: ("acting_order", "appoint")}
+Written: TypeAlias = tuple[str, dt.datetime | None]
+"""Whom a record names as its writer, and when it was written."""
+
+OF_STAFF: Final = ("appoint", "dismiss", "account_access")
+"""The acts by which positions begin and end, and the register is corrected."""
+_ACTS: Final = {Holding: OF_STAFF, ActingOrder: ("acting_order", "appoint")}
 
 
 def authors_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[tuple[str, str]]:
     """Return for each of some terms who asked and who approved; the second is empty where it was not for two."""
+    return writers_of(session, [((term.recorded_by, term.recorded_at), _ACTS[type(term)]) for term in terms])
+
+
+def enders_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[tuple[str, str]]:
+    """Return the same of their ends; both are empty where nobody has ended one."""
+    ends = [(term.ended_by, term.ended_at) if term.ended_by else ("", None) for term in terms]
+    return writers_of(session, [(end, OF_STAFF) for end in ends])
+
+
+def writers_of(session: Session, records: Sequence[tuple[Written, Collection[str]]]) -> list[tuple[str, str]]:
+    """Return the same of any records, each with the acts by which it may have come about."""
+    moments = {at for (_writer, at), _acts in records if at is not None}
     asked = select(ActRequest.act, ActRequest.answered_at, ActRequest.asked_by, ActRequest.answered_by).where(
-        ActRequest.answered_at.in_({term.recorded_at for term in terms}), ActRequest.state == RequestState.APPROVED
+        ActRequest.answered_at.in_(moments), ActRequest.state == RequestState.APPROVED
     )
-    done = session.execute(asked.order_by(ActRequest.id.desc())).all() if terms else []
+    done = session.execute(asked.order_by(ActRequest.id.desc())).all() if moments else []
     found = []
-    for term in terms:
+    for (writer, written_at), acts in records:
         fitting = (
             (asker, approver or "")
             for act, at, asker, approver in done
-            if at == term.recorded_at and act in _ACTS[type(term)] and term.recorded_by in (asker, approver)
+            if at == written_at and act in acts and writer in (asker, approver)
         )
-        found.append(next(fitting, (term.recorded_by, "")))
+        found.append(next(fitting, (writer, "")))
     return found

@@ -74,14 +74,16 @@ def test_which_files_a_step_asks_for_is_changed_by_two_and_not_over_the_change_o
     with two.engine.reading() as read:
         (asked,) = acts_asked(read.session, waiting=True)
     assert "ต้องมี → " in words(second.get(f"/approvals/{asked.id}").text)
+    ask_for(first, "reason")
     second.post(f"/approvals/{asked.id}/approved")
     assert plan_book() == "free"
 
-    ask_for(first, "reason")
+    assert ask_for(first, "reason") == 409, "by now it is refused at once"
     with two.engine.reading() as read:
         (asked,) = acts_asked(read.session, waiting=True)
     second.post(f"/approvals/{asked.id}/approved")
     assert plan_book() == "free", "whoever asked saw another rule"
+    assert "เหตุที่คำขอใช้ไม่ได้แล้ว" in words(first.get(f"/approvals/{asked.id}").text)
     assert "ใช้ไม่ได้แล้ว" in words(second.get(f"/approvals/{asked.id}").text)
 
 

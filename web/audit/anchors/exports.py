@@ -16,7 +16,7 @@ from engine import SYSTEM, ProcessEngine, PublicKey
 from workflows.cells import harmless
 from workflows.organization.corrections import called
 from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.repairs.authors import authors_of
+from workflows.repairs.authors import authors_of, enders_of
 
 PEOPLE: Final = "people.csv"
 AUTHORITY: Final = "authority.csv"
@@ -81,18 +81,19 @@ def _write_authority(engine: ProcessEngine, path: Path, acting: set[str]) -> set
         rows = csv.writer(file)
         rows.writerow((
             "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by",
-            "ended_by",
+            "ended_by", "end_approved_by",
         ))  # fmt: skip
         for page in _terms(read.session):
             terms = [one for one in page if _is_told(one, acting)]
-            for term, authors in zip(terms, authors_of(read.session, terms), strict=True):
+            people = zip(terms, authors_of(read.session, terms), enders_of(read.session, terms), strict=True)
+            for term, authors, enders in people:
                 what = (term.position, term.person_id, "appointment", "", "")
                 if isinstance(term, ActingOrder):
                     capacity = f"{term.position}#{term.id}"
                     what = (capacity, term.person_id, term.kind, str(harmless(term.number)), str(term.dated or ""))
                 times = (one.isoformat() if one else "" for one in (term.valid_from, term.valid_to, term.recorded_at))
-                rows.writerow((*what, *times, *authors, term.ended_by or ""))
-                named |= {term.person_id, *authors, term.ended_by or ""}
+                rows.writerow((*what, *times, *authors, *enders))
+                named |= {term.person_id, *authors, *enders}
     return named
 
 

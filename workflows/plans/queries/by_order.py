@@ -1,21 +1,23 @@
-"""The steps that were done in a position by people who only acted in it."""
+"""The steps that were done in a position by people who only acted in it, or for a colleague who was away."""
 
 from __future__ import annotations
 
 import datetime as dt
 from dataclasses import dataclass
 
-from sqlalchemy import ColumnElement, and_, func, select
+from sqlalchemy import ColumnElement, Text, and_, func, literal, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.capacities import capacities_by_order
+from workflows.organization.models import Absence
 from workflows.plans.models import Cycle, Document, Step
+from workflows.plans.queries.for_colleagues import for_a_colleague
 from workflows.plans.states import StepState
 
 
 @dataclass(frozen=True, slots=True)
 class DoneByOrder:
-    """One step that somebody has finished by an acting order."""
+    """One step that somebody has finished by an acting order, or as a substitute."""
 
     name: str
     business_key: str  # of its plan, else of its cycle
@@ -23,31 +25,36 @@ class DoneByOrder:
     capacity: str
     outcome: str | None
     at: dt.datetime
+    task_id: str
 
 
 def count_done_by_order(session: Session, position: str) -> int:
-    """Count the steps that were done by the acting orders of a position."""
+    """Count the steps that were done for others in a position."""
     return session.scalar(select(func.count()).select_from(Step).where(_by_order(position))) or 0
 
 
 def done_by_order(
     session: Session, position: str, *, limit: int, skip: int, absence_id: int | None = None
 ) -> list[DoneByOrder]:
-    """Return the steps that were done by the acting orders of a position, the latest first."""
+    """Return the steps that were done for others in a position, the latest first."""
     whose = func.coalesce(Document.plan_key, Cycle.code)
     found = (
-        select(Step.name, whose, Step.actor, Step.capacity, Step.outcome, Step.done_at)
+        select(Step.name, whose, Step.actor, Step.capacity, Step.outcome, Step.done_at, Step.task_id)
         .join(Cycle, Cycle.id == Step.cycle_id)
         .outerjoin(Document, Document.id == Step.document_id)
         .where(_by_order(position, absence_id))
         .order_by(Step.done_at.desc(), Step.id.desc())
     )
     return [
-        DoneByOrder(name, key, actor, capacity, outcome, at)
-        for name, key, actor, capacity, outcome, at in session.execute(found.offset(skip).limit(limit))
+        DoneByOrder(name, key, actor, capacity, outcome, at, task_id)
+        for name, key, actor, capacity, outcome, at, task_id in session.execute(found.offset(skip).limit(limit))
         if actor and capacity and at
     ]
 
 
 def _by_order(position: str, absence_id: int | None = None) -> ColumnElement[bool]:
-    return and_(Step.capacity.in_(capacities_by_order(position, absence_id=absence_id)), Step.state == StepState.DONE)
+    during = [] if absence_id is None else [Absence.id == absence_id]
+    as_colleague = select(Absence.id).where(for_a_colleague(), *during).correlate(Step).exists()
+    ordered = capacities_by_order(position, absence_id=absence_id)
+    among = ordered.union_all(select(literal(position, Text)))  # one list, so that the index finds them
+    return and_(Step.capacity.in_(among), or_(Step.capacity != position, as_colleague), Step.state == StepState.DONE)
