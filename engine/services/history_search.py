@@ -5,13 +5,14 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Any, ClassVar, Final
 
-from sqlalchemy import ColumnElement, Select, or_, select, tuple_, union_all
+from sqlalchemy import ColumnElement, Select, and_, or_, select, tuple_, union_all
 
+from engine.errors import InvalidArgument
 from engine.ports import SYSTEM
 from engine.store import HistoryRow, InstanceRow
-from engine.store.history import BY_PEOPLE
+from engine.store.history import BY_PEOPLE, NO_ROUTINE, ROUTINE
 
 _H: Final = HistoryRow.__table__.c
 _I: Final = InstanceRow.__table__.c
@@ -20,6 +21,9 @@ _I: Final = InstanceRow.__table__.c
 @dataclass(frozen=True, slots=True, kw_only=True)
 class HistoryFilter:
     """Which lines are wanted; `since` belongs to the time, `until` does not."""
+
+    ROUTINE: ClassVar[tuple[str, ...]] = ROUTINE
+    """Kinds that are found with `business_keys` only."""
 
     kinds: Collection[str]
     actor: str | None = None
@@ -32,12 +36,18 @@ class HistoryFilter:
 
 
 def lines_wanted(wanted: HistoryFilter, limit: int) -> Select[Any]:
-    """Return the question for a page of lines, each with the hash before it as `previous`."""
+    """Return the question for a page of lines, each with the hash before it as `previous`.
+
+    Raises:
+        InvalidArgument: Lines of routine are wanted of all runs.
+    """
     if wanted.business_keys is not None or wanted.actor not in {None, SYSTEM.id} or not wanted.kinds:
         found = _page(wanted, _H.kind.in_(wanted.kinds), limit).subquery()
     else:  # the index gives the latest of one kind at once, but not those of several
-        pages = (select(_page(wanted, _H.kind == kind, limit).subquery()) for kind in sorted(set(wanted.kinds)))
-        found = union_all(*pages).subquery()
+        if routine := sorted(set(wanted.kinds).intersection(ROUTINE)):
+            raise InvalidArgument(f"Expected business keys to look for {', '.join(routine)} in, but got none.")
+        each = (and_(_H.kind == kind, NO_ROUTINE) for kind in sorted(set(wanted.kinds)))
+        found = union_all(*(select(_page(wanted, of_kind, limit).subquery()) for of_kind in each)).subquery()
     before = HistoryRow.__table__.alias("before")
     previous = select(before.c.hash).where(before.c.instance_id == found.c.instance_id, before.c.seq == found.c.seq - 1)
     latest = select(found).order_by(found.c.at.desc(), found.c.instance_id.desc(), found.c.seq.desc()).limit(limit)

@@ -8,6 +8,9 @@ from sqlalchemy.orm import Mapped, mapped_column
 from engine.store.base import BIG, Base, Json, Moment, Txt
 
 BY_PEOPLE = text("actor <> 'system'")
+ROUTINE = ("element_entered", "task_created")
+"""Most lines, and nobody's acts: they are found within their runs only, and cost a commit no page of an index."""
+NO_ROUTINE = text(" AND ".join(f"kind <> '{kind}'" for kind in ROUTINE))
 
 
 class HistoryRow(Base):
@@ -15,7 +18,8 @@ class HistoryRow(Base):
 
     __tablename__ = "bpm_history"
     __table_args__ = (
-        Index("ix_bpm_history_kind_at", "kind", "at"),  # the search in all histories, by act and day
+        # The search in all histories: by act and day, and by person and day.
+        Index("ix_bpm_history_kind_at", "kind", "at", sqlite_where=NO_ROUTINE, postgresql_where=NO_ROUTINE),
         Index("ix_bpm_history_actor_at", "actor", "at", sqlite_where=BY_PEOPLE, postgresql_where=BY_PEOPLE),
         {"sqlite_with_rowid": False},
     )

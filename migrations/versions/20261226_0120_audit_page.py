@@ -13,12 +13,15 @@ depends_on = None
 BIG = sa.BigInteger().with_variant(sa.Integer(), "sqlite")
 MOMENT = sa.DateTime(timezone=True)
 BY_PEOPLE = sa.text("actor <> 'system'")
+NO_ROUTINE = sa.text("kind <> 'element_entered' AND kind <> 'task_created'")
 KEPT = "id, person_id, kind, actor, approved_by, at"
 WORDS = "web_account_act is append-only"
 
 
 def upgrade() -> None:
-    op.create_index("ix_bpm_history_kind_at", "bpm_history", ["kind", "at"])
+    op.create_index(
+        "ix_bpm_history_kind_at", "bpm_history", ["kind", "at"], sqlite_where=NO_ROUTINE, postgresql_where=NO_ROUTINE
+    )
     op.create_index(
         "ix_bpm_history_actor_at", "bpm_history", ["actor", "at"], sqlite_where=BY_PEOPLE, postgresql_where=BY_PEOPLE
     )

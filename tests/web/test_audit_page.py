@@ -16,7 +16,7 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 from werkzeug.test import TestResponse
 
-from engine import SYSTEM, HistoryFilter, ProcessEngine, SigningKey
+from engine import SYSTEM, HistoryFilter, InvalidArgument, ProcessEngine, SigningKey
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.bodies import Bodies
 from tests.support.product import Product
@@ -216,3 +216,15 @@ def test_the_account_of_a_governor_is_closed_and_opened_by_two_with_a_reason_and
     for statement in ("DELETE FROM web_account_act", "UPDATE web_account_act SET actor = 'x'"):
         with pytest.raises(DBAPIError, match="append-only"), drafting.engine.unit_of_work() as uow:
             uow.session.execute(text(statement))
+
+
+@pytest.mark.usefixtures("decided")
+def test_lines_of_routine_are_found_within_named_runs_only(drafting) -> None:
+    with drafting.engine.reading() as read:
+        (done,) = read.history.search(HistoryFilter(kinds=["task_completed"]), limit=1)
+        key = read.instances.get(done.instance_id).business_key
+        found = read.history.search(HistoryFilter(kinds=HistoryFilter.ROUTINE, business_keys={key: ""}))
+        with pytest.raises(InvalidArgument, match="business keys to look for task_created"):
+            read.history.search(HistoryFilter(kinds=["task_created", "task_completed"]))
+
+    assert {line.kind for line in found} == {"element_entered", "task_created"}

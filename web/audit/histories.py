@@ -22,7 +22,10 @@ from web.text import labels
 from workflows.plans.papers import DECIDED, SENT
 from workflows.plans.values import rows, text
 
-USUAL: Final = (*TOLD_KINDS, SENT, DECIDED)
+_ACTS: Final = [
+    kind for kind in dict.fromkeys((SENT, DECIDED, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE
+]
+USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, SENT, DECIDED}]
 """What is shown until an act is chosen: all but the machine's own book-keeping."""
 _MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
 
@@ -111,6 +114,6 @@ HISTORIES: Final = Register(
     endpoint="audit.index",
     title=_l("All histories"),
     of_plans=True,
-    acts=lambda: [(kind, str(KINDS[kind])) for kind in dict.fromkeys((SENT, DECIDED, *USUAL, *KINDS))],
+    acts=lambda: [(kind, str(KINDS[kind])) for kind in _ACTS],
     find=_find,
 )
