@@ -58,6 +58,7 @@ def test_all_pages_agree_on_what_comes_after_the_closing(bodies: Bodies) -> None
     bodies.do("decide_review", MEETING, "revise", unit="NU1")
     bodies.pass_days(35)
     bodies.engine.run_due()
+    bodies.clock.advance(seconds=60)
     typed = {"v:step": "cluster_inputs", "v:unit": "*", "v:reason": "ล่าช้า", "v:order_ref": "ว 15"}
     typed |= {"v:due:day": "20", "v:due:month": "4", "v:due:year": "2569"}
 
