@@ -122,6 +122,12 @@ class DraftNotEditable(StateConflict):
     code = "draft_not_editable"
 
 
+class DraftOvertaken(StateConflict):
+    """Expected a draft of the version in force, but a newer one has come; merge the two first."""
+
+    code = "draft_overtaken"
+
+
 class IdempotencyMismatch(StateConflict):
     """Expected the same command under one idempotency key, but this one differs from the first."""
 

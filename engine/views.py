@@ -96,6 +96,23 @@ class Approval:
 
 
 @dataclass(frozen=True, slots=True)
+class Overtaken:
+    """The version that has come into force since a draft was begun, and the files that merging the two gives."""
+
+    base: ProcessDefinition
+    newer: ProcessDefinition
+    parts: tuple[str, ...]  # ids of the steps and ways that both have changed
+    whole_files: tuple[str, ...]  # other files that both have changed
+    merged: Mapping[str, bytes]  # with the newer version's changes there
+    own_first: Mapping[str, bytes]  # with the draft's
+
+    @property
+    def clashes(self) -> bool:
+        """Tell whether somebody has to choose."""
+        return bool(self.parts or self.whole_files)
+
+
+@dataclass(frozen=True, slots=True)
 class MigrationBatch:
     """Migrations of many instances that somebody asked for in one act."""
 

@@ -10,9 +10,10 @@ from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import select
 
-from engine.drafts.rows import DraftRows, view
+from engine.drafts.catching_up import CatchingUp
+from engine.drafts.rows import ADOPTED, DraftRows, view
 from engine.drafts.service import Drafts
-from engine.errors import DeploymentRejected, InvalidArgument, StateConflict
+from engine.errors import DeploymentRejected, DraftOvertaken, InvalidArgument, StateConflict
 from engine.execution.transaction import Transaction
 from engine.problems import Problem, Severity
 from engine.services.authority import approves_alone, check
@@ -20,7 +21,7 @@ from engine.services.deployments import Deployments
 from engine.services.idempotency import Commands
 from engine.states import DraftState
 from engine.store import DraftRow
-from engine.views import Draft, ProcessDefinition
+from engine.views import Draft, Overtaken, ProcessDefinition
 
 if TYPE_CHECKING:
     from sqlalchemy import Row
@@ -41,6 +42,7 @@ class Proposals:
         self._deployments = deployments
         self._drafts = drafts
         self._rows = DraftRows(tx)
+        self._catching_up = CatchingUp(tx, deployments, drafts)
 
     def propose(
         self,
@@ -138,6 +140,40 @@ class Proposals:
         """Return what the latest proposal of a draft names as its grounds; empty where it needed none."""
         return next(iter(self._noted(draft_id, GROUNDS_NAMED, since="proposed")), "")
 
+    def overtaken(self, draft_id: int) -> Overtaken | None:
+        """Return the version that has come since a draft was begun, and what merging the two would give."""
+        return self._catching_up.overtaken(draft_id)
+
+    def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str = "", note: str = "") -> Draft:
+        """Merge a draft with the version that has overtaken it; that makes nobody an author.
+
+        A proposal stays one where nothing had to be chosen; else, and after an approval, it is edited again.
+
+        Args:
+            draft_id: Which.
+            revision: As the actor has seen it.
+            newer_id: The version that the actor has seen in force.
+            keep: `newer` or `own`, where both changed the same; `whole` merges nothing, and undoes the newer version.
+            note: Names what is undone.
+
+        Raises:
+            DraftChanged: The draft or the version in force is not as it was seen.
+            InvalidArgument: Both changed the same and nothing is chosen, or what is undone is not named.
+        """
+        return self._catching_up.catch_up(draft_id, revision=revision, newer_id=newer_id, keep=keep, note=note)
+
+    def adopt(self, draft_id: int, *, revision: int) -> Draft:
+        """Answer for what others have edited in a draft, having read it: the actor is its only author from now on.
+
+        So every change still has two people: what the others changed has this one, and all of it the approver.
+        """
+        check(self._tx, "draft")
+        row, actor = self._rows.claim(draft_id, revision, DraftState.EDITING), self._tx.actor.id
+        self._rows.change(row, changed_by=actor, changed_at=self._tx.now)
+        self._rows.tell(draft_id, ADOPTED, row.revision + 1)
+        self._rows.edited(draft_id, row.revision + 1, [actor])
+        return view(self._rows.read(draft_id))
+
     def withdraw(self, draft_id: int, *, revision: int, note: str = "") -> Draft:
         """Take a proposal back, or an approval before its day, to edit on."""
         return self._rows.move(draft_id, revision, DraftState.EDITING, "withdrawn", note=note)
@@ -168,11 +204,14 @@ class Proposals:
         Raises:
             NotAuthorized: The actor proposed or edited it, and is not the only administrator.
             DeploymentRejected: The gate refuses it by now, or something that needs grounds is not confirmed.
+            DraftOvertaken: A version has come since it was begun, and it is not merged with it.
         """
         tx = self._tx
         check(tx, "deploy")
         row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
         alone = approves_alone(tx, *self._rows.authors(row), single=single)
+        if self.overtaken(draft_id) is not None:
+            raise DraftOvertaken(draft_id=draft_id)
         kind = "approved_alone" if alone else "approved"
         for name in self._expect_confirmed(draft_id, confirmed if self.grounds(draft_id) else ()):
             self._rows.tell(draft_id, GROUNDS_CONFIRMED, revision, name)
@@ -188,7 +227,7 @@ class Proposals:
     def deploy_due(self) -> int:
         """Deploy the approved draft whose day has come the longest ago; returns how many there were: 0 or 1.
 
-        One that the gate refuses by now goes back to its author with the reason.
+        One that the gate refuses by now, or that another version has overtaken, goes back to its author.
         """
         tx = self._tx
         statement = (
@@ -201,6 +240,10 @@ class Proposals:
         row = tx.connection.execute(statement).first()
         if row is None:
             return 0
+        if self.overtaken(row.id) is not None:
+            self._rows.change(row, state=str(DraftState.EDITING))
+            self._rows.tell(row.id, "refused", row.revision)
+            return 1
         try:
             with tx.savepoint():
                 self._expect_confirmed(row.id, self._noted(row.id, GROUNDS_CONFIRMED, since="proposed"))

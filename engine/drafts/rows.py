@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Mapping
 from typing import TYPE_CHECKING, Any, Final
 
-from sqlalchemy import delete, insert, select, update
+from sqlalchemy import delete, func, insert, select, update
 
 from engine.errors import DraftChanged, DraftNotEditable, DraftNotFound
 from engine.events import DraftMoved
@@ -23,6 +23,8 @@ _E: Final = DraftEventRow.__table__.c
 _F: Final = DraftFileRow.__table__.c
 EDITED: Final = "edited"
 """The kind of line that makes somebody an author; it is none of the draft's history."""
+ADOPTED: Final = "adopted"
+"""The kind of line by which somebody answers for all edits before it."""
 
 Changes = Mapping[str, bytes | None]
 """Files by name; None takes one out."""
@@ -132,8 +134,10 @@ class DraftRows:
             self._tx.connection.execute(insert(DraftEventRow), [{**line, "actor": one, "capacity": ""} for one in new])
 
     def editors(self, draft_id: int) -> frozenset[str]:
-        """Return all who have edited a draft."""
-        statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED)
+        """Return all who have edited a draft, since somebody last answered for all of it."""
+        adopted = select(func.coalesce(func.max(_E.id), 0)).where(_E.draft_id == draft_id, _E.kind == ADOPTED)
+        since = _E.id > adopted.correlate(None).scalar_subquery()
+        statement = select(_E.actor).where(_E.draft_id == draft_id, _E.kind == EDITED, since)
         return frozenset(self._tx.connection.execute(statement).scalars())
 
     def files(self, draft_id: int) -> dict[str, bytes]:

@@ -243,12 +243,12 @@ class Drafts:
         if undoable and not (goes_on and self._past.go_on(draft_id, changes, before, files)):
             self._past.keep(draft_id, row.revision + 1, {name: before.get(name) for name in changes}, files)
         self._rows.put_files(draft_id, changes, row.revision + 1)
+        edit = {"changed_at": self._tx.now, "changed_by": self._tx.actor.id}
         self._rows.change(
             row,
             title=_title(title) if title is not None else row.title,
             process_id=self._process_of(files)[0] or row.process_id,
-            changed_at=self._tx.now,
-            changed_by=self._tx.actor.id,
+            **(edit if files != before else {}),  # who saves what was there has only looked
         )
         return self.get(draft_id)
 

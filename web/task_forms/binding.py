@@ -79,6 +79,10 @@ class TaskForm:
             if (name in known or (lists and name.startswith(lists))) and any(values)
         }
 
+    def written_keys(self) -> set[str]:
+        """Return the names of the fields that are filled in, not only shown."""
+        return {entry.key for entry in self._schema.walk() if entry.has_value and not entry.shown}
+
     def without_decision(self, variables: Mapping[str, object]) -> Mapping[str, object]:
         """Return variables without the outcome and reason of an earlier step: whoever decides says their own."""
         outcome = self._schema.outcome

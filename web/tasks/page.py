@@ -33,7 +33,7 @@ from web.tasks.matter_numbers import matter_numbers
 from web.tasks.merging import base_of_form
 from web.tasks.newer_drafts import NewerDraft, newer_beside, with_new_editions
 from web.tasks.older_forms import schema_of
-from web.tasks.panels import without_answers_beside
+from web.tasks.panels import without_answers_beside, without_words_of_others
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
 from web.text.formatting import bangkok_date
@@ -284,6 +284,7 @@ def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[s
         return _empty_form()
     proposed = composition().panels.proposed(read, task)
     known = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
+    known = without_words_of_others(read, task, form.written_keys(), known)
     return form.open(known, draft.typed if draft else None, chosen=chosen, proposed=proposed)
 
 

@@ -1,9 +1,9 @@
-"""What somebody has answered beside an open task is their own: the form of that task does not begin with it."""
+"""What somebody has answered beside an open task, or given as a reason, is theirs: its form does not begin with it."""
 
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from itertools import takewhile
 from typing import Final
 
@@ -13,6 +13,7 @@ from workflows.deploy_rules.lost_results import answers_in
 from workflows.organization.doers import PLANNING
 
 _LOOKED_AT: Final = 200
+_COMMENT: Final = "comment"
 _OPENED, _DONE = "task_created", "task_completed"
 
 
@@ -29,3 +30,23 @@ def without_answers_beside(read: Reading, task: Task, known: Mapping[str, object
     form = json.loads(read.deployments.form(task.definition_id, task.form_id) or b"{}")
     asked = answered & {name.partition(".")[0] for name in answers_in(form)}
     return {name: value for name, value in known.items() if name not in asked}
+
+
+def without_words_of_others(
+    read: Reading, task: Task, asked: Collection[str], known: Mapping[str, object]
+) -> Mapping[str, object]:
+    """Return variables without the comment or reason that another step has left under a name that this form uses."""
+    texts = {name for name in asked if isinstance(known.get(name), str) and known[name]}
+    if not texts:
+        return known
+    foreign: set[str] = set()
+    for line in read.history.latest(task.instance_id, limit=_LOOKED_AT, kinds=(_DONE,)):
+        given = line.details.get("variables")
+        if not isinstance(given, Mapping):
+            continue
+        if line.element_id != task.element_id:
+            reason = line.details.get(_COMMENT) if "outcome" in line.details else None
+            same = (name for name in texts & given.keys() if given[name] == known[name])
+            foreign |= {name for name in same if name == _COMMENT or given[name] == reason}
+        texts -= given.keys()
+    return {name: value for name, value in known.items() if name not in foreign}

@@ -7,7 +7,7 @@ from dataclasses import dataclass
 
 from flask_login import current_user
 
-from engine import Draft, DraftState
+from engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.processes.blueprint import blueprint
 from workflows.notifications.proposals import approvers
@@ -21,6 +21,7 @@ class SecondPeople:
 
     names: Sequence[str]
     authors: Sequence[str]
+    only_looked: bool = False  # the signed-in one is the last who may approve, unless they propose or edit it
     unit: str = NATION  # in which administrators are appointed
 
 
@@ -35,12 +36,28 @@ def second_people(read: Reading, draft: Draft | None = None) -> SecondPeople | N
     if approves_alone():
         return None
     authors = set(read.drafts.authors(draft.id) if draft is not None else ())
-    if draft is None or draft.state is DraftState.EDITING:
-        authors.add(current_user.person_id)
     administrators = can_sign_in(read.session, approvers(read.session, read.now))
+    only_looked = bool(administrators & authors) and administrators - authors == {current_user.person_id}
+    if not only_looked and (draft is None or draft.state is DraftState.EDITING):
+        authors.add(current_user.person_id)
     names = directory().names_of(read.session, administrators)
     others, own = (sorted(names[one] for one in some) for some in (administrators - authors, administrators & authors))
-    return SecondPeople(others, own)
+    return SecondPeople(others, own, only_looked)
+
+
+def adopt(uow: UnitOfWork, draft_id: int, revision: int, *, has_read: bool) -> Draft:
+    """Let one of the authors answer for the whole draft, where otherwise nobody could approve it.
+
+    Raises:
+        DraftChanged: Somebody can approve it by now.
+        InvalidArgument: They do not say that they have read it.
+    """
+    second = second_people(uow, uow.drafts.get(draft_id))
+    if second is None or second.names:
+        raise DraftChanged(revision=revision)
+    if not has_read:
+        raise InvalidArgument("Expected a confirmation that the changes were read, but there is none.", field="read")
+    return uow.proposals.adopt(draft_id, revision=revision)
 
 
 def editors_before_last_approver(draft_id: int) -> list[str]:

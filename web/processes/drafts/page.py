@@ -22,6 +22,7 @@ from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
 from web.processes.drafts.forms import proposal_form
 from web.processes.drafts.impact import Touched, touched_by
+from web.processes.drafts.overtaken import Meanwhile, meanwhile_of
 from web.processes.drafts.presence import editors_of
 from web.processes.drafts.words import EVENTS, STATES
 from web.processes.text.decision_tables import told_decisions
@@ -57,14 +58,12 @@ class DraftPage:
     decisions: Sequence[WrittenDecision]
     scenarios: Sequence[ScenarioLine]
     goes_back_to: ProcessDefinition | None  # the earlier version that it puts in force again as it was
+    meanwhile: Meanwhile | None  # the version that has come since it was begun
 
     @property
-    def newer(self) -> ProcessDefinition | None:
-        """The version that has come since this draft was begun."""
-        if self.base is None:
-            return None
-        newest = (process.newest for process in self.touched if process.newest is not None)
-        return next((found for found in newest if found.key == self.base.key and found.id > self.base.id), None)
+    def caught_up(self) -> list[DraftEvent]:
+        """Each time that it was brought up to a newer version."""
+        return [event for event in self.events if event.kind in {"merged", "undoes_newer"}]
 
     @property
     def is_for_all(self) -> bool:
@@ -96,7 +95,7 @@ def list_page(refused: str = "") -> str:
     with reading() as read:
         found = read.drafts.find(states=states, limit=DRAFTS_OF_PAGE + 1, after=after)
         page, rest = found[:DRAFTS_OF_PAGE], found[DRAFTS_OF_PAGE:]
-        names = directory().names_of(read.session, {draft.changed_by for draft in page})
+        names = directory().names_of(read.session, {who for one in page for who in (one.created_by, one.changed_by)})
         page.sort(key=lambda draft: _ORDER.index(draft.state))
         return render_template(
             "processes/drafts.html",
@@ -138,6 +137,7 @@ def draft_page(
         decisions=told_decisions(processes, files),
         scenarios=scenario_lines(read, draft_id),
         goes_back_to=read.proposals.goes_back_to(draft_id),
+        meanwhile=meanwhile_of(read, draft_id),
     )
     return render_template(
         "processes/draft.html",

@@ -17,6 +17,7 @@ from engine import (
     Draft,
     DraftChanged,
     DraftNotEditable,
+    DraftOvertaken,
     InvalidArgument,
     LimitExceeded,
     NotAuthorized,
@@ -27,9 +28,11 @@ from web.core.composition import composition, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
+from web.processes.drafts.approvers import adopt
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.overtaken import catch_up
 from web.processes.drafts.page import draft_page, list_page
 from web.processes.drafts.uploads import drawn_in, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
@@ -124,6 +127,14 @@ ACTS: Final[dict[str, Act]] = {
         ),
         APPROVED,
     ),
+    "merge": Act(
+        lambda uow, key, revision, _note: catch_up(uow, key, revision, request.form),
+        _l("The draft now stands on the version in force. Read again what changes."),
+    ),
+    "adopt": Act(
+        lambda uow, key, revision, _note: adopt(uow, key, revision, has_read=bool(request.form.get("read"))),
+        _l("You answer for the whole draft now. Propose it, and another administrator can approve it."),
+    ),
     "discard": Act(
         lambda uow, key, revision, _note: uow.drafts.discard(key, revision=revision),
         _l("Laid aside. It stays in the list of all drafts and can be taken up again."),
@@ -135,7 +146,7 @@ ACTS: Final[dict[str, Act]] = {
 }
 
 
-@blueprint.post("/processes/drafts/<int:draft_id>/<any(withdraw, give_back, approve, discard, restore):act>")
+@blueprint.post(f"/processes/drafts/<int:draft_id>/<any({', '.join(ACTS)}):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
     """Move a draft on, or say why it cannot be."""
@@ -153,7 +164,14 @@ def act_on_draft(draft_id: int, act: str) -> Response | tuple[str, int]:
         transact(do)
     except (DraftChanged, DraftNotEditable):
         return _look_again(draft_id)
-    except (InvalidArgument, DeploymentRejected, NotAuthorized, CommentsOpen, ScenariosChanged) as refused:
+    except (
+        InvalidArgument,
+        DeploymentRejected,
+        NotAuthorized,
+        DraftOvertaken,
+        CommentsOpen,
+        ScenariosChanged,
+    ) as refused:
         with reading() as read:
             return draft_page(read, draft_id, refused=refusal_words(refused), note=note), 422
     flash(str(ACTS[act].done), "done")

@@ -10,7 +10,9 @@ from flask_babel import lazy_gettext as _l
 
 from engine import (
     DeploymentRejected,
+    DraftOvertaken,
     DraftState,
+    InvalidArgument,
     NotAuthorized,
     Severity,
 )
@@ -41,9 +43,18 @@ EVENTS: Final[dict[str, LazyString]] = {
     "refused": _l("Refused by the check on its day, and returned to its author"),
     "grounds_named": _l("A change of the law is named"),
     "grounds_confirmed": _l("Confirmed that the law no longer asks for this step as before"),
+    "merged": _l("Merged with the version in force"),
+    "undoes_newer": _l("Confirmed that this draft undoes changes of the version in force"),
+    "adopted": _l("Has read what the others edited, and answers for the whole draft"),
     "discarded": _l("Laid aside"),
     "restored": _l("Taken up again"),
     SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
+}
+_MISSING: Final[dict[str, LazyString]] = {
+    "note": _l("Write in one sentence what changes and why."),
+    "merge": _l("Nothing is approved yet: merge the draft with the version in force first."),
+    "keep": _l("Nothing is changed yet: choose whose change is kept, and confirm what is undone."),
+    "read": _l("Nothing is changed yet: confirm that you have read all changes of the draft."),
 }
 
 
@@ -61,4 +72,11 @@ def refusal_words(refused: Exception) -> str:
         return str(
             _("Another administrator has to approve it: nobody approves what they proposed or edited themselves.")
         )
-    return str(_("Write in one sentence what changes and why."))
+    return str(_MISSING[_lacking(refused)])
+
+
+def _lacking(refused: Exception) -> str:
+    if isinstance(refused, DraftOvertaken):
+        return "merge"
+    field = refused.facts.get("field") if isinstance(refused, InvalidArgument) else None
+    return str(field) if field in _MISSING else "note"

@@ -1,4 +1,4 @@
-"""Above a task of the installation's own processes: what earlier steps of its run answered, and what was corrected."""
+"""Above a task: what earlier steps answered and what was corrected; in a plan, what the office has added to it."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from web.core.composition import Reading, directory
 from web.core.panels import Panel
 from web.core.run_words import element_names
 from web.processes.repairs.values import RunValues
+from web.processes.runs.added_work import added_answers, added_steps, of_the_office
 from web.processes.text.repairs import done_words
 from web.processes.text.run_data import ToldData, ToldLine, told_data, words_in
 from web.text.labels import history_words
@@ -37,17 +38,22 @@ class Earlier:
 
 
 def earlier_panel(read: Reading, task: Task) -> Panel | None:
-    """Tell whoever does a task what came before it; plans have panels of their own."""
+    """Tell whoever does a task what came before it; plans have panels of their own for all that is shipped."""
     person = current_user.person_id
     does_it = task.is_offered_to(person, current_user.actor.groups) or person in (task.assignee, task.completed_by)
-    if task.process_id in ORDER or not does_it:
+    if not does_it:
         return None
-    entries = read.history.latest(task.instance_id, limit=MOST_SHOWN + 1, kinds=(_DONE, _REPAIRED))
-    shown = list(_before(read, task, entries[:MOST_SHOWN]))[::-1]
+    process, is_shipped = read.deployments.process(task.definition_id), task.process_id in ORDER
+    if is_shipped and not added_steps(process):
+        return None
+    entries = read.history.latest(
+        task.instance_id, limit=MOST_SHOWN + 1, kinds=(_DONE,) if is_shipped else (_DONE, _REPAIRED)
+    )
+    before = list(_before(read, task, entries[:MOST_SHOWN]))
+    shown = (of_the_office(process, task, before) if is_shipped else before)[::-1]
     if not shown:
         return None
     words = words_in(read.deployments.bundle(task.definition_id))
-    process = read.deployments.process(task.definition_id)
     names = element_names(process)
     latest = {one.element_id: one for one in entries[::-1] if one.kind == _DONE}
     people = directory().names_then(read.session, sorted({one.actor for one in shown}))
@@ -55,7 +61,7 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
     own: list[Earlier] = []
     past: list[Earlier] = []
     for entry in shown:
-        given = entry.details.get("variables")
+        given = added_answers(process, entry) if is_shipped else entry.details.get("variables")
         if entry.kind == _REPAIRED:
             title = history_words(entry.kind, entry.actor)
             said = RunValues(words.everywhere(), {}).said
@@ -73,10 +79,18 @@ def earlier_panel(read: Reading, task: Task) -> Panel | None:
         if lines:
             where.append(Earlier(title, people.at(entry.actor, entry.at), entry.at, ToldData(lines, ()), mark))
     context = {"steps": [*steps, *own], "past": past, "is_cut": len(entries) > MOST_SHOWN}
-    title = _("What earlier steps have answered")
+    last = shown[-1]
+    title = _title(last if last is before[0] else None, people.at(last.actor, last.at), names)
     return (
         Panel("earlier", title, "processes/_panel_earlier.html", context, first=True) if steps or own or past else None
     )
+
+
+def _title(last: HistoryEntry | None, who: str, names: Mapping[str, str]) -> str:
+    if last is None or last.details.get("outcome") != "return":
+        return str(_("What earlier steps have answered"))
+    step = names.get(last.element_id or "", "")
+    return str(_("%(who)s has sent this back to be mended, at “%(step)s”", who=who, step=step))
 
 
 def _before(read: Reading, task: Task, entries: Sequence[HistoryEntry]) -> Iterator[HistoryEntry]:

@@ -1,0 +1,117 @@
+"""A draft that a newer version has overtaken is put together with it, so that approving it undoes nothing unseen."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Final
+
+from engine.bpmn.merging import merge_diagrams
+from engine.drafts.rows import DraftRows, view
+from engine.drafts.service import Drafts, diagrams_of
+from engine.errors import DeploymentRejected, DraftChanged, InvalidArgument
+from engine.execution.transaction import Transaction
+from engine.services.authority import check
+from engine.services.deployments import Deployments
+from engine.states import DraftState
+from engine.views import Draft, Overtaken, ProcessDefinition
+
+Files = Mapping[str, bytes]
+_LOOKED_THROUGH: Final = 50
+_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
+
+
+@dataclass(frozen=True, slots=True)
+class _Together:
+    files: Files
+    parts: tuple[str, ...]
+    whole_files: tuple[str, ...]
+
+
+class CatchingUp:
+    """Finds the version that has overtaken a draft, and brings the draft up to it."""
+
+    def __init__(self, tx: Transaction, deployments: Deployments, drafts: Drafts) -> None:
+        self._tx = tx
+        self._deployments = deployments
+        self._drafts = drafts
+        self._rows = DraftRows(tx)
+
+    def overtaken(self, draft_id: int) -> Overtaken | None:
+        """Return what has overtaken a draft that is not in force yet; going back to a version is never overtaken."""
+        draft = self._drafts.get(draft_id)
+        base = self._base_of(draft) if draft.state in _OPEN else None
+        if base is None or (newer := self._deployments.latest(base.key)).bundle_hash == base.bundle_hash:
+            return None
+        own = self._rows.files(draft_id)
+        is_sent = draft.state is not DraftState.EDITING and draft.base_id is not None
+        if is_sent and self._rows.editors(draft_id) and own == self._deployments.files(base.id):
+            return None
+        file = next((one.file for one in self._drafts.bundles(draft_id) if one.process.id == base.key), None)
+        if file is None:  # it has become another process
+            return None
+        before, theirs = self._files_of(base, file), self._files_of(newer, file)
+        merged, own_first = (_together(before, own, theirs, own_wins=wins) for wins in (False, True))
+        parts = tuple(dict.fromkeys((*merged.parts, *own_first.parts)))
+        return Overtaken(base, newer, parts, merged.whole_files, merged.files, own_first.files)
+
+    def catch_up(self, draft_id: int, *, revision: int, newer_id: int, keep: str, note: str) -> Draft:
+        """Do what `Proposals.catch_up` tells."""
+        check(self._tx, "draft")
+        row = self._rows.claim(draft_id, revision, *_OPEN)
+        found = self.overtaken(draft_id)
+        if found is None or found.newer.id != newer_id:
+            raise DraftChanged(revision=row.revision)
+        own = self._rows.files(draft_id)
+        ways = {"newer": found.merged, "own": found.own_first, "whole": own}
+        if keep not in ways and (keep or found.clashes):
+            raise InvalidArgument(f"Expected one of {', '.join(ways)} to be kept, but got {keep!r}.", field="keep")
+        undoes = keep == "whole" or (keep == "own" and found.clashes)
+        if undoes and not note.strip():
+            raise InvalidArgument("Expected a note that names what is undone, but it is empty.", field="note")
+        files = ways.get(keep, found.merged)
+        changes = {name: files.get(name) for name in {**own, **files} if files.get(name) != own.get(name)}
+        self._rows.put_files(draft_id, changes, row.revision + 1)
+        stays_proposed = row.state == str(DraftState.PROPOSED) and not undoes and not found.clashes
+        self._rows.change(row, base_id=newer_id, state=row.state if stays_proposed else str(DraftState.EDITING))
+        if not stays_proposed and row.state != str(DraftState.EDITING):
+            self._rows.tell(draft_id, "withdrawn", row.revision + 1)
+        self._rows.tell(draft_id, "undoes_newer" if undoes else "merged", row.revision + 1, note)
+        return view(self._rows.read(draft_id))
+
+    def _base_of(self, draft: Draft) -> ProcessDefinition | None:
+        """Return the version on which a draft stands: for files from elsewhere the one in force when they came."""
+        if draft.base_id is not None:
+            return self._deployments.get(draft.base_id)
+        versions = self._deployments.find(process_id=draft.process_id, limit=_LOOKED_THROUGH)
+        return next((one for one in versions if draft.process_id and one.deployed_at <= draft.created_at), None)
+
+    def _files_of(self, version: ProcessDefinition, diagram: str) -> Files:
+        """Return a version as a draft of it begins, with its diagram under the name that it has in this draft."""
+        beside = {name: one for name, one in self._deployments.files(version.id).items() if name != version.file}
+        return {**beside, diagram: self._deployments.drawing(version.id)}
+
+
+def _together(before: Files, own: Files, theirs: Files, *, own_wins: bool) -> _Together:
+    """Put diagrams together step by step; any other file that both have changed is kept as one of them has it."""
+    files: dict[str, bytes] = {}
+    parts: list[str] = []
+    whole: list[str] = []
+    for name in sorted({*own, *theirs}):
+        was, mine, other = before.get(name), own.get(name), theirs.get(name)
+        kept = other if mine == was else mine
+        if len({was, mine, other}) == 3:  # noqa: PLR2004
+            merged = None
+            if was and mine and other and name in diagrams_of(own):
+                with suppress(DeploymentRejected):
+                    merged = merge_diagrams(was, mine, other, own_wins=own_wins, file=name)
+            if merged is None:
+                whole.append(name)
+                kept = mine if own_wins else other
+            else:
+                parts += merged.clashes
+                kept = merged.content
+        if kept is not None:
+            files[name] = kept
+    return _Together(files, tuple(parts), tuple(whole))
