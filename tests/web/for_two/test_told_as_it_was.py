@@ -33,6 +33,7 @@ from workflows.organization.acting import withdraw_order
 from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.plans.models import Step
+from workflows.repairs import requests
 from workflows.repairs.models import ActRequest
 
 PLANNER, PLANNERS = "demo-th52-planner", "province_strategy@TH-52"
@@ -147,3 +148,12 @@ def test_the_report_tells_lateness_and_dates_given_anew(drafting: Product) -> No
     told = report(drafting)["lateness"]
     with drafting.app.test_request_context():
         assert f"{late.name} · {came_late_done_words(0)}" in told, "what came after its date is nobody's fault here"
+
+
+def test_a_repair_that_cannot_be_is_not_sent(two, first) -> None:
+    run = two.engine.instance(two.task(LAMPANG, "draft").instance_id).root_id
+    two.engine.cancel(run, reason="ยุติแล้ว")
+
+    assert first.post(f"/processes/runs/{run}/cancel", {"reason": "เปิดเรื่องซ้ำกัน"}).status_code == 409
+    with two.engine.reading() as read:
+        assert requests(read.session, waiting=False) == []
