@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Final
 
 from flask_babel import gettext as _
@@ -55,16 +56,19 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
             filled[node.id] = Filled(_("The paste is taken back."), ())
         elif text.strip():
             before = dict(now)
-            filled[node.id] = replace(_fill(node, read_lines(text), now, options), way_back=way_back(name, before, now))
+            filled[node.id] = replace(
+                _fill(node, read_lines(text), now, options, tree), way_back=way_back(name, before, now)
+            )
         elif is_asked:
             filled[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
     return now, filled
 
 
-def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], options: OptionsOf) -> Filled:
+def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], options: OptionsOf, tree: Tree) -> Filled:
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
     if takes_cells(node.field):
-        put = put_cells(node, lines, now, lambda field, cell: _written(field, cell, options, month_first=month_first))
+        beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
+        put = put_cells(node, lines, now, partial(_written, options=options, month_first=month_first), beside)
         return Filled(_message(put.count, len(put.left)), (*_told(put.left), *put.remarks))
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]
     if node.field.fixed_rows:

@@ -9,6 +9,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.task_forms.headings import columns_of, is_heading
+from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import MAX_ROWS, Node
 from workflows.lists.pasted import Line, row_named
@@ -18,7 +19,6 @@ AT: Final = "pasted-at"
 Typed = dict[str, Sequence[str]]
 Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
 """Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
-_CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT})
 _TITLE_LINES: Final = 5  # so many may stand above the headings
 
 
@@ -36,11 +36,11 @@ def takes_cells(entry: Field) -> bool:
     asked = _asked(entry)
     if asked and asked[-1].key == asked[0].reason_key:
         asked = asked[:-1]
-    return entry.table and (not entry.fixed_rows or (len(asked) == 1 and asked[0].type in _CHOICES))
+    return entry.table and (not entry.fixed_rows or (len(asked) == 1 and asked[0].type in CHOICES))
 
 
-def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written) -> Put:
-    """Write pasted lines into what is typed, from the cell on in which they were pasted."""
+def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written, beside: Sequence[Node]) -> Put:
+    """Write pasted lines into what is typed, from the cell on in which they were pasted; `beside` are other lists."""
     at = "".join(now.pop(f"{node.field.name}:{AT}", ())[:1])
     cells = (
         (down, across)
@@ -54,14 +54,15 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written) -
     if node.field.fixed_rows:
         put = _choose(node, lines, now, written, first=row)
     else:
-        put = _add(node, [line for line in lines if line.text], now, written, start=(row, column))
+        known = known_beside(_asked(node.field), beside)
+        put = _add(node, [line for line in lines if line.text], now, written, start=(row, column), known=known)
     put.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in titles]
     return put
 
 
 def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> int:
     """Return how many lines stand above the headings, as a title does: narrower than they are, and with no choice."""
-    choices = [entry for entry in _asked(parent) if entry.type in _CHOICES]
+    choices = [entry for entry in _asked(parent) if entry.type in CHOICES]
     widest = 0
     for index, line in enumerate(lines[: _TITLE_LINES + 1]):
         cells = [cell for cell in line.cells if cell]
@@ -112,16 +113,33 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
             now[entry.name] = [""]  # what stood there is not what was pasted
             put.left.append(line)
     if len(names) - len(taken) <= put.count:  # else only some rows were meant
-        passed_over = (name for row, name in enumerate(names) if row not in taken)
-        put.remarks += [_("No line for “%(name)s”: what stood there stays.", name=name) for name in passed_over]
+        is_unsure = not in_order and any(own and row is None for own, row in zip(said, named, strict=True))
+        passed_over = ((node.children[row], name) for row, name in enumerate(names) if row not in taken)
+        put.remarks += [_pass_over(row, asked, name, now, is_unsure=is_unsure) for row, name in passed_over]
     return put
+
+
+def _pass_over(row: Node, asked: Field, name: str, now: Typed, *, is_unsure: bool) -> str:
+    """Say that no line names a row; where one that was not read may be its own, what was only proposed is emptied."""
+    (entry,) = (child.field for child in row.children if child.field.key == asked.key)
+    proposed = row.base.get(asked.key)
+    if is_unsure and proposed and list(now.get(entry.name, ())) == [proposed]:
+        now[entry.name] = [""]
+        return str(_("No line was found for “%(name)s”: please choose its answer.", name=name))
+    return str(_("No line for “%(name)s”: what stood there stays.", name=name))
 
 
 def _rows_named(lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[int | None]:
     """Return the row that each line names; rows of the same words are taken one after the other."""
     found: list[int | None] = []
-    for cells in lines:
+    names = [written_out(name) for name in names]
+    offices = [name.rpartition(JOINT)[2] for name in names]
+    for line in lines:
+        cells = [written_out(cell) for cell in line]
         row = row_named(cells, names)
+        if row is None and offices != names:
+            row = row_named(cells, offices)
+            row = row if row is not None and offices.count(offices[row]) == 1 else None
         if row is not None and row in found:
             row = next((at for at, name in enumerate(names) if name == names[row] and at not in found), row)
         found.append(row)
@@ -141,7 +159,9 @@ def _add_text(entry: Field, text: str, now: Typed) -> None:
     now[entry.name] = [there if text in there else f"{there}\n{text}".strip()]
 
 
-def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int]) -> Put:
+def _add(
+    node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int], known: Sequence[Known]
+) -> Put:
     """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
     parent, put = node.field, Put()
     headings: Sequence[str] = ()
@@ -149,13 +169,18 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
     if lines and _is_heading(lines[0], parent.children, written):
         headings, lines = lines[0].cells, lines[1:]
         columns = columns_of(headings, _asked(parent))
-        put.remarks += [_no_column(entry) for entry in _asked(parent) if entry.required and entry not in columns]
     else:
         columns = _in_order(lines, _asked(parent), written, first=start[1])
     rows = [row.row for row in node.children]
     free = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
+    names, filled = Names(parent, rows, now), list[str]()
     for line in lines:
+        joined = _joined(line.written, columns)
+        if (same := names.row_of(joined, columns)) is not None:
+            put.count += 1
+            put.remarks.append(same)
+            continue
         if not free and len(rows) >= MAX_ROWS:
             put.left.append(line)
             continue
@@ -164,12 +189,20 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
             rows.append(f"n{number}")
         row = free.pop(0) if free else rows[-1]
         put.count += 1
-        for place, cell in enumerate(_joined(line.written, columns)):
+        filled.append(row)
+        put.remarks += names.add(joined, columns, rows.index(row) + 1)
+        for place, cell in enumerate(joined):
             column = columns[place] if place < len(columns) else None
             entry = written(column.in_row(parent, row), cell) if column and cell else {}
             now.update(entry)
             if cell and not entry and not (place == 0 and column is None and _counts(cell)):
                 unfit.setdefault(place, []).append((rows.index(row) + 1, cell))
+    taken_over = [told for one in known if (told := _take_over(one, parent, filled, now, written))]
+    lacking = (entry for entry in _asked(parent) if headings and entry.required and entry not in columns)
+    put.remarks += [
+        _no_column(entry) for entry in lacking if any(_is_free(parent, row, [entry], now) for row in filled)
+    ]
+    put.remarks += taken_over
     for place, cells in sorted(unfit.items()):
         heading = "".join(headings[place : place + 1]) or str(place + 1)
         put.remarks.append(_not_taken(cells, columns[place] if place < len(columns) else None, heading))
@@ -177,12 +210,25 @@ def _add(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, sta
     return put
 
 
+def _take_over(known: Known, parent: Field, rows: Sequence[str], now: Typed, written: Written) -> str:
+    """Fill in what pasted rows lack and another list knows of whom they name; returns what is to be said of it."""
+    count = 0
+    for row in rows:
+        words = known.of("".join(now.get(known.by.in_row(parent, row).name, ())))
+        if words and _is_free(parent, row, [known.field], now):
+            entry = written(known.field.in_row(parent, row), words)
+            now.update(entry)
+            count += bool(entry)
+    facts = {"label": known.field.label, "count": count, "list": known.told_in}
+    return str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **facts)) if count else ""
+
+
 def _joined(cells: Sequence[str], columns: Sequence[Field | None]) -> list[str]:
     """Return the cells of a line with those that are for one field, as a name and its office, together in the first."""
     joined = list(cells)
     for place, column in enumerate(columns[: len(cells)]):
         if column is not None and (first := columns.index(column)) < place:
-            between = "\n" if column.type is FieldType.TEXTAREA else " · "
+            between = "\n" if column.type is FieldType.TEXTAREA else JOINT
             joined[first], joined[place] = between.join(dict.fromkeys(filter(None, [joined[first], cells[place]]))), ""
     return joined
 
@@ -194,7 +240,7 @@ def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *
     counted = width > 1 and not takes_numbers and all(_counts(line.cells[0]) for line in lines)
     width -= counted
     first = max(0, min(first, len(asked) - width))
-    if first + width < len(asked) and asked[first].type in _CHOICES:
+    if first + width < len(asked) and asked[first].type in CHOICES:
         # A table of the office may have no column for the choice with which ours begins.
         first += not any(written(asked[first], cell) for line in lines for cell in line.cells[counted : counted + 1])
     return [*([None] if counted else []), *asked[first:]]
@@ -204,7 +250,7 @@ def _is_heading(line: Line, fields: Sequence[Field], written: Written) -> bool:
     """Tell whether half of a line's cells are what columns are called, and none is a choice that heads none."""
     cells = [cell for cell in line.cells if cell]
     called = [cell for cell in cells if is_heading(cell, fields)]
-    chosen = [cell for cell in cells for entry in fields if entry.type in _CHOICES and written(entry, cell)]
+    chosen = [cell for cell in cells for entry in fields if entry.type in CHOICES and written(entry, cell)]
     return 2 * len(called) >= len(cells) and set(chosen) <= set(called) and (not chosen or len(called) == len(cells))
 
 

@@ -1,0 +1,74 @@
+"""Pasted minutes find offices however they are shortened, and use what the form knows of those invited."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.task_forms import TODAY, typed
+from tests.web.test_entry_tables import remarks, shipped, table
+from web.task_forms import BoundForm
+
+pytestmark = pytest.mark.usefixtures("english")
+INVITED = {
+    "สำนักงานสาธารณสุขจังหวัดลำพูน": "ราชการส่วนภูมิภาค",
+    "องค์การบริหารส่วนจังหวัดลำพูน": "องค์กรปกครองส่วนท้องถิ่น",
+    "นางบัว คำดี · สภาองค์กรชุมชนจังหวัดลำพูน": "ภาคประชาสังคม",
+}
+HEALTH, LOCAL, CIVIL = INVITED
+
+
+def minutes(key: str, pasted: str) -> BoundForm:
+    invited = [
+        {"id": number, "sector_name": sector, "name": name, "status": "attended"}
+        for number, (name, sector) in enumerate(INVITED.items())
+    ]
+    came = {f"attendance:s{row}:status": "attended" for row in range(3)}
+    sent = typed(**{"opinions:row": ["n0"], **came, f"{key}:pasted": pasted})
+    return shipped("record").submit({"meeting": {"date": TODAY}, "invited": invited}, sent)
+
+
+def test_offices_are_found_by_their_abbreviations_and_without_their_person() -> None:
+    pasted = "นางอารี สุขดี\tสสจ.ลำพูน\tไม่มา\nนายท้อง ถิ่นดี\tอบจ. ลำพูน\tผู้แทน\nนายแทน ใจดี\tสภาองค์กรชุมชน จ.ลำพูน\tผู้แทน"
+    bound = minutes("attendance", pasted)
+
+    assert table(bound, "attendance") == [["absent"], ["represented"], ["represented"]]
+    assert remarks(bound) == []
+
+
+def test_a_row_whose_line_may_be_one_that_was_not_read_does_not_stay_as_proposed() -> None:
+    bound = minutes("attendance", "หมออารี\tไม่มา\nอบจ.ลำพูน\tมา\nนางบัว คำดี\tมา")
+
+    assert table(bound, "attendance") == [[""], ["attended"], ["attended"]]
+    assert remarks(bound) == ["Line 1: หมออารี ไม่มา", f"No line was found for “{HEALTH}”: please choose its answer."]
+
+
+@pytest.mark.parametrize(("stranger", "asked"), [("", 0), ("\nนายจร มาเอง\tชมรม\tขอถนน", 1)])
+def test_an_opinion_has_the_sector_of_the_invitee_who_gave_it(stranger: str, asked: int) -> None:
+    pasted = "ผู้เสนอ\tหน่วยงาน\tความเห็น\nนางอารี สุขดี\tสสจ.ลำพูน\tขอยา\nนายท้อง\tอบจ.\tขอฝาย\nนางบัว คำดี\t\tขอตลาด"
+    bound = minutes("opinions", pasted + stranger)
+
+    assert [row[0] for row in table(bound, "opinions")] == ["regional", "local", "civil", *[""] * asked]
+    assert remarks(bound)[asked:] == ["“ภาคส่วน” of 3 rows is taken from “ผู้มาประชุม”."]
+
+
+def test_a_sector_that_was_pasted_stays() -> None:
+    bound = minutes("opinions", "ภาคส่วน\tผู้เสนอ\tความเห็น\nประชาชน\tนางบัว คำดี\tขอตลาด")
+
+    assert table(bound, "opinions")[0][0] == "citizen"
+
+
+def test_invitees_are_not_repeated_without_a_word() -> None:
+    there: dict[str, str | list[str]] = {"invitations:row": ["n0", "n1"]}
+    for row, name in enumerate((HEALTH, LOCAL)):
+        there |= {f"invitations:n{row}:name": name, f"invitations:n{row}:sector": "regional"}
+    pasted = f"ภูมิภาค\t{HEALTH}\nอปท.\tอบจ.ลำพูน\nภูมิภาค\tนางอารี · สสจ.ลำพูน\nประชาสังคม\t{CIVIL}\nประชาสังคม\t{CIVIL}"
+
+    bound = shipped("meeting").submit({}, typed(**{**there, "invitations:pasted": pasted}))
+
+    assert [name for _sector, name in table(bound, "invitations")] == [HEALTH, LOCAL, "นางอารี · สสจ.ลำพูน", CIVIL]
+    assert remarks(bound) == [
+        f"“{HEALTH}” stands in row 1 already, and was not added again.",
+        "“อบจ.ลำพูน” stands in row 2 already, and was not added again.",
+        "Row 3: “นางอารี · สสจ.ลำพูน” may repeat row 1. Take one out if so.",
+        f"“{CIVIL}” stands in row 4 already, and was not added again.",
+    ]
