@@ -173,15 +173,15 @@ def test_remarks_are_answered_in_the_correction_and_the_screener_reads_each_deci
     assert before.count("ส่งตามที่มี") == 2  # beside the files, and with the signature
 
 
-def test_a_rejected_plan_is_called_so_and_a_draft_that_was_left_stands_last(bodies: Bodies) -> None:
+def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodies: Bodies) -> None:
     bodies.open_cycle("NU1", *BOTH)
     bodies.to_review("TH-52")
     bodies.upload("TH-52", FileRole.ATTACHMENT)
     clerks = Clerks(bodies.product)
     plan = f"/plans/{bodies.key('TH-52')}?tab=documents"
     assert clerks.read(DRAFTERS, plan).xpath("//section[starts-with(@id, 'edition-')]/@id") == [
-        "edition-1",
         "edition-2",
+        "edition-1",
     ]
     bodies.do("screen", {}, "approve", plan="TH-52")
     bodies.do("close_intake", {}, "close")

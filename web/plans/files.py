@@ -243,7 +243,12 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
         )
     told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
     if not request.headers.get("HX-Request"):
-        flash(told, "done")
+        with reading() as read:
+            centre = build_view(read, current_user, visible_document(read, current_user, key)).at_the_centre
+        if centre is not None and edition is not None:
+            flash(f"{centre.fact} {told}", "due")
+        else:
+            flash(told, "done")
         return redirect(_back(key, edition), code=303)
     with reading() as read:
         answer = make_response(_part(key, told=told))

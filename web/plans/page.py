@@ -18,6 +18,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.former_names import NamesThen
 from web.core.identity import SignedIn
 from web.core.visibility import sight_of
+from web.plans.at_the_centre import AtTheCentre, at_the_centre
 from web.plans.findings import findings_of
 from web.plans.history import history_of
 from web.plans.rejections import answers_to_rejections
@@ -120,9 +121,19 @@ class PlanView:
         return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
 
     @property
-    def listed_editions(self) -> list[EditionView]:
-        """The editions, newest first; a draft that was not sent stands last once the plan has left its writers."""
+    def sent_first(self) -> list[EditionView]:
+        """The editions to choose from; a draft that was not sent stands last once the plan has left its writers."""
         return sorted(self.page.editions, key=lambda one: self.is_out_of_hand and one.state == EditionState.DRAFT)
+
+    @property
+    def listed_editions(self) -> Sequence[EditionView]:
+        """The editions, newest first; of a plan that is finished the one that counts is first."""
+        return self.sent_first if self.is_closed else self.page.editions
+
+    @property
+    def at_the_centre(self) -> AtTheCentre | None:
+        """What those who write the plan are told of a draft that they have begun after the submission."""
+        return at_the_centre(self.page) if self.may_draft else None
 
     @property
     def next_edition(self) -> int:

@@ -23,9 +23,10 @@ from web.plans.uploads import Wanted
 from web.task_forms import Option
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
+from workflows.plans.consultations import TAKEN
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
-from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep
+from workflows.plans.enclosures import AMENDING, MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.inputs import is_signed, missing_of
 from workflows.plans.models import Cycle
@@ -55,6 +56,7 @@ def register(panels: Panels) -> None:
     panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
+    panels.add_panel(accepted_panel, order=6)
     panels.add_panel(asked_panel, order=7)
     panels.add_panel(inputs_panel, order=8)
     panels.add_panel(standing_panel, order=10)
@@ -141,6 +143,18 @@ def invitation_panel(_read: Reading, task: Task) -> Panel | None:
         return None
     title = str(_("Whoever signs the invitation has returned it"))
     return Panel("invitation", title, "plans/_panel_invitation.html", {"reason": text(said, "comment")}, first=True)
+
+
+def accepted_panel(read: Reading, task: Task) -> Panel | None:
+    """The opinions that were accepted, above the form by which they are worked into the draft."""
+    is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
+    view = _view(read, task) if is_amending else None
+    rounds = [one for one in view.page.consultations if one.opened_at <= task.created_at] if view is not None else []
+    opinions = [one for one in rounds[-1].opinions if one.disposition in TAKEN] if rounds else []
+    if not opinions:
+        return None
+    title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=len(opinions)))
+    return Panel("accepted", title, "plans/_panel_accepted.html", {"view": view, "opinions": opinions}, first=True)
 
 
 def standing_panel(read: Reading, task: Task) -> Panel | None:

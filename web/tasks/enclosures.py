@@ -16,7 +16,7 @@ from web.text import labels
 from workflows.errors import DomainError
 from workflows.plans.documents import files_of, find_document, find_edition, last_edition
 from workflows.plans.doubles import named_twice, rival_books
-from workflows.plans.enclosures import Demand, SendingStep, missing_ahead, missing_at
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
 from workflows.plans.sendings import reason_asked, stays_in_consultation
 from workflows.plans.states import EditionState, FileRole
@@ -30,6 +30,7 @@ class Lacking:
     field: str = ""  # name of the field that chooses the edition
     html_id: str = ""
     reason: Control | None = None  # the field for a reason; it knows whether one is needed
+    seals: bool = False  # the button sends an edition on
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
@@ -40,7 +41,10 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     words, needs_reason = _lacks(read, task, choice.value() if choice else str(task.variables.get("edition")), form)
     if reason is not None:
         reason.needed = needs_reason
-    return Lacking(words, choice.field.name, choice.first_input_id, reason) if choice else Lacking(words)
+    if choice is None:
+        return Lacking(words)
+    seals = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
+    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals)
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:

@@ -56,7 +56,7 @@ def _answers_and_typed(read: Reading, task: Task, form: TaskForm, typed: Typed) 
 def told_end(read: Reading, task: Task, person_id: str) -> str:
     """Say how a task has ended while somebody was typing."""
     if task.completed_by is None:
-        return str(_("This task has ended without anybody finishing it."))
+        return str(_("This task was closed before you sent it."))
     if task.completed_by == person_id:
         return str(_("You have already finished this task in another window."))
     name = directory().names_of(read.session, [task.completed_by]).get(task.completed_by, "")

@@ -17,6 +17,8 @@ from workflows.plans.values import code, day, mapping, rows, text
 MEETING = "meeting"
 """The channel of what was said there, and not before in writing."""
 
+TAKEN = (Disposition.ACCEPTED, Disposition.PARTLY)
+"""The answers for which the draft is amended."""
 SECTOR_NAMES = {
     Sector.CENTRAL: "ราชการส่วนกลาง",
     Sector.REGIONAL: "ราชการส่วนภูมิภาค",
@@ -187,8 +189,7 @@ def keep_answers(
         opinion.answered_at = now
         opinion.answered_by = actor.id
     session.flush()
-    taken = (Disposition.ACCEPTED, Disposition.PARTLY)
-    return any(opinion.disposition in taken for opinion in opinions_of(session, consultation))
+    return any(opinion.disposition in TAKEN for opinion in opinions_of(session, consultation))
 
 
 def disposition_of(answer: Mapping[str, object]) -> Disposition:

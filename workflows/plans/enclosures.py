@@ -40,6 +40,7 @@ DECIDING: Final = frozenset({INVITING, _COMMITTEE, SIGNING})
 """The steps in which the unit itself decides on an edition, and can send it back to its writers."""
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
+AMENDING: Final = SendingStep("consultation", "amend_draft")
 
 STEPS: Final = (
     *(
@@ -48,7 +49,7 @@ STEPS: Final = (
         for element in ("draft", "amend", "correct", SIGNING)
     ),
     MEETING,
-    SendingStep("consultation", "amend_draft"),
+    AMENDING,
 )
 """The steps of the shipped processes for which something can be asked."""
 

@@ -17,6 +17,7 @@ from workflows.plans.models import Attendance, Consultation, Decision, Document,
 from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
+from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
 from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
 
 MOST_OF_A_PLAN: Final = 500
@@ -70,7 +71,8 @@ class Dossier:
     files: tuple[NamedFile, ...]
     decisions: tuple[DecisionView, ...]  # those that stand, the oldest first
     changes: Changes | None  # None: all before have decided on this edition
-    said: tuple[str, ...]  # what the unit wrote when it sent this edition on
+    later: tuple[LaterFile, ...]  # of the plan as a whole
+    said: tuple[Answer, ...]  # with this edition, and with others since this body has last decided
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
@@ -94,23 +96,25 @@ def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Resolve
     """Return plans with what cabinet has decided on each."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(plan_keys)).order_by(Document.unit)).all()
     decisions = _decisions(session, [document.id for document in documents])
-    return [Resolved(one.plan_key, one.title, last_word(decisions[one.id], {Body.CABINET})) for one in documents]
+    return [
+        Resolved(one.plan_key, one.title, last_word(_standing(decisions[one.id]), {Body.CABINET})) for one in documents
+    ]
 
 
 def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> list[Dossier]:
     """Return the plans of which these editions stand before a body."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(editions))).all()
     ids = [document.id for document in documents]
-    files, decisions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
-    said: dict[tuple[int, int], list[str]] = defaultdict(list)
+    files, versions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
+    said: dict[int, list[Sending]] = defaultdict(list)
     sent = select(Sending).where(Sending.document_id.in_(ids), Sending.reason != "").order_by(Sending.id)
     for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
-        said[sending.document_id, sending.edition_number].append(sending.reason)
+        said[sending.document_id].append(sending)
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
-        with_decisions = {one.comment for one in decisions[document.id] if one.edition == number}  # as a signer's words
+        decisions = _standing(versions[document.id])
         found.append(
             Dossier(
                 plan_key=document.plan_key,
@@ -120,9 +124,10 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                 files=tuple(
                     _named(file, document, names) for file, names in with_successors([*own[number], *own[None]])
                 ),
-                decisions=decisions[document.id],
-                changes=_changes(own, number, decisions[document.id], body),
-                said=tuple(one for one in dict.fromkeys(said[document.id, number]) if one not in with_decisions),
+                decisions=decisions,
+                changes=_changes(own, number, decisions, body),
+                later=later_files(own[None], decisions, versions[document.id]),
+                said=answers_since(said[document.id], decisions, number, body),
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
                 rival_books=rival_books(own[number]),
@@ -164,12 +169,12 @@ def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, l
     return found
 
 
-def _decisions(session: Session, ids: Sequence[int]) -> dict[int, tuple[DecisionView, ...]]:
+def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
     found: dict[int | None, list[Decision]] = defaultdict(list)
     wanted = select(Decision).where(Decision.document_id.in_(ids), Decision.subject == Subject.PLAN)
     for row in session.scalars(wanted.order_by(Decision.id).limit(MOST_OF_A_PLAN * len(ids))):
         found[row.document_id].append(row)
-    return {document: _standing(found[document]) for document in ids}
+    return found
 
 
 def _standing(found: Sequence[Decision]) -> tuple[DecisionView, ...]:
