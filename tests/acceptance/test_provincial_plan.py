@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from tests.acceptance.story import LETTER, MEETING, Story
+from workflows.definitions import bundle
 from workflows.plans.enclosures import Demand, SendingStep, change_rule
 from workflows.plans.states import DocumentState, FileRole
 
@@ -65,6 +66,25 @@ def test_an_amendment_that_changes_the_substance_is_consulted_again(story: Story
 
     assert story.open("TH-52") == ["plan_meeting"]
     story.consult("TH-52")
+    assert story.open("TH-52") == ["committee_resolution"]
+
+
+@pytest.mark.repeats_sql
+def test_no_correction_frees_a_plan_of_a_consultation_that_it_still_owes(story: Story) -> None:
+    files = bundle("provincial-plan")  # as after a change that was confirmed: every draft is amended at once
+    steps = files["provincial-plan.bpmn"].decode().replace("<bpmn:incoming>draft_to_must_consult</bpmn:incoming>", "")
+    steps = steps.replace('sourceRef="draft" targetRef="must_consult"', 'sourceRef="draft" targetRef="amend"')
+    story.engine.deploy({**files, "provincial-plan.bpmn": steps.encode()})
+    story.open_cycle("TH-52")
+    story.to_draft("TH-52")
+    story.do("draft", {"edition": story.upload("TH-52"), "substance_changed": True}, unit="TH-52")
+
+    story.do("amend", {"edition": story.upload("TH-52"), "substance_changed": False}, unit="TH-52")
+
+    assert story.open("TH-52") == ["plan_meeting"]
+    story.consult("TH-52")
+    story.do("committee_resolution", MEETING, "return", unit="TH-52", comment="แก้คำผิด")
+    story.do("amend", {"edition": story.upload("TH-52"), "substance_changed": False}, unit="TH-52")
     assert story.open("TH-52") == ["committee_resolution"]
 
 

@@ -84,7 +84,20 @@ def _begun() -> Builder:
     return process("plan").start()
 
 
+def _exempting(**said: str) -> Builder:
+    """Return a plan whose first steps say whether it needs its resolution."""
+    built = _begun()
+    for step, source in said.items():
+        built.user_task(step, name=step, groups=GOVERNOR, form="decide", outputs={"asks": source})
+    return _steps(built.exclusive("if").flow_if("=asks"), "resolve", "sign").end().at("if").otherwise().to("sign")
+
+
+EXEMPTING = {
+    "required_step_decided_anew": _exempting(write="=true", amend="=false"),
+    "required_step_exempted": _exempting(write="=false"),
+}
 AGAINST_THE_LAW = {
+    **EXEMPTING,
     "required_step_gone": _steps(_begun(), "sign").end(),
     "required_step_moved": _steps(_begun(), "sign", "resolve").end(),
     "required_step_unit": _steps(_begun(), "resolve", "sign", groups="governor@TH-51").end(),
@@ -181,7 +194,8 @@ def test_a_start_that_cannot_be_worked_out_is_healed_by_a_mended_file(product: P
 
 @pytest.mark.parametrize("rule", AGAINST_THE_LAW)
 def test_a_named_and_confirmed_change_of_the_law_heals(product: Product, admin: Browser, rule: str) -> None:
-    product.engine.deploy(_marked(_steps(_begun(), "resolve", "sign").end()))
+    before = _exempting(write="=true") if rule in EXEMPTING else _steps(_begun(), "resolve", "sign").end()
+    product.engine.deploy(_marked(before))
     files, second = _marked(AGAINST_THE_LAW[rule]), product.browser(SECOND, "system_admin@TH")
     assert admin.deploy(*files.items()).status_code == 422
 

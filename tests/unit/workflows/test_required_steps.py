@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from functools import reduce
+from itertools import product
 from pathlib import Path
 
 import pytest
@@ -11,6 +13,7 @@ import pytest
 from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
+from tests.support.turns import in_turn
 from workflows.definitions import ORDER, bundle, required_by
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
@@ -64,9 +67,32 @@ BESIDE = (
 )
 TIMER = f'<bpmn:boundaryEvent id="t" attachedToRef="{COMMITTEE}"><bpmn:timerEventDefinition/></bpmn:boundaryEvent>'
 SENDS = '<bpmn:serviceTask id="x"><bpmn:extensionElements><zeebe:taskDefinition type="plan.submit"/></bpmn:extensionElements></bpmn:serviceTask>'
+CHECK = '<bpmn:exclusiveGateway id="big"/><bpmn:userTask id="check"/><bpmn:exclusiveGateway id="checked"/>'
+FREES = '<bpmn:userTask id="x"><bpmn:extensionElements><zeebe:ioMapping><zeebe:output source="=false" target="needs_consultation"/></zeebe:ioMapping></bpmn:extensionElements></bpmn:userTask>'
+
+
+def checker(sources: str, target: str, back: str) -> list[Edit]:
+    """Put a check of large budgets on the ways from some steps to one; it can send back."""
+    ways = flow("big", "check", "=budget > 5") + line("big", target) + line("check", "checked", target)
+    return [*(lead(one, target, "big") for one in sources.split()), add(CHECK + ways + flow("checked", back, "=no"))]
+
+
+BEFORE_COMMITTEE = checker("must_consult consult", COMMITTEE, "amend")
+ANEW, EXEMPTED = {CONSULTATION: "decided_anew"}, {CONSULTATION: "exempted"}
 CHANGES: dict[str, tuple[list[Edit], dict[str, str]]] = {
     "a step before": ([lead("draft", "must_consult", "x", TASK + line("x", "must_consult"))], {}),
     "a step on the exception": ([lead("must_consult", COMMITTEE, "x", TASK + line("x", COMMITTEE))], {}),
+    "a check before the committee": (BEFORE_COMMITTEE, {}),
+    "a check that sends to the beginning": (checker("must_consult consult", COMMITTEE, "decide_review"), {}),
+    "a check of corrections": (checker("substance committee_decided", SIGNATURE, "amend"), {}),
+    "a check that sends to the drafter": (checker("draft", "must_consult", "draft"), {}),
+    "a check, and a wider exception": ([*BEFORE_COMMITTEE, swap("=needs_consultation = false", "=budget &lt; 5")], {CONSULTATION: "avoided"}),
+    "a check that leads past the committee": ([*BEFORE_COMMITTEE, add(flow("checked", SIGNATURE, "=fast"))], {COMMITTEE: "avoided", CONSULTATION: "avoided"}),
+    "amended before the choice": (checker("draft amend", "must_consult", "amend"), ANEW),
+    "amended behind the choice": (checker("must_consult", CONSULTATION, "amend"), ANEW),
+    "amended after a correction": (checker("correct", "substance", "amend"), ANEW),
+    "freed by a new step": ([lead("draft", "must_consult", "x", FREES + line("x", "must_consult"))], ANEW),
+    "new plans are exempted": ([swap('kind = "new_plan" or ', "")], EXEMPTED),
     "a step less": ([lead("collect", "analysis", "survey"), without("analysis")], {}),
     "without the survey": ([lead("analysis", "survey", "draft"), without("survey")], {}),
     "one committee for all": ([swap('committee@" + unit', 'committee@TH-52"')], {COMMITTEE: "unit", "decide_review": "unit"}),
@@ -101,6 +127,57 @@ def test_a_change_of_the_provincial_plan(change: str) -> None:
         new = edit(new)
 
     assert found(new, old) == expected
+
+
+def edited(xml: str, edits: list[Edit]) -> str:
+    return reduce(lambda before, edit: edit(before), edits, xml)
+
+
+@pytest.mark.parametrize("process_id", ["provincial-plan", "cluster-plan"])
+def test_the_step_that_says_it_anew_is_named(process_id: str) -> None:
+    old = shipped(process_id)
+    new = edited(old, checker("draft amend", "must_consult", "amend"))
+
+    (one,) = required_steps(None, "a.bpmn", process(new), process(old))
+
+    assert (one.rule, one.element_id, one.facts["source"]) == ("required_step_decided_anew", CONSULTATION, "amend")
+
+
+@pytest.mark.parametrize("edits", [BEFORE_COMMITTEE, checker("must_consult", CONSULTATION, "must_consult")])
+def test_an_exception_is_guarded_in_the_versions_after_an_insertion_too(edits: list[Edit]) -> None:
+    old = edited(shipped(), edits)
+
+    assert found(old, shipped()) == found(shipped(), old) == found(old.replace("budget > 5", "budget > 9"), old) == {}
+    assert found(old.replace("=needs_consultation = false", "=true"), old) == {CONSULTATION: "avoided"}
+
+
+def test_the_version_in_which_a_correction_said_it_alone_can_be_gone_back_to() -> None:
+    assert found(shipped().replace(" or consultation_owed = true", ""), shipped()) == {}
+
+
+INSERTED = {
+    "a task": '<bpmn:userTask id="in"/>' + line("in", "out"),
+    "a task for some": '<bpmn:exclusiveGateway id="in"/>' + TASK + flow("in", "x", "=big") + line("in", "out") + line("x", "out"),
+    "a check and its own correction": f'<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>{TASK}' + line("in", "c", "out") + flow("c", "x", "=no") + line("x", "in"),
+    "a check that sends back": '<bpmn:userTask id="in"/><bpmn:exclusiveGateway id="c"/>' + line("in", "c", "out") + flow("c", "back", "=no"),
+    "two side by side": f'<bpmn:parallelGateway id="in"/><bpmn:parallelGateway id="j"/>{TASK}<bpmn:userTask id="y"/>' + line("in", "x", "j", "out") + line("in", "y", "j"),
+}  # fmt: skip
+
+
+@pytest.mark.parametrize("process_id", ORDER)
+def test_steps_may_be_put_on_every_way(process_id: str) -> None:
+    xml = re.sub(r"<bpmndi:BPMNDiagram.*</bpmndi:BPMNDiagram>", "", shipped(process_id), flags=re.DOTALL)
+    old, refused = process(xml), {}
+    for way, kind in in_turn(product(old.flows.values(), INSERTED), process_id, every=23):
+        more = INSERTED[kind].replace('Ref="out"', f'Ref="{way.target}"').replace('Ref="back"', f'Ref="{way.source}"')
+        new = lead(way.source, way.target, "in")(xml).replace(
+            f'<bpmn:sequenceFlow id="{way.id}"', f'{more}<bpmn:sequenceFlow id="{way.id}"'
+        )
+        assert new.count('targetRef="in"') > more.count('targetRef="in"')
+        if problems := required_steps(None, "a.bpmn", process(new), old):
+            refused[way.id, kind] = [(one.rule, one.element_id) for one in problems]
+
+    assert refused == {}
 
 
 def test_a_unit_that_was_fixed_may_be_left_to_each_plan_again() -> None:

@@ -239,6 +239,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "task_without_form": _FORM,
     "step_of_nobody": _CHANGE,
     "unknown_role": _field("role"),
+    "role_without_tasks": _field("role"),
     "unknown_office": _field("unit", "role"),
     "role_not_there": _field("unit", "role"),
     "outcomes_alike": _FORM,
@@ -246,6 +247,8 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "roles_alike": _field("role-1", "role"),
     "required_step_gone": Remedy(Act.LAW),
     "required_step_avoided": Remedy(Act.LAW),
+    "required_step_decided_anew": Remedy(Act.LAW),
+    "required_step_exempted": Remedy(Act.LAW),
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
