@@ -74,6 +74,7 @@ IN_FORCE = {
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
+    ("role_without_tasks", "x", settings("userTask", _for("auditor@TH") + FORM)),
     ("role_not_there", "x", settings("userTask", _for("=&quot;agency@&quot; + unit") + FORM)),
     ("unit_fixed", "x", bpmn_file(S + E + f'<bpmn:userTask id="t">{ext(_for("=&quot;governor@&quot; + unit") + FORM)}</bpmn:userTask><bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("s", "t", "x", "e"))),
     ("result_shared", "x", bpmn_file(S + E + SIDE_BY_SIDE + line("s", "g", "t", "e") + line("g", "x", "e"))),

@@ -81,6 +81,7 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     remedies = re.findall(
         r'href="([^"]+)"', page[page.index('id="unattended-title"') : page.index('id="worker-title"')]
     )
+    assert f"/positions/{vacant}?appoint=1#appoint" in remedies
     assert [admin.get(address).status_code for address in remedies] == [200] * 4, "the vacant one has an order, too"
     product.close()
 
@@ -95,7 +96,8 @@ def test_a_plan_that_waits_for_a_vacant_position_is_stuck(product: Product) -> N
     page = admin.get("/operations").text
 
     assert page.count("ซึ่งไม่มีผู้ดำรงตำแหน่ง") == 1
-    assert admin.get("/offices/TH-52/vacancies").status_code == 200
+    assert re.findall(r'href="([^"]+)"[^>]*>แต่งตั้งผู้ดำรงตำแหน่ง', page) == [f"/positions/{OFFICE}?appoint=1#appoint"]
+    assert 'id="appoint" open' in admin.get(f"/positions/{OFFICE}?appoint=1").text
 
 
 def test_the_inbox_tells_of_work_in_another_position(product: Product) -> None:

@@ -89,6 +89,7 @@ def test_what_is_wrong_is_told_and_a_task_that_has_its_people_stays_theirs(produ
     for sent, field in (
         ({"reason": WHY}, "position"),
         ({"reason": WHY, "position": "governor@TH-XX"}, "position"),
+        ({"reason": WHY, "position": "auditor@TH"}, "position"),
         ({"reason": WHY, "position": DESK, "person": SECOND}, "person"),
         ({"position": DESK}, "reason"),
     ):

@@ -21,7 +21,7 @@ from workflows.deploy_rules.required_steps import lawful_steps
 from workflows.organization.capacities import capacities_of
 from workflows.organization.doers import UNIT
 from workflows.organization.geography import NATION, cluster_of
-from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS, split_group
 from workflows.plans.deciding import BodiesDecide
 
 
@@ -100,12 +100,15 @@ def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
     position = page.position.chosen.code if page.position.chosen else ""
     if page.person.chosen is not None:
         held = [one.position for one in capacities_of(read.session, page.person.chosen.code, read.now)]
-        position = position or next(iter(held), "")
+        position = position or min(held, key=lambda one: split_group(one)[0] in WITHOUT_TASKS, default="")
         if position not in held:
             wrong = _("This person is in no position, or not in the chosen one. Choose another.")
             page = replace(page, person=replace(page.person, wrong=wrong))
     elif not (position or page.position.wrong or page.person.wrong):
         page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
+    if split_group(position)[0] in WITHOUT_TASKS:
+        wrong = _("This position only reads, and has no tasks. Choose another.")
+        page = replace(page, position=replace(page.position, wrong=wrong))
     return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
 
 

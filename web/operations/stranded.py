@@ -87,6 +87,10 @@ def _give_url(instance_id: str, task_id: str) -> str:
     return url_for("operations.choose_doer", instance_id=instance_id, task=task_id)
 
 
+def _appoint_url(position: str) -> str:
+    return url_for("staffing.show", position=position, appoint=1, _anchor="appoint")
+
+
 def _order_url(position: str) -> str:
     return url_for("staffing.show", position=position, order=1, _anchor="order")
 
@@ -111,7 +115,7 @@ def _why(task: Unattended) -> tuple[str, ...]:
         where = url_for("processes.repair", instance_id=task.instance_id)
         return *_no_such_position(), where, _give_url(task.instance_id, task.task_id)
     if task.is_vacant:
-        where = url_for("staffing.office", unit=unit)
+        where = _appoint_url(task.groups[0])
         return _("Nobody holds this position."), _("Appoint somebody"), where, "", _order_url(task.groups[0])
     if task.account is None:
         return _("Whoever holds it has no account."), _("Invite people"), url_for("inviting.show", area=unit)
@@ -161,21 +165,20 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
         where, give = url_for("processes.repair", instance_id=run), _give_url(run, mover.task_id)
         return StrandedLine(mover.title, page, mover.since, said, remedy, where, posts=False, give_url=give)
     if mover.by is By.VACANT:
-        unit = split_group(mover.groups[0])[1]
+        vacant = next(one for one in mover.groups if one in there)
         reason = _(
             "“%(step)s” waits for %(position)s, and nobody holds this position.", step=mover.step,
             position=", ".join(titles),
         )  # fmt: skip
-        where = url_for("staffing.vacant", unit=unit)
         return StrandedLine(
             mover.title,
             page,
             mover.since,
             reason,
             str(_("Appoint somebody")),
-            where,
+            _appoint_url(vacant),
             posts=False,
-            order_url=_order_url(next(one for one in mover.groups if one in there)),
+            order_url=_order_url(vacant),
         )
     reason = _("The plan was handed in, and no body has it before it.")
     where = url_for("cycles.open_intake", code=mover.cycle)

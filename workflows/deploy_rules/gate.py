@@ -30,7 +30,7 @@ from workflows.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE,
 from workflows.deploy_rules.required_steps import LAW_RULES
 from workflows.deploy_rules.shared_results import ANSWERS_NOT_COLLECTED, RESULT_SHARED, not_collected, shared_results
 from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
-from workflows.organization.roles import ROLES, split_group
+from workflows.organization.roles import ROLES, WITHOUT_TASKS, split_group
 from workflows.organization.vacancies import existing
 from workflows.plans.cycle_dates import read_cycle_date
 from workflows.plans.steps import CALENDAR_NAMES
@@ -54,6 +54,11 @@ ROLE_NOT_THERE: Final = Rule(
     "role_not_there",
     "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
     "Choose of which unit it is: one by its name, or the office whose matter it is. Or choose another role.",
+)
+ROLE_WITHOUT_TASKS: Final = Rule(
+    "role_without_tasks",
+    "Expected a role that does tasks, but `{role_name}` only reads the records of the system and has none.",
+    "Choose the role of those who do this work.",
 )
 NOBODY_MAY_TAKE_IT: Final = Rule(
     "nobody_may_take_it",
@@ -92,6 +97,7 @@ DOMAIN_RULES: Final = {
         UNKNOWN_ROLE,
         UNKNOWN_OFFICE,
         ROLE_NOT_THERE,
+        ROLE_WITHOUT_TASKS,
         OUTCOMES_ALIKE,
         OUTCOME_WITHOUT_WAY,
         ROLES_ALIKE,
@@ -152,7 +158,9 @@ class KnownRoles:
         """Return the unknown roles of a file."""
         problems: list[Problem] = []
         for element in _elements(definitions):
-            unknown = {role for text in _texts(element) for role in _roles_in(text)} - self._roles
+            named = {role for text in _texts(element) for role in _roles_in(text)}
+            unknown, readers = named - self._roles, sorted(named & WITHOUT_TASKS)
+            problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in readers]
             problems += [
                 self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
             ]

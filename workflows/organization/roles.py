@@ -119,6 +119,8 @@ DECIDING: Final = frozenset(
     | {"central_team", "regional_subcommittee", "policy_committee", "cabinet"}
 )
 """The roles that sign, or record what a body has decided: their tasks pass to others only by an order."""
+WITHOUT_TASKS: Final = frozenset({"auditor"})
+"""The roles that only read: no step and no task is given to them."""
 ADMINISTRATOR: Final = "system_admin"
 ADMIN: Final = f"{ADMINISTRATOR}@{NATION}"
 CYCLE_DESK: Final = f"nesdc@{NATION}"

@@ -21,7 +21,7 @@ from workflows.definitions import legal_bases, messages
 from workflows.install import known_work
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import clusters, provinces, regions
-from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from workflows.organization.roles import IN_PROVINCES, ROLES, WITHOUT_TASKS, UnitKind
 from workflows.plans.steps import CALENDAR
 
 MOST_CHOICES: Final = 500
@@ -87,7 +87,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
     """Return what every picker offers for a draft with these files."""
     deployed = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
     return {
-        "roles": [_choice(code, role_words(code)) for code in ROLES],
+        "roles": [_choice(code, role_words(code)) for code in ROLES if code not in WITHOUT_TASKS],
         **_units(),
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
