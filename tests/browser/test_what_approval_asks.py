@@ -51,7 +51,10 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Product, addre
     findings.filter(has_text="TH-XX").get_by_role("button").click()
     desk.locator("[data-entry-id=unit] select").select_option(GOVERNOR.partition("@")[2])
     days = desk.locator("[data-entry-id=due-days]")
-    for typed, shown, is_wrong in (("เจ็ด", "เจ็ด", "true"), (" ๗ วัน", "7", "false")):
+    days.locator("input").fill("๗ วันปฏิทิน")
+    days.locator("input").blur()
+    expect(days).to_contain_text("นับเป็นวันทำการ ไม่ใช่วันปฏิทิน")
+    for typed, shown, is_wrong in (("เจ็ด", "เจ็ด", "true"), ("๖ วันทำการ", "6", "false"), (" ๗ วัน", "7", "false")):
         days.locator("input").fill(typed)
         days.locator("input").blur()
         expect(days.locator("input")).to_have_value(shown)

@@ -187,6 +187,15 @@ def test_a_field_that_somebody_took_out_gives_back_what_was_typed_about_it(admin
     assert "ของฉัน" in answer.text
 
 
+def test_the_limits_of_a_number_are_read_with_its_unit(admin: Browser, office: Office, draft: str) -> None:
+    said = {"v:label": "วงเงิน", "v:unit": "ล้านบาท", "v:least": "๕ ล้านบาท", "v:digits": "๒ ตำแหน่ง"}
+
+    admin.post(f"{draft}/form", _opened(admin, draft, "draft", "field_3") | said)
+
+    (field,) = (one for one in _form(office, "draft")["components"] if one.get("label") == "วงเงิน")
+    assert (field["validate"]["min"], field["decimalDigits"]) == (5, 2)
+
+
 def test_a_number_is_not_guessed_and_a_field_that_goes_is_not_checked(
     admin: Browser, office: Office, draft: str
 ) -> None:

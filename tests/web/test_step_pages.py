@@ -167,6 +167,26 @@ def _page(admin: Browser, draft: str) -> str:
     return admin.get(f"{draft}/step?step=draft").text
 
 
+def test_days_are_read_with_the_unit_that_was_chosen(admin: Browser, office: Office, draft: str) -> None:
+    def send(kind: str, days: str) -> tuple[int, str]:
+        said = {"v:name": "ยกร่าง", "v:role": "governor", "v:due_kind": kind, "v:due_days": days}
+        cycle = {"v:due_step": "submission", "v:due_side": "before:working-days"}
+        answer = _send(admin, office, f"{draft}/step", step="draft", **said, **cycle)
+        return answer.status_code, _steps(office)["draft"].settings["due"] if answer.location else answer.text
+
+    assert send("working-days", "๗ วันทำการ") == (303, '="working-days:7"')
+    assert send("calendar-days", "8วันปฏิทิน") == (303, '="calendar-days:8"')
+    assert send("cycle", "๙ วันทำการ") == (303, '="cycle:submission:working-days:-9"')
+    for kind, days, words in [
+        ("calendar-days", "๗ วันทำการ", "เลือกนับเป็นวันปฏิทิน แต่พิมพ์ว่า “วันทำการ”"),
+        ("working-days", "7 วันปฏิทิน", "เลือกนับเป็นวันทำการ แต่พิมพ์ว่า “วันปฏิทิน”"),
+        ("cycle", "2 สัปดาห์", "เลือกนับเป็นวันทำการ แต่พิมพ์ว่า “สัปดาห์”"),
+    ]:
+        status, page = send(kind, days)
+        assert (status, words in page, f'value="{days}"' in page, "ต้องเป็นตัวเลข" in page) == (422, True, True, False)
+    assert 'value="auditor"' not in _page(admin, draft)
+
+
 def test_a_step_says_of_which_unit_and_by_which_dates(admin: Browser, office: Office, draft: str) -> None:
     said = {
         "v:name": "ยกร่าง", "v:role": "governor", "v:unit": "TH-52", "v:documentation": "ทำให้ครบ",

@@ -22,7 +22,16 @@ _AMOUNT: Final = re.compile(
 _SPAN: Final = re.compile(rf"({_FIGURE})( ?[-–] ?)({_FIGURE}) ?({_WORD}{{1,2}}|{BAHT})( ?{BAHT})?")
 _MONEY: Final = re.compile(rf"({_WORD}{{0,2}}){BAHT}")
 _OF_MONEY: Final = re.compile("^(?:วงเงิน|งบ|ราคา|มูลค่า|จำนวนเงิน)")
-_UNITS: Final = ("วันทำการ", "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ")
+WORKING_DAYS: Final = "วันทำการ"
+CALENDAR_DAYS: Final = "วันปฏิทิน"
+_UNITS: Final = (WORKING_DAYS, CALENDAR_DAYS, "วัน", "เดือน", "คน", "ครั้ง", "คะแนน", "แห่ง", "โครงการ", "ตัวอักษร", "ตำแหน่ง")
+_ANY_DAYS: Final = ("วัน", "days", "day")
+_EVERY_DAY: Final = (CALENDAR_DAYS, "วันตามปฏิทิน", "calendar days", "calendar day", *_ANY_DAYS)
+_SAID_AS: Final = {WORKING_DAYS: (WORKING_DAYS, "working days", "working day", *_ANY_DAYS)} | dict.fromkeys(
+    _EVERY_DAY, _EVERY_DAY
+)
+_KNOWN: Final = frozenset({*_UNITS, *_EVERY_DAY, *_SAID_AS[WORKING_DAYS], "นาที", "ชั่วโมง", "สัปดาห์", "ปี", BAHT})
+_BEHIND: Final = re.compile(r"[-+]?[\d.]+ ?(\D+)")
 
 
 def plain_figures(typed: str, unit: str = "") -> str:
@@ -30,7 +39,15 @@ def plain_figures(typed: str, unit: str = "") -> str:
     text = _GROUPED.sub(lambda found: re.sub("[, ]", "", found[0]), " ".join(typed.translate(_SIGNS).split()))
     if money := _MONEY.fullmatch(unit):
         return _AMOUNT.sub(lambda found: _amount(found, _times(money[1])), _whole_span(text))
-    return re.sub(rf"(?<=\d) ?{re.escape(unit)}(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
+    said = "|".join(map(re.escape, _SAID_AS.get(unit, (unit,))))
+    return re.sub(rf"(?<=\d) ?(?:{said})(?!\d)", "", text, flags=re.IGNORECASE) if unit else text
+
+
+def other_unit(typed: str, unit: str) -> str:
+    """Return the unit behind a number where it is not the one that is counted; else nothing."""
+    found = _BEHIND.fullmatch(plain_figures(typed))
+    said = found[1].lower() if found else ""
+    return said if unit and said in _KNOWN and said not in _SAID_AS.get(unit, (unit,)) else ""
 
 
 def unit_in(label: str) -> str:

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo
 
 from flask_babel import gettext as _
 
-from web.task_forms.numbers import plain_figures, unit_in
+from web.task_forms.numbers import other_unit, plain_figures, unit_in
 from web.task_forms.schema import Field, FieldType, Option
 from web.text.typed_text import with_closed_marks, with_plain_lines
 from workflows.calendar import BANGKOK, BUDDHIST_ERA
@@ -122,9 +122,13 @@ def _number(ask: Ask) -> Decimal | None:
     typed = _one(ask.raw, ask.field.name).strip()
     if not typed:
         return None
-    text = plain_figures(typed, field.unit or unit_in(field.label))
+    unit = field.unit or unit_in(field.label)
+    text = plain_figures(typed, unit)
     if _asks_for_year(field):
         return _year(field, text)
+    if not _NUMBER.fullmatch(text) and (other := other_unit(typed, unit)):
+        said = {"label": field.label, "unit": unit, "other": other}
+        raise Wrong(_("%(label)s counts %(unit)s, not %(other)s. Write the number of %(unit)s.", **said))
     if not _NUMBER.fullmatch(text) or len(text) > MAX_DIGITS:
         raise Wrong(_("%(label)s must be a number, like %(example)s.", label=field.label, example=_example(field)))
     number = Decimal(text)

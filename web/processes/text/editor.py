@@ -26,6 +26,7 @@ OURS: Final = (
     "Urgency, from 0 to 100", "Draw a way", "Mend it", "To the files", "Name the change of the law",
     "Draw a line to …", "Draw a line from …", "Let it end here", "Draw the end", "Draw the beginning", "Draw its way",
     "End instead of going round", "Make one of the two", "Step without a name", "days", "working days", "times",
+    "calendar days", "Here {unit} are counted, not {other}. Until then {value} holds.",
     "Write a number, for example 7. Until then {value} holds.",
     "Write a whole number from {min} to {max}. Until then {value} holds.",
     "There is no such day. Until it is mended the earlier one holds.",

@@ -5,14 +5,16 @@ import { readNumber } from "./numbers.js";
 
 const MOST_DAYS = 3650;
 
-/** Describe a number of days; "working days" behind it is read only where these are counted. */
-export const daysField = (areWorking) => ({ label: "How many days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: areWorking ? ["days", "working days"] : ["days"] });
+const COUNTED = ["working days", "calendar days"];
+
+/** Describe a number of days; the kind of days that is counted may stand behind it, and the other one is told. */
+export const daysField = (areWorking) => ({ label: "How many days", kind: "number", whole: true, min: 0, max: MOST_DAYS, units: ["days", COUNTED[areWorking ? 0 : 1]], otherUnit: COUNTED[areWorking ? 1 : 0] });
 
 const inSight = (node) => node?.scrollIntoView({ block: "nearest" });
 export const wrongAt = (name, words) => jsx("div", { id: `${name}-wrong`, class: "bio-properties-panel-error", role: "alert", ref: inSight, children: words }, "wrong");
 
 /** `isOpen` lets it be left empty, or be an expression. */
-export function Figure({ id, element, label, getValue, setValue, translate, units = [], whole, min, max, isOpen }) {
+export function Figure({ id, element, label, getValue, setValue, translate, units = [], otherUnit, whole, min, max, isOpen }) {
   const name = `bio-properties-panel-${id}`;
   const kept = String(getValue(element) ?? "");
   const limits = { units: units.flatMap((unit) => [unit, translate(unit)]).map((unit) => unit.toLowerCase()), whole, min, max };
@@ -25,7 +27,8 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
     if (number !== null && number !== kept) setValue(number);
   };
   const isWrong = typed !== undefined && read(typed) === null;
-  const words = whole ? "Write a whole number from {min} to {max}. Until then {value} holds." : "Write a number, for example 7. Until then {value} holds.";
+  const isOther = isWrong && otherUnit && readNumber(typed, { units: [otherUnit, translate(otherUnit)] }) !== null;
+  const words = isOther ? "Here {unit} are counted, not {other}. Until then {value} holds." : whole ? "Write a whole number from {min} to {max}. Until then {value} holds." : "Write a number, for example 7. Until then {value} holds.";
   const input = { id: name, name: id, type: "text", class: "bio-properties-panel-input", autocomplete: "off", value: typed ?? kept, onInput: ({ target }) => setTyped(target.value), onChange: keep };
   return jsxs("div", {
     class: `bio-properties-panel-entry${isWrong ? " has-error" : ""}`,
@@ -33,7 +36,7 @@ export function Figure({ id, element, label, getValue, setValue, translate, unit
     children: [
       jsx("label", { for: name, class: "bio-properties-panel-label", children: label }, "label"),
       jsx("input", { ...input, "aria-invalid": isWrong, "aria-describedby": isWrong ? `${name}-wrong` : undefined }, "input"),
-      isWrong && wrongAt(name, translate(words, { min: String(min), max: String(max), value: kept || "–" })),
+      isWrong && wrongAt(name, translate(words, { ...(isOther && { unit: translate(units.at(-1)), other: translate(otherUnit) }), min: String(min), max: String(max), value: kept || "–" })),
     ],
   });
 }

@@ -29,6 +29,7 @@ from web.processes.editor.forms.names import LONGEST_NAME, is_usable, made_name,
 from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
 from web.processes.text.choices import Choice
 from web.task_forms import BoundForm
+from web.task_forms.numbers import plain_figures, unit_in
 
 Settings = Mapping[str, object]
 _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
@@ -67,6 +68,8 @@ def open_settings(read: Reading, document: FormDocument, part: Part) -> BoundFor
 
 def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Mapping[str, Sequence[str]]) -> BoundForm:
     """Return the form about a field with what was typed, and what is wrong with it."""
+    unit, label = (next(iter(typed.get(f"v:{name}", ())), "").strip() for name in ("unit", "label"))
+    typed = {**typed, **_without_unit(typed, unit or unit_in(label))}
     bound = page_form(read, schema("field", *_asked(document, part))).submit(_known(document, part), typed)
     name = str(bound.values.get("name") or "")
     if name and not is_usable(name):
@@ -80,6 +83,12 @@ def submit_settings(read: Reading, document: FormDocument, part: Part, typed: Ma
     if isinstance(least, Decimal) and isinstance(most, Decimal) and least > most:
         add_error(bound, "most", _("This is less than the smallest number that is allowed."))
     return bound
+
+
+def _without_unit(typed: Mapping[str, Sequence[str]], unit: str) -> dict[str, list[str]]:
+    """Return those limits of a number that were typed with its own unit, without it."""
+    plain = {name: plain_figures(text, unit) for name in ("v:least", "v:most") for text in typed.get(name, ())[:1]}
+    return {name: [text] for name, text in plain.items() if text.removeprefix("-").replace(".", "", 1).isdecimal()}
 
 
 def change_part(document: FormDocument, part: Part, values: Settings) -> None:

@@ -10,10 +10,12 @@ from flask_babel import gettext as _
 from web.core.page_forms import choice_field, text_field
 from web.processes.text.choices import Choice, Choices
 from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, write_due
+from web.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, other_unit, plain_figures
 from workflows.organization.roles import UnitKind
 
 MOST_DAYS: Final = 3650
 _CALENDARS: Final = (UnitKind.NATION, UnitKind.REGION, UnitKind.PROVINCE)
+_UNITS: Final = {"working-days": WORKING_DAYS, "calendar-days": CALENDAR_DAYS}
 _BEFORE: Final = "before"
 
 
@@ -37,6 +39,21 @@ def due_part(values: Mapping[str, object]) -> str:
     if kind == CYCLE and values.get("due_step") is not None and values.get("due_side"):
         return "due_days"
     return {"": "", CYCLE: "due_step", OTHER: "due_text"}.get(kind, "due_days")
+
+
+def due_typed(typed: Mapping[str, Sequence[str]]) -> tuple[Mapping[str, Sequence[str]], str]:
+    """Return what was typed without a unit that says what was chosen, and what is wrong where it says another."""
+    kind, side, days = (next(iter(typed.get(f"v:due_{name}", ())), "") for name in ("kind", "side", "days"))
+    counted = side.partition(":")[2] if kind == CYCLE else kind
+    if counted not in _UNITS:
+        return typed, ""
+    unit = _UNITS[counted]
+    if other := other_unit(days, unit):
+        chosen = _("working days") if unit == WORKING_DAYS else _("calendar days")
+        said = _("You chose to count %(unit)s, but wrote %(other)s. Change one of the two.", unit=chosen, other=other)
+        return typed, said
+    number = plain_figures(days, unit)
+    return {**typed, "v:due_days": [number]} if number.isdecimal() else typed, ""
 
 
 def due_from(values: Mapping[str, object]) -> str:

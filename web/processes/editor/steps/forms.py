@@ -15,6 +15,7 @@ from web.processes.editor.steps.due_fields import (
     due_from,
     due_known,
     due_part,
+    due_typed,
     only_if,
     with_due,
     with_present,
@@ -60,11 +61,18 @@ def submit_form(
 ) -> BoundForm:
     """Return the form with what was typed, and what is wrong with it."""
     known, fields = _asked(step, choices, results)
+    typed, wrong_unit = due_typed(typed)
     bound = _with_needed(page_form(read, schema("step", *fields)).submit(known, typed))
     if step.kind is not ElementKind.USER_TASK:
         return bound
     needed = due_part(bound.values)
-    if needed and bound.values.get(needed) is None:
+    if wrong_unit:
+        add_error(bound, "due_days", wrong_unit)
+    elif (
+        needed
+        and bound.values.get(needed) is None
+        and not any(one.error for one in bound.walk() if one.field.key == needed)
+    ):
         add_error(bound, needed, _("This is needed for the kind of due date that you chose."))
     role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())

@@ -1,0 +1,19 @@
+"""A unit behind a number is read where it is the one that is counted, and named where it is another."""
+
+from __future__ import annotations
+
+import pytest
+
+from web.task_forms.numbers import other_unit, plain_figures, unit_in
+
+
+@pytest.mark.parametrize(
+    ("label", "typed", "other"),
+    [("แจ้งซ้ำทุกกี่วันทำการ", "๗ วันทำการ", ""), ("แจ้งซ้ำทุกกี่วันทำการ", "๗ วัน", ""), ("แจ้งซ้ำทุกกี่วันทำการ", "7 วันปฏิทิน", "วันปฏิทิน"),
+     ("รอกี่วัน", "7 วันตามปฏิทิน", ""), ("รอกี่วัน", "๗ วันทำการ", "วันทำการ"), ("รอกี่วัน", "7 เดือน", "เดือน"),
+     ("ยาวได้ไม่เกินกี่ตัวอักษร", "๗ ตัวอักษร", ""), ("ทศนิยมไม่เกินกี่ตำแหน่ง", "7ตำแหน่ง", ""), ("แจ้งไม่เกินกี่ครั้ง", "7 วัน", "วัน")],
+)  # fmt: skip
+def test_a_unit_is_read_or_named(label: str, typed: str, other: str) -> None:
+    unit = unit_in(label)
+
+    assert (plain_figures(typed, unit) == "7", other_unit(typed, unit)) == (not other, other)
