@@ -81,7 +81,8 @@ def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_pat
         desk.goto(f"{address}/away")
         day = "main form input[inputmode=numeric] >> nth=0"
         _send_into_nothing(desk, "button.btn-primary", day, "27")
-        desk.go_back()
+        desk.go_back()  # past the form, whose place the error page has taken
+        desk.click("[role=alert] a[href$='/away']")
         expect(desk.locator(day)).to_have_value("27")
         expect(desk.locator("[data-brought-back] textarea")).to_have_value("27")
     product.close()

@@ -48,6 +48,17 @@ export function startUnsent() {
   // A page that the browser has kept whole has its text.
   window.addEventListener("pageshow", (event) => event.persisted && write(read().filter((one) => one.at !== left)));
   document.addEventListener("htmx:load", bringBack); // of the page, and of a task beside the list
+  document.addEventListener("htmx:load", leadThere, { once: true });
+}
+
+// The error page takes the place of a form that is sent to its own address: Back leads past it, to the page before.
+function leadThere() {
+  const place = document.querySelector("#offline-notice");
+  for (const { page } of read().filter((one) => !one.entries.some(([name]) => name === "draft_version"))) {
+    const notice = Object.assign(document.createElement("p"), { className: "notice notice-due", role: "alert" });
+    notice.append(Object.assign(document.createElement("a"), { href: location.origin + page, textContent: place.dataset.elsewhere }));
+    place.after(notice);
+  }
 }
 
 function describe(form) {
