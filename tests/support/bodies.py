@@ -7,6 +7,7 @@ from collections.abc import Mapping
 from html.parser import HTMLParser
 from pathlib import Path
 
+from lxml import html
 from typing_extensions import override
 from werkzeug.test import TestResponse
 
@@ -24,6 +25,7 @@ MEETING = {
     "v:meeting_date:month": "3",
     "v:meeting_date:year": "2569",
 }
+SAME_MEETING = "มตินี้เป็นของการประชุมครั้งเดียวกันหรือไม่"
 
 
 class _Fields(HTMLParser):
@@ -101,9 +103,15 @@ class Bodies(Story):
         return self.browser(task.candidate_groups[0]).post(f"/tasks/{task.id}{below}", dict(sent))
 
     def send(self, task: Task, typed: Mapping[str, str]) -> TestResponse:
-        """Take a task, open it, type and send."""
+        """Take a task, open it, type and send; all meetings here have one number, which is right if that is asked."""
         self.post(task, "/claim", {})
-        return self.post(task, "/complete", fields_of(self.page(task)) | dict(typed))
+        answer = self.post(task, "/complete", fields_of(self.page(task)) | dict(typed))
+        return self.insist(task, answer, typed) if SAME_MEETING in answer.text else answer
+
+    def insist(self, task: Task, asked: TestResponse, typed: Mapping[str, str]) -> TestResponse:
+        """Say that what a form has asked about is right."""
+        (sure,) = html.fromstring(asked.text).xpath("//input[@name='sure']/@value")
+        return self.post(task, "/complete", fields_of(asked) | dict(typed) | {"sure": sure})
 
     def decide(self, element: str, *outcomes: str, **typed: str) -> Task:
         """Let a national body record an outcome for each of its plans, with `typed` at each."""

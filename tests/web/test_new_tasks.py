@@ -37,7 +37,7 @@ def test_many_are_one_line_that_leads_to_all_of_them(office: Office) -> None:
     shown = browser.get("/notifications").text
     answer = browser.get(f"/notifications/{newest}?all=1")
 
-    assert "งานใหม่ 40 งาน: เปิดชุดแผน, กลั่นกรองแผน</a>" in shown
+    assert "งานใหม่ 40 งาน: เปิดชุดแผน, กลั่นกรองแผน (39 งาน)</a>" in shown
     assert "ยังไม่ได้อ่าน 1 รายการ" in shown
     assert shown.count("data-row-link") == 1
     assert answer.location == "/tasks?tab=takeable"

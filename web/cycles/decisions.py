@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from itertools import groupby
+from collections import defaultdict
+from collections.abc import Iterable
 from typing import Final
 
 from flask import render_template, request
@@ -12,6 +13,7 @@ from web.core.route_guards import signed_in
 from web.core.visibility import sight
 from web.cycles.views import blueprint, frame_of, read_board
 from workflows.plans.cycles import get_cycle
+from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.queries.answers import answer_to_rejection
 from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle
@@ -36,7 +38,7 @@ def decisions(code: str) -> str:
         return render_template(
             "cycles/decisions.html",
             **frame_of(read, code),
-            meetings=[list(same) for _meeting, same in groupby(found[:PAGE], key=_meeting_of)],
+            meetings=_by_meeting(found[:PAGE]),
             circulars={
                 one.decision.id: circular_of(one.decision, circulars_to(read, one.instance_id))
                 for one in found[:PAGE]
@@ -57,6 +59,11 @@ def decisions(code: str) -> str:
         )
 
 
-def _meeting_of(one: Listed) -> tuple[object, ...]:
-    decision = one.decision
-    return (decision.body, decision.capacity, decision.meeting_no, decision.meeting_date or decision.at.date())
+def _by_meeting(listed: Iterable[Listed]) -> list[list[Listed]]:
+    """Return the decisions of each meeting together, also where others were recorded between them."""
+    meetings: dict[tuple[object, ...], list[Listed]] = defaultdict(list)
+    for one in listed:
+        said = one.decision
+        day = said.meeting_date or said.at.date()
+        meetings[said.body, said.capacity, meeting_number(said.meeting_no), day].append(one)
+    return list(meetings.values())

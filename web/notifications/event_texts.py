@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.text import labels
 from workflows.notifications.kinds import Loss
+from workflows.plans.agendas import WHY_UNITED
 from workflows.plans.values import mapping, number, text
 
 _LOST: Final[Mapping[str, LazyString]] = {
@@ -42,4 +43,6 @@ def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
     task, more = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
     if more:
         task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
+    if text(facts, "reason") == WHY_UNITED:
+        return str(_("%(task)s has become part of one task for the meeting; all its plans still wait.", task=task))
     return str(_LOST[text(facts, "how")]) % {"task": task}

@@ -8,6 +8,7 @@ from typing import Final
 
 from flask_babel import ngettext
 
+from web.notifications.new_task_texts import with_number
 from web.notifications.sentences import Said
 from workflows.notifications import Message
 
@@ -42,7 +43,7 @@ def lines_of(items: Sequence[Item]) -> list[Line]:
         same.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
     groups = list(same.values())
     lines = [
-        Line(_with_number(group), group[0].said.note, group[0].said.about, group[0].url)
+        Line(with_number(group[0].said.text, len(group)), group[0].said.note, group[0].said.about, group[0].url)
         for group in groups[:LONGEST_LIST]
     ]
     if left := sum(len(group) for group in groups[LONGEST_LIST:]):
@@ -54,8 +55,3 @@ def write_plain(lines: Sequence[Line]) -> Iterator[str]:
     """Yield the lines of a list for letters without markup."""
     for line in lines:
         yield "\n  ".join(filter(None, (f"• {line.text}", line.note, line.about, line.url)))
-
-
-def _with_number(group: Sequence[Item]) -> str:
-    text, count = group[0].said.text, len(group)
-    return text if count == 1 else ngettext("%(text)s (%(num)d task)", "%(text)s (%(num)d tasks)", count, text=text)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 from collections.abc import Mapping, Sequence
 from typing import Final
 
@@ -64,13 +65,19 @@ def in_short(written: str) -> str:
 def name_new_tasks(messages: Sequence[Message], unit: str = "") -> str:
     """Return how many tasks have come, what there is to do, and whose they are where all are of one unit."""
     oldest_first = sorted(messages, key=lambda message: message.id)
-    names = list(dict.fromkeys(str(message.facts.get("name") or "") for message in oldest_first))
+    tasks = {message.facts.get("task_id"): str(message.facts.get("name") or "") for message in oldest_first}
+    alike = Counter(tasks.values())
+    names = [with_number(name, count) if len(alike) > 1 else name for name, count in alike.items()]
     said = ", ".join(names[:MOST_NAMES])
     if len(names) > MOST_NAMES:
         said = str(_("%(tasks)s and others", tasks=said))
-    count = len({message.facts.get("task_id") for message in messages})
-    words = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", count, tasks=said))
+    words = str(ngettext("%(num)d new task: %(tasks)s", "%(num)d new tasks: %(tasks)s", len(tasks), tasks=said))
     return f"{words} – {unit}" if unit else words
+
+
+def with_number(text: str, count: int) -> str:
+    """Return what is said of several tasks alike, with their number."""
+    return text if count == 1 else ngettext("%(text)s (%(num)d task)", "%(text)s (%(num)d tasks)", count, text=text)
 
 
 def reason_of(facts: Mapping[str, object]) -> str:

@@ -8,12 +8,12 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.notifications.new_task_texts import in_short
+from web.notifications.new_task_texts import in_short, say_reason
 from web.text import labels
 from web.text.formatting import weekday_date
 from workflows.plans.results import Beside, Closed, Next
 from workflows.plans.states import Body, DocumentState, InputState, Outcome
-from workflows.plans.values import day, number, text
+from workflows.plans.values import day, number, rows, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {
     DocumentState.ANNOUNCED: _l("The plan of %(unit)s is announced."),
@@ -47,11 +47,23 @@ _BESIDE: dict[str, LazyString] = {
     Beside.CHECK_SHARED: _l("Please check with that unit whether projects that your plans share are affected."),
     Beside.GO_ON: _l("Your own plan goes on as before; you need not do anything."),
 }
+_OF_SEVERAL: dict[str, LazyString] = {
+    **_BESIDE,
+    Beside.CHECK_SHARED: _l("Where a plan is sent back or not approved, please check the projects that you share."),
+}
 
 
 def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str:
     """Return the result alone, short enough for the subject of a letter; `who` has decided in the place of the body."""
     body, outcome = text(facts, "body"), text(facts, "outcome")
+    if results := rows(facts.get("results")):
+        told = ngettext(
+            "%(body)s on %(num)d plan of provinces in your cluster.",
+            "%(body)s on %(num)d plans of provinces in your cluster.",
+            len(results),
+            body=who or labels.label(labels.BODIES, body),
+        )
+        return str(told) if who else labels.closed_up(told, body)
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
     if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
@@ -73,8 +85,12 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
 def say_result(facts: Mapping[str, object], unit: str) -> str:
     """Return the result with what follows from it."""
     edition, beside = number(facts, "edition"), text(facts, "beside")
+    head = name_result(facts, unit, who=text(facts, "substitute"))
+    if results := rows(facts.get("results")):
+        each = " · ".join(_of_one(text(facts, "body"), one) for one in results)
+        return f"{head} {each} · {_OF_SEVERAL[beside]}"
     said = [
-        name_result(facts, unit, who=text(facts, "substitute")),
+        head,
         _("(edition %(number)s)", number=edition) if edition else "",
         _left_open(facts),
         _NEXT[text(facts, "next")],
@@ -83,20 +99,33 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
     return " ".join(str(part) for part in said if part)
 
 
+def _of_one(body: str, result: Mapping[str, object]) -> str:
+    """Return one of the results of a meeting."""
+    word = labels.word_of(body, text(result, "outcome"), text(result, "word"))
+    reason = say_reason(result)
+    return f"{text(result, 'unit')} “{word}”" + (f" ({reason})" if reason else "")
+
+
+def _quoted(facts: Mapping[str, object], count: int) -> str:
+    """Return the beginnings of the first of some remarks; empty where a message has none of them."""
+    named = facts.get("named")
+    said = [f"“{in_short(str(one))}”" for one in named] if isinstance(named, list) else []
+    if said and count > len(said):
+        said.append(ngettext("and %(num)d more remark", "and %(num)d more remarks", count - len(said)))
+    return " ".join(said)
+
+
 def _left_open(facts: Mapping[str, object]) -> str:
     """Return how many remarks an announcement leaves open, with the beginnings of the first."""
-    count, named = number(facts, "stay_open"), facts.get("named")
-    if not count or not isinstance(named, list):
+    count = number(facts, "stay_open")
+    if not count:
         return ""
-    said = [f"“{in_short(str(one))}”" for one in named]
-    if count > len(said):
-        said.append(ngettext("and %(num)d more", "and %(num)d more", count - len(said)))
     return str(
         ngettext(
             "%(num)d remark stays open: %(remarks)s.",
             "%(num)d remarks stay open: %(remarks)s.",
             count,
-            remarks=" ".join(said),
+            remarks=_quoted(facts, count),
         )
     )
 
@@ -109,7 +138,12 @@ def _owed(facts: Mapping[str, object]) -> Iterator[str]:
         yield _("It is to be handed in again by %(date)s.", date=weekday_date(last))
     if count:
         yield ngettext("There is %(num)d remark to answer.", "There are %(num)d remarks to answer.", count)
+        yield _quoted(facts, count)
     if count and is_postponed and last:
         yield _("The unit answers on the page of the plan by %(date)s.", date=weekday_date(last))
     elif count and is_postponed:
         yield _("The unit answers on the page of the plan before that meeting.")
+    elif count and text(facts, "next") == Next.CORRECT:
+        yield _("The answer is due in the corrected edition.")
+    elif year := number(facts, "due_year"):
+        yield _("The answer is due in the edition for fiscal year %(year)s.", year=year)

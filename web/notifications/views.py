@@ -139,13 +139,20 @@ def _place_of(message: Message, *, whole: bool) -> str:
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not administers(current_user.all_groups))):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there
     if not is_owner(message):
-        with reading() as read:
-            subject = _subjects(read, [message]).get(_key(message))
-        url = subject.url if subject is not None else ""
-        return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
+        return _place_of_subject(message)
     if whole and may_see:
         return url_for("tasks.inbox", tab=(TaskList.MINE if facts.get("assignee") else TaskList.TAKEABLE).value)
     return url_for("tasks.show", task_id=str(facts.get("task_id", ""))) if may_see else ""
+
+
+def _place_of_subject(message: Message) -> str:
+    """Return the page of what a message is about; of several results of a meeting, the list of them."""
+    if "results" in message.facts:
+        return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
+    with reading() as read:
+        subject = _subjects(read, [message]).get(_key(message))
+    url = subject.url if subject is not None else ""
+    return f"{url}?tab={tab}" if url and (tab := _tab_of(message)) else url
 
 
 def _place_of_substitute(message: Message) -> str:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -11,12 +11,13 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading
 from web.core.panels import Panel, Panels
+from web.task_forms.checks import QUESTIONS, question
 from web.tasks.holders import holders_of
 from workflows.plans import agendas
 from workflows.plans.bundles import missing_in
 from workflows.plans.cycles import get_cycle
 from workflows.plans.movers import REVIEW
-from workflows.plans.queries.meetings import Meeting, last_meeting
+from workflows.plans.queries.meetings import Meeting, last_meeting, met_on
 from workflows.plans.values import mapping, rows, text
 
 
@@ -66,12 +67,23 @@ def _last_meeting(read: Reading, task: Task) -> Meeting | None:
     return last_meeting(read.session, position, agendas.plans_of(task))
 
 
+def _met(number: str, plans: Sequence[str]) -> str:
+    asked = _(
+        "Meeting %(number)s has decided on %(plans)s already. Is this a further decision of that same meeting?",
+        number=number,
+        plans=", ".join(plans),
+    )
+    return str(asked)
+
+
 def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the meeting that the form proposes, and which plans a region misses by now."""
+    """Return the meeting that the form proposes, those that it asks about, and which plans a region misses by now."""
     meeting = _last_meeting(read, task)
     news: dict[str, object] = {}
     if meeting is not None and meeting.can_be_it:
         news = {"meeting_no": meeting.number, "meeting_date": meeting.day}
+    before = met_on(read.session, next(iter(task.candidate_groups), ""), agendas.plans_of(task))
+    news[QUESTIONS] = [question("meeting_no", _met(one, plans), meeting_no=one) for one, plans in before.items()]
     if region := mapping(task.variables.get("region")):
         missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
         news["region"] = {**region, "missing": missing}

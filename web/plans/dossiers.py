@@ -15,7 +15,7 @@ from workflows.organization.roles import split_group
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import find_document
 from workflows.plans.movers import REVIEW
-from workflows.plans.queries.answers import answer_to_rejection
+from workflows.plans.queries.answers import answer_to_rejection, explanation_since
 from workflows.plans.queries.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
 from workflows.plans.showing import shown_by
 from workflows.plans.states import Body, Outcome
@@ -30,7 +30,7 @@ def dossier_panel(read: Reading, task: Task) -> Panel | None:
         return None
     title = str(_("What is before you"))
     for dossier in _dossiers(read, task):
-        return Panel("dossier", title, _TEMPLATE, {"plan": dossier, "objection": _objection(read, dossier)}, first=True)
+        return Panel("dossier", title, _TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier)}, first=True)
     own = find_document(read.session, task.business_key or "")
     in_force = plan_in_force(read.session, own) if own is not None else None
     if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
@@ -45,7 +45,7 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     if not deciding_body(task) or not _has_rows(task):
         return {}
     write = get_template_attribute("plans/_dossier.html", "in_row")
-    return {dossier.plan_key: write(dossier, _objection(read, dossier)) for dossier in _dossiers(read, task)}
+    return {dossier.plan_key: write(dossier, _answer(read, dossier)) for dossier in _dossiers(read, task)}
 
 
 def deciding_body(task: Task) -> str:
@@ -65,8 +65,15 @@ def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     return dossiers_of(read.session, {key: editions[key] for key in seen}, deciding_body(task)) if seen else []
 
 
+def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:
+    """Return why a unit asks that an edition is looked at again, and what it has written to its postponement."""
+    last, explanation = dossier.decisions[-1] if dossier.decisions else None, ""
+    if last is not None and last.outcome == Outcome.DEFER and dossier.instance_id is not None:
+        explanation = explanation_since(read, str(dossier.instance_id), last.at)
+    return {"objection": _objection(read, dossier), "explanation": explanation}
+
+
 def _objection(read: Reading, dossier: Dossier) -> str:
-    """Return why a unit asks that an edition is looked at again; empty where it does not."""
     if not dossier.is_objected or dossier.instance_id is None:
         return ""
     answer = answer_to_rejection(read, str(dossier.instance_id))

@@ -42,6 +42,7 @@ from workflows.plans.commands import Uploaded, Vacated
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.files import get_file
+from workflows.plans.heard_again import is_answering
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.reach import reader_of, reads_files
@@ -71,12 +72,14 @@ def upload(cycle: str, unit: str) -> AnyResponse:
     """Attach files to the draft of a plan, or to the plan as a whole; all of them or none."""
     key = plan_key(cycle, unit)
     with reading() as read:
-        _to_draft(visible_document(read, current_user, key))
+        document = visible_document(read, current_user, key)
+        _to_draft(document)
+        answers = is_answering(read.session, document)
     wanted, sent = Wanted.from_form(), sent_files()
     problems = wanted.problems(sent)
     if problems or wanted.role is None:
         return _refused(key, wanted, problems)
-    role, whole = wanted.role, wanted.whole_plan
+    role, whole = wanted.role, wanted.whole_plan or (answers and wanted.goes_with_an_answer)
     with receiving(composition().files, sent) as coming:
         if coming.problems:
             return _refused(key, wanted, coming.problems, status=503 if coming.unavailable else 422)
@@ -291,7 +294,7 @@ def _part(key: str, *, wanted: Wanted | None = None, problems: Sequence[UploadPr
             view=view,
             plan=view.page.summary,
             limit=composition().settings.upload_limit,
-            wanted=wanted or Wanted(),
+            wanted=wanted or view.usual_upload,
             problems=problems,
             told=told,
             beside=bool(request.form.get("beside")),

@@ -35,6 +35,7 @@ from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafts_for, get_document
 from workflows.plans.enclosures import DECIDING
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.heard_again import is_answering
 from workflows.plans.models import Document
 from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
 from workflows.plans.queries.circulars import circulars_to
@@ -44,7 +45,7 @@ from workflows.plans.queries.reading import read_by
 from workflows.plans.queries.registers import EditionView, input_from
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.return_files import sent_to
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, Level, ObservationState
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level, ObservationState
 from workflows.plans.values import number
 from workflows.plans.visibility import sees_plan
 
@@ -104,6 +105,12 @@ class PlanView:
     capacity_of: Callable[[str], str]
     outlook: Outlook | None  # of the whole plan; None before it begins, after its end, and where it is not revised
     lies_with: LiesWith | None = None  # for those who write the plan
+    is_answering: bool = False  # for them too: the same edition comes to a body again
+
+    @property
+    def usual_upload(self) -> Wanted:
+        """What the upload proposes."""
+        return Wanted(FileRole.ATTACHMENT) if self.is_answering else Wanted()
 
     @property
     def open_observations(self) -> list[ObservationView]:
@@ -199,6 +206,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         dates=dates,
         tabs=tabs_of(page),
         lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
+        is_answering=may_draft(user, document) and is_answering(session, document),
         hides_editions=len(page.editions) < len(whole.editions),
         may_draft=may_draft(user, document),
         may_copy=may_draft(user, document) and _has_model(read, document, page),
@@ -252,7 +260,7 @@ def render_page(
         runs=runs,
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,
-        wanted=wanted or Wanted(),
+        wanted=wanted or view.usual_upload,
         closing=closing or Closing(0),
         problems=problems,
         told="",

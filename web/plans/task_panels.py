@@ -19,8 +19,8 @@ from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
 from web.plans.observations_panel import remarks_panel
 from web.plans.page import PlanView, build_view, visible_document
-from web.plans.uploads import Wanted
 from web.task_forms import Option
+from web.task_forms.checks import QUESTIONS, question
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
 from workflows.plans.consultations import TAKEN
@@ -28,6 +28,7 @@ from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
 from workflows.plans.enclosures import AMENDING, MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.heard_again import left_in_draft
 from workflows.plans.inputs import is_signed, missing_of
 from workflows.plans.models import Cycle
 from workflows.plans.movers import REVIEW
@@ -52,7 +53,8 @@ def register(panels: Panels) -> None:
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):
-        panels.add_news(process_id, ANSWERS_POSTPONEMENT, _remarks_now)
+        panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
+        panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
     panels.add_panel(decided_panel, order=3)
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
@@ -83,6 +85,21 @@ def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
     if cluster is None or cycle is None:
         return {}
     return {"missing": [{"unit": one.unit, "name": one.name} for one in missing_of(read.session, cycle, cluster)]}
+
+
+def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the remarks of a postponement, and the question about files that would not go with an answer."""
+    document = find_document(read.session, task.business_key or "")
+    names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
+    say = _(
+        "The body will not see %(names)s: a draft edition is not sent with your answer. "
+        "Add what it is to read again, as another attachment.",
+        names=names,
+    )
+    if task.element_id == ANSWERS_REJECTION:
+        return {QUESTIONS: [question("comment", say, outcome=Outcome.OBJECT.value)] if names else []}
+    asked = [question(key, say) for key in ("comment", "remark_answers")]  # the form shows one of them
+    return {**_remarks_now(read, task), QUESTIONS: asked if names else []}
 
 
 def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
@@ -192,7 +209,7 @@ def documents_panel(read: Reading, task: Task) -> Panel | None:
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
-        "wanted": Wanted(),
+        "wanted": view.usual_upload,
         "back": here() if request.method == "GET" else url_for("tasks.show", task_id=task.id),  # a refused form
     }
     return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)

@@ -88,6 +88,11 @@ class Wanted:
         by_kind = self.keep != "edition" and self.role in ALSO_OF_THE_PLAN
         return self.keep == "plan" or by_kind
 
+    @property
+    def goes_with_an_answer(self) -> bool:
+        """Whether the files stay with the plan while its unit answers a body: no further edition is sent then."""
+        return self.keep != "edition" and self.role in OF_THE_PLAN
+
     def problems(self, sent: Sequence[FileStorage]) -> list[UploadProblem]:
         """Return what is missing or does not go together."""
         found = []

@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 
 from flask_babel import gettext as _
 
-from web.task_forms.checks import Doubt, Evaluate, Say, doubt_about
+from web.task_forms.checks import Doubt, Evaluate, Say, doubt_about, questions_about
 from web.task_forms.date_limits import TODAY, Days, KnownDay, about_day_off, beyond_limits, day_in
 from web.task_forms.schema import FormSchema
 from web.task_forms.tree import Node
@@ -34,6 +34,7 @@ class Doubter:
             found += list(beyond_limits(limits, node.id, day, label=entry.label))[:1]
         if own := doubt_about(entry.checks, node.id, value, scope, evaluate=self.evaluate, say=self.say):
             found.append(own)
+        found += questions_about(entry.key, node.id, scope)
         if refusal := next((one for one in found if one.refuses), None):
             return refusal
         if day is not None and entry.tells_day_off and (name := self.days.off(day)):

@@ -312,7 +312,7 @@ class TaskForm:
 
     def _control(self, node: Node, reading: _Reading, wrong: Mapping[str, str], known: Raw) -> Control:
         entry, row = node.field, reading.tree.row_of(node)
-        choices = row.field.children if row is not None else filter(None, [self._schema.outcome])
+        choices = [one.field for one in row.children] if row is not None else filter(None, [self._schema.outcome])
         control = Control(
             entry,
             options=self._options(entry, reading),
@@ -322,7 +322,7 @@ class TaskForm:
             error="" if node.row else wrong.get(node.id, ""),
             row=node.row,
             base=node.base,
-            needed_for=needed_for(entry, choices),
+            needed_for=needed_for(entry, choices, lambda choice: self._options(choice, reading)),
             filled=reading.filled.get(node.id),
             asked=node.id in reading.asked,
             nearest=reading.nearest.get(node.id),

@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
+
+from workflows.plans.meeting_numbers import meeting_number
+from workflows.plans.values import mapping, rows, text
 
 SURE: Final = "sure"
 """Name of the entry by which a person says that the answers asked about are right."""
 SAID_BEFORE: Final = "sure_before"
 """That by which a page that comes back for another reason remembers it."""
+QUESTIONS: Final = "questions_of_the_records"
+"""The variable by which a room lets any version of a form ask what only its records know; see `question`."""
 Evaluate = Callable[[str, Mapping[str, object]], object]
 Say = Callable[[str, Mapping[str, object]], str]
 """Fills in the expressions of a text."""
@@ -54,6 +59,19 @@ def doubt_about(
         if evaluate(check.when, scope) is True:
             return doubt(place, value, say(check.say, scope), refuses=check.refuses)
     return None
+
+
+def question(key: str, say: str, **when: str) -> dict[str, object]:
+    """Return what is asked at a field where the answers are these, in whichever digits."""
+    return {"key": key, "say": say, "when": when}
+
+
+def questions_about(key: str, place: str, scope: Mapping[str, object]) -> Iterator[Doubt]:
+    """Yield what the records ask at a field."""
+    for one in rows(scope.get(QUESTIONS)):
+        when = mapping(one.get("when"))
+        if one.get("key") == key and all(meeting_number(text(scope, name)) == when[name] for name in when):
+            yield doubt(place, None, text(one, "say"), refuses=False)
 
 
 def doubt(place: str, value: object, message: str, *, refuses: bool) -> Doubt:

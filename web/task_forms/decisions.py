@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Final
 
-from web.task_forms.schema import Field, FieldType
+from web.task_forms.schema import Field, FieldType, Option
 from workflows.plans.states import ASKS_FOR
 
 LIST: Final = "outcomes"
@@ -37,12 +37,15 @@ def needs_reason(entry: Field, parent: Field, row: Mapping[str, object]) -> bool
     return any(one.reason_required and one.value == row.get(child.key) for child in choices for one in child.options)
 
 
-def needed_for(entry: Field, choices: Iterable[Field]) -> tuple[str, ...]:
+def needed_for(
+    entry: Field, choices: Iterable[Field], options_of: Callable[[Field], Iterable[Option]]
+) -> tuple[str, ...]:
     """Return in words the options of the choices beside a field that cannot be sent without it."""
     return tuple(
         one.label
         for choice in choices
-        for one in choice.options
+        if choice.reason_key or choice.outcome or is_decision(choice)
+        for one in options_of(choice)
         if (one.reason_required and choice.reason_key == entry.key)
         or (choice.outcome and asked_by(entry, {}, one.value))
         or (is_decision(choice) and asked_by(entry, {DECISION: one.value}, None))

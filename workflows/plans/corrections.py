@@ -17,6 +17,7 @@ from workflows.organization.authority import CORRECTS
 from workflows.plans.decisions import About, ensure_complete, observe
 from workflows.plans.documents import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired, ValueRefused
+from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
 from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.postponements import ask_anew
@@ -57,7 +58,7 @@ def correct(uow: UnitOfWork, task: Task, decision_id: int, said: Mapping[str, ob
     if not goes_the_same_way(recorded.standing.outcome, outcome):
         raise ValueRefused(f"Expected an outcome that goes the way of {recorded.standing.outcome}, but got {outcome}.")
     ensure_complete(outcome, said)
-    meeting = {"meeting_no": text(said, "meeting_no"), "meeting_date": day(said, "meeting_date")}
+    meeting = {"meeting_no": meeting_number(text(said, "meeting_no")), "meeting_date": day(said, "meeting_date")}
     words = {"outcome": outcome, "word": text(said, "word"), "comment": text(said, "comment")}
     changed = meeting | words | {"remarks": as_one_text(lines(said.get("observations")))}
     if outcome is Outcome.DEFER and "fix_by" in said:  # that of a return is the due date of a task by now

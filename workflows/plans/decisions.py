@@ -13,6 +13,7 @@ from engine import Actor, attest
 from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
+from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
 from workflows.plans.papers import DECIDED, decided_on
 from workflows.plans.results import tell_decided
@@ -67,8 +68,12 @@ def ensure_may_end(cycle: Cycle, body: str) -> None:
         )
 
 
-def record(session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime) -> Decision:
+def record(
+    session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime, of_agenda: bool = False
+) -> Decision:
     """Record a decision; the edition it was taken on is decided from now on, and its observations are open.
+
+    Of one `of_agenda` those beside the plan hear with the others of its meeting (`tell_meeting`).
 
     Raises:
         NotTheEndingBody: A national body would end a plan, and the cycle names another for that.
@@ -97,7 +102,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
         edition_number=edition.number if edition is not None else None,
         edition_hash=hash_of(files_of(session, edition)) if edition is not None else None,
         comment=comment,
-        meeting_no=text(values, "meeting_no"),
+        meeting_no=meeting_number(text(values, "meeting_no")),
         meeting_date=day(values, "meeting_date"),
         actor=actor.id,
         capacity=actor.capacity,
@@ -116,7 +121,7 @@ def record(session: Session, about: About, decision: object, *, actor: Actor, no
             attest(session, DECIDED, decided_on(session, about.document, edition, kept), by=actor)
         for remark in remarks:
             observe(session, about, remark, decision=kept, now=now)
-        tell_decided(session, about.document, kept)
+        tell_decided(session, about.document, kept, beside=not of_agenda)
     return kept
 
 

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -16,7 +17,7 @@ from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.documents import drafters_of, signer_of
-from workflows.plans.models import Carrying, ClusterInput, CycleUnit, Decision, Document, Observation
+from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleUnit, Decision, Document, Observation
 from workflows.plans.states import NATIONAL, Body, CarriedBy, DocumentState, Level, Outcome, Subject
 from workflows.plans.verdicts import last_rejection
 
@@ -77,42 +78,91 @@ _BY_BODY: Final[Mapping[str, Next]] = {
 }
 
 
-def tell_decided(session: Session, document: Document, decision: Decision) -> None:
-    """Tell a unit what a body has decided on its plan; of a national body those who review or build on it too."""
-    has_ended = decision.outcome == Outcome.REJECT and document.state == DocumentState.REJECTED
-    then = Next.KEEP if has_ended else _next(decision)
-    remarks = session.scalar(
-        select(func.count()).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
+def tell_decided(session: Session, document: Document, decision: Decision, *, beside: bool = True) -> None:
+    """Tell a unit what a body has decided on its plan; of a national body the desk too, and those `beside` the plan."""
+    said, then, key = _facts(session, document, decision), _then(document, decision), f"decision:{decision.id}"
+    _tell(
+        session,
+        document.plan_key,
+        _of_unit(document.level, document.unit),
+        said,
+        key=key,
+        by=decision.actor,
+        now=decision.at,
+        with_task=_gets_a_task(document, then) if decision.corrects is None else "",
+        at_once=drafters_of(document) if then is Next.NEXT_MEETING and said["remarks"] else "",
     )
-    said = {
+    if decision.body in NATIONAL and decision.subject == Subject.PLAN:
+        _tell(session, document.plan_key, [_DESK], _for_others(said), key=key, by=decision.actor, now=decision.at)
+        if beside:
+            _tell_beside(session, document, decision, _beside(session, document))
+
+
+def tell_meeting(session: Session, cycle: Cycle, decided: Sequence[tuple[Document, Decision]]) -> None:
+    """Tell a cluster in one message what a meeting has decided on its provinces, and these of their cluster."""
+    of_group: dict[str, list[tuple[Document, Decision]]] = defaultdict(list)
+    for document, decision in decided:
+        for position in _beside(session, document):
+            of_group[position].append((document, decision))
+    for position, some in of_group.items():
+        first = some[0][1]
+        if len(some) == 1 or first.outcome == Outcome.SKIPPED:  # then no meeting has decided
+            for document, decision in some:
+                _tell_beside(session, document, decision, [position])
+            continue
+        results = [
+            {
+                "unit": session.get_one(CycleUnit, (cycle.id, document.unit)).name,
+                "outcome": decision.outcome,
+                "word": decision.word,
+                "reason": decision.comment,
+            }
+            for document, decision in some
+        ]
+        said: dict[str, object] = {
+            "body": first.body,
+            "results": results,
+            "beside": _theirs(one.outcome for _plan, one in some),
+        }
+        said |= _by_whom(first)
+        _tell(session, cycle.code, [position], said, key=f"meeting:{first.id}", by=first.actor, now=first.at)
+
+
+def _facts(session: Session, document: Document, decision: Decision) -> dict[str, object]:
+    then = _then(document, decision)
+    raised = select(Observation).where(Observation.document_id == document.id, Observation.decision_id == decision.id)
+    remarks = session.scalars(raised.order_by(Observation.id)).all()
+    return {
         "body": decision.body,
         "outcome": decision.outcome,
         "word": decision.word,
         "reason": decision.correction if then is Next.DECIDES_AGAIN else decision.comment,
         "corrected": decision.corrects is not None,
-        "remarks": remarks,
+        "remarks": len(remarks),
+        "named": [one.text for one in remarks[:_NAMED]],
+        "due_year": remarks[0].due_fiscal_year if remarks else None,
         "next": then,
         "edition": decision.edition_number,
         "fix_by": decision.fix_by.isoformat() if decision.fix_by else None,
+        **_by_whom(decision),
     }
+
+
+def _by_whom(decision: Decision) -> dict[str, object]:
+    """Return by what it is found who has decided, where that was not the body itself."""
     if decision.outcome == Outcome.SKIPPED:
-        said |= {"decision": decision.id}
-    elif split_capacity(decision.capacity)[1] is not None:
-        said |= {"by": decision.actor, "capacity": decision.capacity}
-    _tell(
-        session,
-        document,
-        _of_unit(document.level, document.unit),
-        said,
-        key=f"decision:{decision.id}",
-        by=decision.actor,
-        now=decision.at,
-        with_task=_gets_a_task(document, then) if decision.corrects is None else "",
-        at_once=drafters_of(document) if then is Next.NEXT_MEETING and remarks else "",
-    )
-    if decision.body in NATIONAL and decision.subject == Subject.PLAN:
-        told = said | {"next": Next.CIRCULATE if then is Next.ANNOUNCE else then}
-        _tell_around(session, document, told, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+        return {"decision": decision.id}
+    is_substitute = split_capacity(decision.capacity)[1] is not None
+    return {"by": decision.actor, "capacity": decision.capacity} if is_substitute else {}
+
+
+def _then(document: Document, decision: Decision) -> Next:
+    has_ended = decision.outcome == Outcome.REJECT and document.state == DocumentState.REJECTED
+    return Next.KEEP if has_ended else _next(decision)
+
+
+def _for_others(said: Mapping[str, object]) -> Mapping[str, object]:
+    return {**said, "next": Next.CIRCULATE} if said["next"] is Next.ANNOUNCE else said
 
 
 def tell_objected(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
@@ -120,8 +170,13 @@ def tell_objected(session: Session, document: Document, reason: str, *, now: dt.
     if (rejection := last_rejection(session, document)) is not None:
         others = [one for one in _of_unit(document.level, document.unit) if one != drafters_of(document)]
         said = {"outcome": Outcome.OBJECT, "reason": reason, "next": Next.NEXT_MEETING}
-        _tell(session, document, others, said, key=f"objection:{rejection.id}", by="", now=now)
-        _tell_around(session, document, said, key=f"objection:{rejection.id}", by="", now=now)
+        key = f"objection:{rejection.id}"
+        for groups, told in (
+            (others, said),
+            ([_DESK], said),
+            (_beside(session, document), said | {"beside": Beside.GO_ON}),
+        ):
+            _tell(session, document.plan_key, groups, told, key=key, by="", now=now)
 
 
 def tell_ended(
@@ -141,29 +196,29 @@ def tell_ended(
         "stay_open": len(named),
         "named": list(named[:_NAMED]),
     }
-    _tell(session, document, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
+    _tell(session, document.plan_key, groups, said, key=f"ended:{document.id}", by=actor.id, now=now)
     said["next"] = Next.WATCH_REMARKS if named else Next.NOTHING
-    _tell(session, document, [_DESK], said, key=f"ended:{document.id}", by=actor.id, now=now)
+    _tell(session, document.plan_key, [_DESK], said, key=f"ended:{document.id}", by=actor.id, now=now)
 
 
 def tell_input(session: Session, cluster: Document, sent: ClusterInput, *, now: dt.datetime) -> None:
     """Tell a province whether its input is in this edition of its cluster's plan."""
     said = {"outcome": sent.state, "reason": sent.comment, "next": Next.NOTHING}
     groups = [group("province_strategy", sent.province)]
-    _tell(session, cluster, groups, said, key=f"input:{sent.id}:{sent.state}", by="", now=now)
+    _tell(session, cluster.plan_key, groups, said, key=f"input:{sent.id}:{sent.state}", by="", now=now)
 
 
 def tell_inputs_closed(session: Session, cluster: Document, missing: Collection[str], *, now: dt.datetime) -> None:
     """Tell provinces that their cluster goes on without their input."""
     said = {"outcome": Closed.INPUTS, "next": Next.SEND_ADDENDUM}
     groups = [group("province_strategy", province) for province in missing]
-    _tell(session, cluster, groups, said, key=f"inputs:{cluster.id}", by="", now=now)
+    _tell(session, cluster.plan_key, groups, said, key=f"inputs:{cluster.id}", by="", now=now)
 
 
 def tell_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
     """Tell those who write a plan that a bundle goes to the regions without it."""
     said = {"outcome": Closed.INTAKE, "next": Next.NEXT_BUNDLE}
-    _tell(session, document, [drafters_of(document)], said, key=_intake_key(document, bundle), by="", now=now)
+    _tell(session, document.plan_key, [drafters_of(document)], said, key=_intake_key(document, bundle), by="", now=now)
 
 
 def withdraw_intake_closed(session: Session, document: Document, bundle: int, *, now: dt.datetime) -> None:
@@ -205,18 +260,19 @@ def _beside(session: Session, document: Document) -> list[str]:
     return [group("province_strategy", member) for member in session.scalars(members)]
 
 
-def _tell_around(
-    session: Session, document: Document, said: Mapping[str, object], *, key: str, by: str, now: dt.datetime
-) -> None:
-    """Tell the national desk, and those who write the plans beside one with what is theirs to do."""
-    _tell(session, document, [_DESK], said, key=key, by=by, now=now)
-    theirs = Beside.CHECK_SHARED if said["outcome"] in {Outcome.RETURN, Outcome.REJECT} else Beside.GO_ON
-    _tell(session, document, _beside(session, document), {**said, "beside": theirs}, key=key, by=by, now=now)
+def _tell_beside(session: Session, document: Document, decision: Decision, groups: Collection[str]) -> None:
+    """Tell those who write the plans beside one of a result, with what is theirs to do."""
+    said = {**_for_others(_facts(session, document, decision)), "beside": _theirs([decision.outcome])}
+    _tell(session, document.plan_key, groups, said, key=f"decision:{decision.id}", by=decision.actor, now=decision.at)
+
+
+def _theirs(outcomes: Iterable[str]) -> Beside:
+    return Beside.GO_ON if {Outcome.RETURN, Outcome.REJECT}.isdisjoint(outcomes) else Beside.CHECK_SHARED
 
 
 def _tell(
     session: Session,
-    document: Document,
+    business_key: str,
     groups: Collection[str],
     said: Mapping[str, object],
     *,
@@ -236,7 +292,7 @@ def _tell(
             person_id=person,
             kind=MessageKind.PLAN_RESULT,
             key=f"result:{key}",
-            facts={**said, "business_key": document.plan_key, "group": position, "as": "concerned"},
+            facts={**said, "business_key": business_key, "group": position, "as": "concerned"},
             urgent=person in must_answer,
             with_task=person in get_a_task,
         )

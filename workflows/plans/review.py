@@ -16,7 +16,7 @@ from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
 from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.results import tell_objected
+from workflows.plans.results import tell_meeting, tell_objected
 from workflows.plans.standing import DEFERRED, REFUSED, standings_of
 from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
@@ -152,6 +152,7 @@ def record_outcomes(
     """Record an outcome for each plan; returns what each plan is told, and what goes on to cabinet."""
     values = mapping(decision)
     told: list[dict[str, object]] = []
+    decided: list[tuple[Document, Decision]] = []
     documents = {document.plan_key: document for document in documents_of(session, cycle)}
     for row in rows(values.get("plans")):
         document = documents[text(row, "plan_key")]
@@ -159,10 +160,12 @@ def record_outcomes(
         if row.get("decision") == Outcome.REJECT and not answers(document):
             document.state = DocumentState.REJECTED
         kept = _record_one(session, about, row, values, actor=actor, now=now)
+        decided.append((document, kept))
         final = body is Body.CABINET and kept.outcome in FORWARD
         plan = {"plan_key": document.plan_key, "unit": document.unit, "name": document.title}
         told.append({**plan, "review": message_of(kept, final=final)})
     session.flush()
+    tell_meeting(session, cycle, decided)
     answer: dict[str, object] = {"told": told}
     if body is Body.POLICY_COMMITTEE:
         answer["forwarded"] = _items(session, cycle, ReviewStage.POLICY, code(Outcome, cycle.cabinet_verb))
@@ -194,7 +197,7 @@ def _record_one(
         "observations": row.get("observations"),
         **{name: meeting.get(name) for name in ("meeting_no", "meeting_date", "fix_by", "task_id", "words")},
     }
-    kept = record(session, about, decision, actor=actor, now=now)
+    kept = record(session, about, decision, actor=actor, now=now, of_agenda=True)
     document = about.document
     assert document is not None
     if kept.outcome in FORWARD:

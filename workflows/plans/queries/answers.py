@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from typing import TYPE_CHECKING, Final
 
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
@@ -17,6 +18,12 @@ def answers_in(read: UnitOfWork, run: str) -> list[HistoryEntry]:
     """Return the answers in the run of a plan, the latest first."""
     done = read.history.latest(run, limit=_LAST_STEPS, kinds=("task_completed",))
     return [one for one in done if one.element_id in ANSWERS]
+
+
+def explanation_since(read: UnitOfWork, run: str, postponed_at: dt.datetime) -> str:
+    """Return what a unit has written to a postponement that had no remarks; empty where nothing."""
+    found = (one for one in answers_in(read, run) if one.element_id == ANSWERS_POSTPONEMENT and one.at >= postponed_at)
+    return next((str(one.details.get("comment") or "") for one in found), "")
 
 
 def answer_to_rejection(read: UnitOfWork, run: str, *, recorded_in: str = "") -> HistoryEntry | None:

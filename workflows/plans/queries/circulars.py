@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import Body
+from workflows.plans.states import FORWARD, Body
 from workflows.plans.values import mapping, text
 
 if TYPE_CHECKING:
@@ -23,16 +23,25 @@ class Circular:
 
     at: dt.datetime
     number: str
+    outcome: str  # of which it told
 
 
 def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, ...]:
     """Return the circulars that the process of a plan has got, oldest first."""
     lines = read.history.latest(instance_id, limit=_MOST_MESSAGES, kinds=("message_received",)) if instance_id else ()
     told = ((line.at, mapping(mapping(line.details.get("variables")).get("review"))) for line in reversed(lines))
-    return tuple(Circular(at, number) for at, review in told if (number := text(review, "circular")))
+    return tuple(
+        Circular(at, number, text(review, "outcome")) for at, review in told if (number := text(review, "circular"))
+    )
 
 
 def circular_of(decision: DecisionView, circulars: Sequence[Circular]) -> str:
-    """Return the number of the circular that told of a resolution of cabinet; empty until there is one."""
-    told = (one.number for one in circulars if one.at >= decision.at)
-    return next(told, "") if decision.body == Body.CABINET and decision.stands else ""
+    """Return the number of the circular that told of a resolution of cabinet; empty where none has.
+
+    What holds a plan back is told without one, except in reviews of earlier versions.
+    """
+    following = next((one for one in circulars if one.at >= decision.at), None)
+    if following is None or decision.body != Body.CABINET or not decision.stands:
+        return ""
+    outcomes = {following.outcome, decision.outcome}  # a corrected record may have another word for the same way
+    return following.number if len(outcomes) == 1 or outcomes <= FORWARD else ""

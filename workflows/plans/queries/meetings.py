@@ -12,6 +12,7 @@ from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
 from workflows.organization.roles import split_group
+from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import STANDS, Cycle, CycleUnit, Decision, Document
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.states import Body, CycleState, Outcome, Subject
@@ -59,6 +60,16 @@ def last_meeting(session: Session, position: str, plan_keys: Collection[str]) ->
     there = (Decision.body == body) & (Decision.meeting_date == last.meeting_date)
     against = of_plans.where(Document.plan_key.in_(plan_keys), or_(there, Decision.meeting_date > last.meeting_date))
     return Meeting(last.meeting_no, last.meeting_date, can_be_it=session.scalar(against.limit(1)) is None)
+
+
+def met_on(session: Session, position: str, plan_keys: Collection[str]) -> dict[str, list[str]]:
+    """Return the meetings at which a body has decided on some of these plans already, each with their titles."""
+    wanted = select(Decision.meeting_no, Document.title).join(Document, Document.id == Decision.document_id)
+    wanted = wanted.where(Document.plan_key.in_(plan_keys), Decision.body == split_group(position)[0], _COUNTS)
+    found: dict[str, dict[str, None]] = defaultdict(dict)
+    for number, title in session.execute(wanted.order_by(Decision.id).limit(_MOST_OF_A_TASK * len(plan_keys))):
+        found[meeting_number(number)][title] = None
+    return {number: list(titles) for number, titles in found.items() if number}
 
 
 def decided_in_cycle(
