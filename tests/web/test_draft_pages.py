@@ -86,7 +86,7 @@ def test_a_stale_save_names_who_was_faster_and_mine_becomes_a_copy(admin: Browse
     draft = _begin(admin, office)
     xml, revision = _xml(admin, draft)
     office.hire("second", "ผู้ดูแล คนที่สอง", "system_admin@TH")
-    _save(office.browser("second"), draft, xml, revision)
+    _save(office.browser("second"), draft, xml + "<!-- his -->", revision)
 
     refused = _save(admin, draft, xml + "<!-- mine -->", revision)
     copy = admin.post(f"{draft}/copy", _drawn(xml + "<!-- mine -->", revision))

@@ -10,7 +10,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
+from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
 from web.core.approvals import approve_draft
 from web.core.composition import composition, reading, transact
 from web.processes.drafts.approvers import approves_alone
@@ -57,6 +57,6 @@ def _has_grounds(draft: Draft) -> bool:
 def _approve_alone(draft: Draft) -> Draft:
     try:
         return transact(lambda uow: approve_draft(uow, draft.id, revision=draft.revision))
-    except (DraftChanged, DraftNotEditable):  # the same form was sent twice, and the other one was faster
+    except (DraftChanged, DraftNotEditable, DraftOvertaken):  # the same form, or another version, was faster
         with reading() as read:
             return read.drafts.get(draft.id)
