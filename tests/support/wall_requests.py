@@ -170,7 +170,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<any(play, accept, open, remove):act>", "play"
     yield "<any(answer, wait, send, choose, go_on):act>", "go_on"
     yield "<any(add, move, connect, part, remove, attach, arrange, lane, lanes):act>", "arrange"
-    yield "<any(withdraw, give_back, approve, discard, restore):act>", "discard"
+    yield "<any(withdraw, give_back, approve, merge, adopt, discard, restore):act>", "discard"
 
 
 def another(who: Identity) -> str:
