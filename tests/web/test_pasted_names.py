@@ -27,6 +27,26 @@ def minutes(key: str, pasted: str) -> BoundForm:
     return shipped("record").submit({"meeting": {"date": TODAY}, "invited": invited}, sent)
 
 
+def stranger(number: int, text: str) -> str:
+    where = "If it is none of them, write it down in “สรุปผลการประชุม”."
+    return f"Line {number}: “{text}” was not found among “ผู้รับเชิญ”. {where}"
+
+
+def test_somebody_who_came_uninvited_is_told_as_such() -> None:
+    bound = minutes("attendance", 'สสจ.ลำพูน\tมา\nอบจ.ลำพูน\tไม่มา\nนางบัว คำดี\t"\nนายจร มาเอง\tมา\nรวม\t4 คน')
+
+    assert table(bound, "attendance") == [["attended"], ["absent"], ["absent"]]
+    assert remarks(bound) == [stranger(4, "นายจร มาเอง มา"), "“รวม 4 คน” is a total and was left out."]
+
+
+def test_ditto_marks_repeat_the_cell_above_and_a_total_is_no_speaker() -> None:
+    pasted = 'ภาคส่วน\tผู้เสนอ\tความเห็น\nประชาชน\tนายจร\tขอถนน\n"\t"\tรวม 2 โครงการเข้าด้วยกัน\n\tรวม\t๒ ข้อ'
+    bound = minutes("opinions", pasted)
+
+    assert table(bound, "opinions") == [["citizen", "นายจร", "", text] for text in ("ขอถนน", "รวม 2 โครงการเข้าด้วยกัน")]
+    assert remarks(bound) == ["“รวม 2 ข้อ” is a total and was left out."]
+
+
 def test_offices_are_found_by_their_abbreviations_and_without_their_person() -> None:
     pasted = "นางอารี สุขดี\tสสจ.ลำพูน\tไม่มา\nนายท้อง ถิ่นดี\tอบจ. ลำพูน\tผู้แทน\nนายแทน ใจดี\tสภาองค์กรชุมชน จ.ลำพูน\tผู้แทน"
     bound = minutes("attendance", pasted)
@@ -39,13 +59,16 @@ def test_a_row_whose_line_may_be_one_that_was_not_read_does_not_stay_as_proposed
     bound = minutes("attendance", "หมออารี\tไม่มา\nอบจ.ลำพูน\tมา\nนางบัว คำดี\tมา")
 
     assert table(bound, "attendance") == [[""], ["attended"], ["attended"]]
-    assert remarks(bound) == ["Line 1: หมออารี ไม่มา", f"No line was found for “{HEALTH}”: please choose its answer."]
+    assert remarks(bound) == [
+        stranger(1, "หมออารี ไม่มา"),
+        f"No line was found for “{HEALTH}”: please choose its answer.",
+    ]
 
 
-@pytest.mark.parametrize(("stranger", "asked"), [("", 0), ("\nนายจร มาเอง\tชมรม\tขอถนน", 1)])
-def test_an_opinion_has_the_sector_of_the_invitee_who_gave_it(stranger: str, asked: int) -> None:
+@pytest.mark.parametrize(("other", "asked"), [("", 0), ("\nนายจร มาเอง\tชมรม\tขอถนน", 1)])
+def test_an_opinion_has_the_sector_of_the_invitee_who_gave_it(other: str, asked: int) -> None:
     pasted = "ผู้เสนอ\tหน่วยงาน\tความเห็น\nนางอารี สุขดี\tสสจ.ลำพูน\tขอยา\nนายท้อง\tอบจ.\tขอฝาย\nนางบัว คำดี\t\tขอตลาด"
-    bound = minutes("opinions", pasted + stranger)
+    bound = minutes("opinions", pasted + other)
 
     assert [row[0] for row in table(bound, "opinions")] == ["regional", "local", "civil", *[""] * asked]
     assert remarks(bound)[asked:] == ["“ภาคส่วน” of 3 rows is taken from “ผู้มาประชุม”."]

@@ -69,7 +69,10 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
     if takes_cells(node.field):
         beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
         put = put_cells(node, lines, now, partial(_written, options=options, month_first=month_first), beside)
-        return Filled(_message(put.count, len(put.left)), (*_told(put.left), *put.remarks))
+        told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
+        if put.strangers and not put.count:
+            return Filled(_("No pasted line names a row of this list."), told)
+        return Filled(_message(put.count, len(put.left)), told)
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]
     if node.field.fixed_rows:
         names = [_name_of(row) for row in node.children]
@@ -99,6 +102,20 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
     if len(passed_over) <= count:  # else only some rows were meant
         told += tuple(str(_("No line for “%(name)s”: what stood there stays.", name=name)) for name in passed_over)
     return Filled(_message(count, len(left)), told)
+
+
+def _stranger(line: Line, entry: Field, tree: Tree) -> str:
+    """Say that a line names nobody of a list, and in which long text of the form it can be written down."""
+    among = next((child.label for child in reversed(entry.children) if child.shown), entry.label)
+    told = _(
+        "Line %(number)s: “%(text)s” was not found among “%(label)s”.", number=line.number, text=line.text, label=among
+    )
+    texts = (one.field for one in tree.walk() if tree.row_of(one) is None and one.field.type is FieldType.TEXTAREA)
+    where = next((one.label for one in texts if one.has_value), None)
+    if where is None:
+        return str(told)
+    advice = _("If it is none of them, write it down in “%(label)s”.", label=where)
+    return f"{told} {advice}"
 
 
 def _inputs_of(field: Field, typed: Raw) -> list[str]:

@@ -28,6 +28,7 @@ class Put:
 
     count: int = 0
     left: list[Line] = field(default_factory=list)
+    strangers: list[Line] = field(default_factory=list)  # were read, and name nobody of a list with fixed rows
     remarks: list[str] = field(default_factory=list)
 
 
@@ -51,12 +52,14 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written, b
     row, column = next(cells, (0, 0))
     above = _above_headings(lines, node.field, written)
     titles, lines = [line.text for line in lines[:above] if line.text], lines[above:]
+    totals, lines = [line.text for line in lines if line.is_total], [line for line in lines if not line.is_total]
     if node.field.fixed_rows:
         put = _choose(node, lines, now, written, first=row)
     else:
         known = known_beside(_asked(node.field), beside)
         put = _add(node, [line for line in lines if line.text], now, written, start=(row, column), known=known)
     put.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in titles]
+    put.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
     return put
 
 
@@ -100,7 +103,8 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
         if not line.text:
             continue
         if row is None or row >= len(names) or row in taken:
-            put.left.append(line)
+            is_stranger = row is None and said[index] and not all(map(_counts, rest[index]))
+            (put.strangers if is_stranger else put.left).append(line)
             continue
         taken.add(row)
         entry = asked.in_row(node.field, node.children[row].row)

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-import csv
-import io
 import re
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
@@ -16,6 +14,15 @@ _NUMBERING: Final = re.compile(r"^[(\[]?\d{1,3}(?:\.\d{1,2})*[.)\]]*\s*(?=\D)")
 _BETWEEN: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")  # no vowel or tone, which are no letters to Python
 _BEFORE_A_NUMBER: Final = re.compile(r"\D+")
 _SHORTEST: Final = 6  # letters of a name of which another one may be a part
+DITTO_MARKS: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,"})
+"""A cell that holds nothing else says what the one above it says."""
+# A quotation mark that is a whole cell neither opens nor closes one.
+_CELL: Final = re.compile(r'(?:"(?! *\t)((?:[^"]|"")*+)(?<!\t)"|([^\t\n]*))(\t|\n|\Z)')
+_TOTAL: Final = re.compile(
+    r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด)?|ยอดรวม|total)[\s:/]*(?:จำนวน\s*)?"
+    r"(?:\d[\d,.]*+\s*+(?:ข้อ|คน|รายการ|ราย|ท่าน|เรื่อง|ความเห็น|หน่วยงาน|แห่ง|โครงการ|บาท)?\s*+)++",
+    re.IGNORECASE,
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +38,11 @@ class Line:
         """The line as people read it."""
         return " ".join(cell for cell in self.cells if cell)
 
+    @property
+    def is_total(self) -> bool:
+        """Whether it only counts the lines above it: รวม 5 ข้อ."""
+        return _TOTAL.fullmatch(self.text) is not None
+
 
 @dataclass(frozen=True, slots=True)
 class Placed:
@@ -44,7 +56,7 @@ def read_lines(text: str) -> list[Line]:
     """Return the lines of a pasted table, without empty ones before and after it."""
     lines = [
         Line(number, [canonical(cell) for cell in cells], [mended(cell).strip() for cell in cells])
-        for number, cells in enumerate(_records(text), 1)
+        for number, cells in enumerate(_filled_down(_records(text)), 1)
     ]
     while lines and not lines[-1].text:
         lines.pop()
@@ -104,11 +116,28 @@ def without_name(line: Line, name: str) -> list[str]:
 
 
 def _records(text: str) -> Iterator[list[str]]:
-    """Cut a text into cells; a cell of several lines stands in quotation marks, where these come in pairs."""
-    if text.count('"') % 2 == 0:
-        yield from csv.reader(io.StringIO(text, newline=None), delimiter="\t")
-    else:
-        yield from (line.split("\t") for line in text.splitlines())
+    """Cut a text into cells; a cell of several lines stands in quotation marks."""
+    text = re.sub(r"\r\n?", "\n", text)
+    cells: list[str] = []
+    at, end = 0, "\n"
+    while end and (found := _CELL.match(text, at)):
+        quoted, plain, end = found.groups()
+        at = found.end()
+        if quoted is not None and quoted.startswith("\n") and (quoted.endswith("\n") or "\t" in quoted):
+            quoted, plain, end, at = None, '"', "\n", found.start() + 2  # ditto marks on two lines
+        cells.append(plain if quoted is None else quoted.replace('""', '"'))
+        if end != "\t":
+            yield cells
+            cells = []
+
+
+def _filled_down(records: Iterator[list[str]]) -> Iterator[list[str]]:
+    """Put for each ditto mark what stands last above it; one with nothing above it stays."""
+    above: dict[int, str] = {}
+    for cells in records:
+        filled = [above.get(at, cell) if cell.strip() in DITTO_MARKS else cell for at, cell in enumerate(cells)]
+        above |= {at: cell for at, cell in enumerate(filled) if cell.strip()}
+        yield filled
 
 
 def _named(line: Line, names: Sequence[str]) -> int | None:

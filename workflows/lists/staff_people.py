@@ -15,6 +15,7 @@ from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.levels import with_level
 from workflows.lists.merging import filled_down
 from workflows.lists.offices import heading_office, is_office, split_office
+from workflows.lists.pasted import DITTO_MARKS
 from workflows.lists.periods import is_dash, is_open, read_period
 from workflows.lists.person_names import is_vacant, people_in, split_name, split_position
 from workflows.lists.personal_numbers import find_number, without_number
@@ -25,7 +26,7 @@ from workflows.lists.tables import Table, plain_heading
 from workflows.lists.titles import full_title, is_title
 from workflows.thai import tidy
 
-_DITTO: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,", "เช่นเดียวกัน"})
+_DITTO: Final = DITTO_MARKS | {"เช่นเดียวกัน"}
 _ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
 _GOES_ON: Final = ("และ", "หรือ", "(")  # how a position goes on in the next row
 _OFTEN: Final = 0.25

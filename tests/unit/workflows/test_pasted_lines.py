@@ -49,3 +49,19 @@ def test_the_steps_of_a_cycle_are_found_by_their_names_in_any_order() -> None:
     assert {row: without_name(line, names[row]) for row, line in found.rows.items()} == {
         row: [f"{row + 1}/1/2569"] for row in range(len(names))
     }
+
+
+@pytest.mark.parametrize(
+    ("text", "last"),
+    [
+        ('a\tb\tc\n"\t"\tx', ["a", "b", "x"]),
+        ('a\tb\nx\t"\ny\t"', ["y", "b"]),
+        ('a\tb\nx\t"\r\n"\ty', ["x", "y"]),
+        ('a\n"\n"\n', ["a"]),
+        ('a\tb\n"\t"one\n""two"""', ["a", 'one\n"two"']),
+        ('a\tb\nx\t"\ny\t"one\ntwo"', ["y", "one\ntwo"]),
+        ('"\t"so" he said\t', ['"', '"so" he said', ""]),
+    ],
+)
+def test_a_ditto_mark_is_the_cell_above_and_quotes_nothing(text: str, last: list[str]) -> None:
+    assert read_lines(text)[-1].written == last
