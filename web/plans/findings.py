@@ -1,4 +1,4 @@
-"""What the writers of a plan have typed as the results of its analysis and of its survey."""
+"""What the writers of a plan have typed as the results of its analysis, its survey, and the consolidating."""
 
 from __future__ import annotations
 
@@ -16,11 +16,13 @@ from workflows.plans.values import mapping, number, text
 
 @dataclass(frozen=True, slots=True)
 class Findings:
-    """Both results; empty where the step is not done."""
+    """The results; empty where the step is not done."""
 
     analysis: str
     survey: str
     respondents: int | None
+    duplicates: str  # among the projects that the members of a cluster have sent
+    consolidation: str
 
 
 def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings | None:
@@ -29,8 +31,14 @@ def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings |
     if run is None or not (reader is Reader.OWN or reader in READS[reached(read.session, document).stage_of_plan()]):
         return None
     done = read.history.latest(run, limit=FINISHED_STEPS, kinds=("task_completed",))
-    analysis, survey = (
+    analysis, survey, merged = (
         mapping(next((line.details.get("variables") for line in done if line.element_id == step), None))
-        for step in ("analysis", "survey")
+        for step in ("analysis", "survey", "consolidate")
     )
-    return Findings(text(analysis, "summary"), text(survey, "summary"), number(survey, "respondents"))
+    return Findings(
+        text(analysis, "summary"),
+        text(survey, "summary"),
+        number(survey, "respondents"),
+        text(merged, "duplicates"),
+        text(merged, "note"),
+    )

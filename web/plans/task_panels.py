@@ -17,6 +17,7 @@ from web.core.visibility import sight
 from web.plans.asked_offices import asked_panel
 from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
+from web.plans.late_inputs import taken_in_panel
 from web.plans.observations_panel import remarks_panel
 from web.plans.page import PlanView, build_view, visible_document
 from web.task_forms import Option
@@ -29,13 +30,13 @@ from workflows.plans.documents import drafters_of, find_document, newest_draft
 from workflows.plans.enclosures import AMENDING, MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.heard_again import left_in_draft
-from workflows.plans.inputs import is_signed, missing_of
-from workflows.plans.models import Cycle
+from workflows.plans.inputs import is_signed
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
+from workflows.plans.queries.registers import inputs_to
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import standing_return
-from workflows.plans.states import Outcome
+from workflows.plans.states import InputState, Outcome
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import seen_plans
@@ -59,6 +60,7 @@ def register(panels: Panels) -> None:
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
     panels.add_panel(accepted_panel, order=6)
+    panels.add_panel(late_inputs_panel, order=6)
     panels.add_panel(asked_panel, order=7)
     panels.add_panel(inputs_panel, order=8)
     panels.add_panel(standing_panel, order=10)
@@ -79,12 +81,23 @@ def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 
 def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return the provinces that have sent nothing by now: inputs come after the closing too."""
+    """Return the provinces whose input is not in the list by now: what comes after the closing is, once taken in."""
     cluster = find_document(read.session, task.business_key or "")
-    cycle = read.session.get(Cycle, cluster.cycle_id) if cluster is not None else None
-    if cluster is None or cycle is None:
+    if cluster is None:
         return {}
-    return {"missing": [{"unit": one.unit, "name": one.name} for one in missing_of(read.session, cycle, cluster)]}
+    rows = inputs_to(read.session, cluster)
+    listed = {row.province for row in rows if row.state in {InputState.RECEIVED, InputState.ACCEPTED}}
+    names = {row.province: row.name for row in rows if row.received_at is None}
+    for row in rows:
+        if row.state == InputState.ADDENDUM:
+            names[row.province] = _(
+                "%(name)s (not before the closing; what came since is to be settled)", name=row.name
+            )
+        elif row.state == InputState.CARRIED_OVER:
+            names[row.province] = _(
+                "%(name)s (not before the closing; what came since is kept for later)", name=row.name
+            )
+    return {"missing": [{"unit": unit, "name": name} for unit, name in names.items() if unit not in listed]}
 
 
 def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
@@ -172,6 +185,14 @@ def accepted_panel(read: Reading, task: Task) -> Panel | None:
         return None
     title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=len(opinions)))
     return Panel("accepted", title, "plans/_panel_accepted.html", {"view": view, "opinions": opinions}, first=True)
+
+
+def late_inputs_panel(read: Reading, task: Task) -> Panel | None:
+    """Late inputs that a cluster has taken in, above the form of those who write its plan or decide on it."""
+    view = _view(read, task)
+    if view is None or not view.page.inputs:
+        return None
+    return taken_in_panel(read, task, view.page, _editions(read, task).get(view.page.summary.plan_key))
 
 
 def standing_panel(read: Reading, task: Task) -> Panel | None:

@@ -6,19 +6,30 @@ import datetime as dt
 from collections import Counter, defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Final, NamedTuple
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.documents import signer_of
 from workflows.plans.doubles import rival_books
 from workflows.plans.files import with_successors
-from workflows.plans.models import Attendance, Consultation, Decision, Document, Edition, Opinion, PlanFile, Sending
+from workflows.plans.models import (
+    Attendance,
+    Consultation,
+    Decision,
+    Document,
+    Edition,
+    Invitation,
+    Opinion,
+    PlanFile,
+    Sending,
+)
 from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
-from workflows.plans.states import Body, DocumentState, Outcome, Presence, Subject
+from workflows.plans.states import SIGNERS, Body, DocumentState, Outcome, Presence, Subject
 
 MOST_OF_A_PLAN: Final = 500
 """So many rows of a register are read for each plan."""
@@ -45,6 +56,16 @@ class Changes:
     added: tuple[str, ...]
     exchanged: tuple[str, ...]
     removed: tuple[str, ...]
+    by_invitation: bool = False  # it was seen when the invitation to its consultation was signed
+
+
+class _Look(NamedTuple):
+    """One time that a body had an edition before it."""
+
+    at: dt.datetime
+    body: str
+    edition: int
+    by_invitation: bool
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,6 +132,9 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
     for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
         said[sending.document_id].append(sending)
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
+    invited = (
+        _invited(session, [one.id for one in documents if signer_of(one) == body], body) if body in SIGNERS else {}
+    )
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
@@ -125,8 +149,8 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                     _named(file, document, names) for file, names in with_successors([*own[number], *own[None]])
                 ),
                 decisions=decisions,
-                changes=_changes(own, number, decisions, body),
-                later=later_files(own[None], decisions, versions[document.id]),
+                changes=_changes(own, number, decisions, invited.get(document.id, ()), body),
+                later=later_files(own[None], decisions, versions[document.id], body),
                 said=answers_since(said[document.id], decisions, number, body),
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
@@ -205,13 +229,32 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     return found
 
 
+def _invited(session: Session, ids: Sequence[int], signer: str) -> dict[int, list[_Look]]:
+    """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
+    by = (Consultation.id, Consultation.document_id, Consultation.edition_number)
+    signed = select(*by, func.min(Invitation.invited_at)).join(Invitation, Invitation.consultation_id == by[0])
+    signed = signed.where(Consultation.document_id.in_(ids)).group_by(*by).order_by(Consultation.id)
+    found: dict[int, list[_Look]] = defaultdict(list)
+    for _round, document, edition, at in session.execute(signed.limit(MOST_OF_A_PLAN * len(ids))):
+        if edition is not None:
+            found[document].append(_Look(at, signer, edition, by_invitation=True))
+    return found
+
+
 def _changes(
-    files: Mapping[int | None, Sequence[PlanFile]], number: int, decisions: Sequence[DecisionView], body: str
+    files: Mapping[int | None, Sequence[PlanFile]],
+    number: int,
+    decisions: Sequence[DecisionView],
+    invited: Sequence[_Look],
+    body: str,
 ) -> Changes | None:
     """Compare with the other edition that this body saw last; where it saw none, with the last that any decided on."""
-    others = [one for one in decisions if one.edition is not None and one.edition != number]
+    decided = [
+        _Look(one.at, one.body, one.edition, by_invitation=False) for one in decisions if one.edition is not None
+    ]
+    others = sorted((one for one in (*invited, *decided) if one.edition != number), key=lambda one: one.at)
     before = next(reversed([one for one in others if one.body == body] or others), None)
-    if before is None or before.edition is None:
+    if before is None:
         return None
     was, now = ({(file.role, file.name): file.sha256 for file in files[one]} for one in (before.edition, number))
     return Changes(
@@ -220,4 +263,5 @@ def _changes(
         added=tuple(key[1] for key in now if key not in was),
         exchanged=tuple(key[1] for key in now if key in was and was[key] != now[key]),
         removed=tuple(key[1] for key in was if key not in now),
+        by_invitation=before.by_invitation,
     )

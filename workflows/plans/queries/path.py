@@ -17,7 +17,7 @@ from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
-from workflows.plans.steps import ANSWERS_REJECTION, Stage, stages_of
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, Stage, stages_of
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
@@ -99,6 +99,7 @@ class StageView:
     may_consult_first: bool = False  # of the next one after a return
     rejection: Rejection | None = None
     is_closed: bool = False  # its cluster waits for the input no longer
+    comes_again: bool = False  # it was gone through, and the plan has come back since
 
 
 @dataclass(frozen=True, slots=True)
@@ -161,7 +162,33 @@ def path_of(
         )
     back = last_return(session, document) if document.submitted_at is not None else None
     found = [_with_lateness(_with_set_date(stage, steps, back), steps) for stage in found]
-    return _with_skipped(found, ended=is_kept or document.state in FINAL_STATES)
+    return _with_again(_with_skipped(found, ended=is_kept or document.state in FINAL_STATES), steps)
+
+
+def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
+    """Open the finished stages through which a plan that has come back must go once more."""
+    ahead: set[str] = set()
+    for step in steps:
+        if step.state != StepState.OPEN or step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
+            continue  # an answer sends no edition
+        if step.stage in _WAY_BACK:
+            ahead.add("submission")
+        if step.stage == "consultation" or _AFTER_MENDING.get(step.element_id) == "committee":
+            ahead.add("committee")
+    return tuple(
+        replace(
+            stage,
+            state=StageState.UPCOMING,
+            finished_at=None,
+            working_days_late=0,
+            came_late=False,
+            missed=False,
+            comes_again=True,
+        )
+        if stage.code in ahead and stage.state is StageState.DONE
+        else stage
+        for stage in stages
+    )
 
 
 def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision | None) -> StageView:
@@ -192,7 +219,11 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
             return replace(by_code[REVIEW], due=None)
     here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
     following = path[here + 1] if here + 1 < len(path) else None
-    if following is not None and following.code in _GONE_AGAIN and following.state in _REACHED:
+    if (
+        following is not None
+        and following.code in _GONE_AGAIN
+        and (following.comes_again or following.state in _REACHED)
+    ):
         return replace(following, due=None)
     return next((stage for stage in path if stage.state is StageState.UPCOMING), None)
 

@@ -32,9 +32,12 @@ class Answer:
 
 
 def later_files(
-    kept: Sequence[PlanFile], standing: Sequence[DecisionView], versions: Sequence[Decision]
+    kept: Sequence[PlanFile], standing: Sequence[DecisionView], versions: Sequence[Decision], reader: str
 ) -> tuple[LaterFile, ...]:
-    """Return the files that count now and came after the last decision of a body, however it was corrected since."""
+    """Return the files that count now and came after the last decision of a body, however it was corrected since.
+
+    The body that reads is not told again of a file with which it has decided already.
+    """
     by_id, decided = {file.id: file for file in kept}, {row.id: row for row in versions}
     superseded = {file.supersedes for file in kept}
     looked = {one.body: _taken_at(decided[one.id], decided) for one in standing if _has_looked(one)}
@@ -49,6 +52,8 @@ def later_files(
                 seen = by_id.get(seen.supersedes or 0)
             if seen is None or seen.sha256 != file.sha256:
                 bodies[seen.name if seen is not None else ""].append(body)
+        if reader in looked and not any(reader in who for who in bodies.values()):
+            continue
         found += [LaterFile(file.role, file.name, tuple(who), name) for name, who in bodies.items()]
     return tuple(found)
 
