@@ -10,7 +10,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.panels import Panel
 from workflows.plans.documents import find_edition, get_document
-from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep
+from workflows.plans.enclosures import DECIDING, MEETING, SENDING_STEPS, SendingStep
 from workflows.plans.inputs import ACCEPT
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import InputView
@@ -22,14 +22,16 @@ def taken_in_panel(read: Reading, task: Task, page: PlanPage, decides_on: int | 
     """Return them for an open task, with those named that the edition before it was sealed without."""
     taken = [row for row in page.inputs if row.state == InputState.ACCEPTED]
     writes = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
-    if not taken or task.ended_at is not None or not (writes or decides_on is not None):
+    is_national = task.business_key != page.summary.plan_key
+    decides = decides_on is not None and (is_national or task.element_id in DECIDING)
+    if not taken or task.ended_at is not None or not (writes or decides):
         return None
     document = get_document(read.session, page.summary.plan_key)
     number = decides_on if decides_on is not None else sent_last(read.session, document)
     edition = find_edition(read.session, document, number) if number is not None else None
     sealed_at = edition.sealed_at if edition is not None else None
     after = [row.name for row in taken if sealed_at is not None and _taken_at(row, page) > sealed_at]
-    if not after and task.business_key != document.plan_key:
+    if not after and is_national:
         return None  # national bodies read the edition
     context = {"inputs": taken, "after": list(dict.fromkeys(after)), "edition": number, "writes": writes}
     title = str(_("Late input that was taken in (%(count)s)", count=len(taken)))
