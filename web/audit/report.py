@@ -9,6 +9,7 @@ from flask_login import current_user
 from sqlalchemy import func, select
 
 from web.audit.comparing import compare
+from web.audit.course import course_of
 from web.audit.proof import proof_of
 from web.audit.views import blueprint
 from web.core.composition import directory, reading
@@ -39,6 +40,7 @@ def report(cycle: str, unit: str) -> str:
         return render_template(
             "audit/report.html",
             view=view,
+            course=course_of(read, view.page),
             unresolved=sent_unresolved(view.page),
             invitations=[one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN],
             compared=compare(read, document, view.page),

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from web.text import labels
 from web.text.formatting import long_date, short_date
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
+from workflows.plans.queries.answers import ANSWERS
 from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView
 from workflows.plans.states import Outcome, StepState, Subject
@@ -63,6 +64,14 @@ def history_of(
     away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
     found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
     return sorted(found, key=lambda happening: happening.at, reverse=True)
+
+
+def between_decisions(
+    page: PlanPage, circulars: Sequence[Circular], answers: Mapping[str, tuple[str, str]]
+) -> list[Happening]:
+    """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
+    answering = replace(page, steps=tuple(step for step in page.steps if step.element_id in ANSWERS))
+    return sorted([*_steps(answering, answers), *_circulars(circulars)], key=lambda happening: happening.at)
 
 
 def _decisions(page: PlanPage) -> Iterator[Happening]:

@@ -21,10 +21,11 @@ from web.core.visibility import sight_of
 from web.plans.at_the_centre import AtTheCentre, at_the_centre
 from web.plans.findings import findings_of
 from web.plans.history import history_of
-from web.plans.rejections import answers_to_rejections
+from web.plans.rejections import answers_to_rejections, open_objection
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
+from web.plans.vacant import vacant_in
 from web.tasks.holders import whom
 from workflows.calendar import read_calendar
 from workflows.deadlines import Outlook, forecast_plan
@@ -247,6 +248,8 @@ def render_page(
     return render_template(
         "plans/plan.html",
         circular=circulars[-1] if circulars else None,
+        objection=open_objection(read, view.page),
+        vacant=vacant_in(read, view.waits),
         answerers=answerers_in(read.session, document) if "observations" in codes else None,
         view=view,
         plan=view.page.summary,

@@ -2,10 +2,35 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from dataclasses import dataclass
+
 from web.core.composition import Reading
 from web.text import labels
 from workflows.plans.queries import PlanPage
-from workflows.plans.queries.answers import ANSWERS, answers_in
+from workflows.plans.queries.answers import ANSWERS, answer_to_rejection, answers_in
+from workflows.plans.queries.registers import last_word
+from workflows.plans.states import NATIONAL, DocumentState, Outcome
+
+
+@dataclass(frozen=True, slots=True)
+class Objection:
+    """Which body a unit has asked to look at its rejection again, when, and why."""
+
+    body: str
+    at: dt.datetime
+    reason: str
+
+
+def open_objection(read: Reading, page: PlanPage) -> Objection | None:
+    """Return the objection on which no body has decided yet."""
+    last, plan = last_word(page.decisions, NATIONAL), page.summary
+    if last is None or last.outcome != Outcome.REJECT or plan.state != DocumentState.SUBMITTED or not plan.instance_id:
+        return None
+    answer = answer_to_rejection(read, plan.instance_id)
+    if answer is None or answer.details.get("outcome") != Outcome.OBJECT:
+        return None
+    return Objection(last.body, answer.at, str(answer.details.get("comment") or ""))
 
 
 def answers_to_rejections(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:

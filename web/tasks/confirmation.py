@@ -24,7 +24,7 @@ from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, CALEN
 from workflows.plans.verdicts import last_rejection
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
-_MENDING: Final = "draft"  # the stage in which a unit corrects its plan, or answers a rejection
+_MENDING: Final = "draft"  # the stage in which a unit corrects its plan; it answers a rejection in that of the review
 
 
 def confirmation(read: Reading, task: Task, decided: Sequence[Shown], outcome: str | None) -> str:
@@ -99,7 +99,7 @@ def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[
     if not plans:
         return []
     waits = pending_of(read.session, plans, read.now).values()
-    mending = [one for of_plan in waits for one in of_plan if one.stage == _MENDING]
+    mending = [one for of_plan in waits for one in of_plan if one.task_id and one.stage in {_MENDING, REVIEW}]
     titles = directory().group_titles(read.session, {group for one in mending[:NAMED] for group in one.groups})
     named = [f"{one.name} ({', '.join(titles[group] for group in one.groups)})" for one in mending[:NAMED]]
     more = len(mending) - NAMED

@@ -6,7 +6,7 @@ from functools import cache
 from typing import Final
 
 from workflows.definitions import stages
-from workflows.plans.steps import BOARD_STAGES, Stage
+from workflows.plans.steps import BOARD_STAGES, Stage, shown_in
 
 OTHER: Final = "other"
 _REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})
@@ -28,5 +28,5 @@ def elements_of(column: str) -> list[tuple[str, str]]:
 
 @cache
 def _columns() -> dict[tuple[str, str], str]:
-    found = {element: "review" if stage in _REVIEW else stage for element, stage in stages().items()}
+    found = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
     return {element: stage for element, stage in found.items() if stage in _KNOWN}

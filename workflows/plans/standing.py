@@ -7,12 +7,13 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import ColumnElement, ScalarSelect, and_, case, false, func, or_, select
+from sqlalchemy import ColumnElement, ScalarSelect, and_, case, false, func, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, how_pressing, late_from
 from workflows.plans.models import STANDS, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, Outcome, ReviewStage, StepState
+from workflows.plans.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.verdicts import last_outcomes
 
 RESOLVED: Final = "resolved"  # it has passed cabinet, of which its unit hears by circular
@@ -40,6 +41,13 @@ _OPEN_INTAKE: Final = and_(
 )
 """The desk's task of closing the intake: until then no region has a plan that was screened and is in no bundle."""
 _BY_THE_NATION: Final = and_(Decision.body.in_(sorted(NATIONAL)), STANDS)
+_OBJECTION: Final = and_(
+    Step.process_id.in_(("provincial-plan", "cluster-plan")),
+    Step.element_id == ANSWERS_REJECTION,
+    Step.state == StepState.DONE,
+    Step.outcome == Outcome.OBJECT,
+)
+"""The step by which a plan that was not approved came before its body again."""
 _TAKES_INPUTS: Final = and_(
     Document.level == Level.CLUSTER,
     Document.opened_at.is_not(None),
@@ -114,9 +122,11 @@ def is_overdue(now: dt.datetime, *, by_own_fault: bool = False) -> ColumnElement
     intake = and_(_TAKES_INPUTS, _due_of(INTAKE) < now)
     if by_own_fault:
         decided = select(func.max(Decision.at)).where(Decision.document_id == Document.id, _BY_THE_NATION)
+        objected = select(func.max(Step.done_at)).where(Step.document_id == Document.id, _OBJECTION)
         sent = func.coalesce(Document.submitted_at, Document.opened_at)
         task = task.where(Step.opened_at <= Step.due)
-        review = and_(review, sent <= owed, func.coalesce(decided.scalar_subquery(), sent) <= owed)
+        came = (func.coalesce(one.scalar_subquery(), sent) <= owed for one in (decided, objected))
+        review = and_(review, sent <= owed, *came)
         intake = and_(intake, Document.opened_at <= _due_of(INTAKE))
     return func.coalesce(or_(task.exists(), review, intake), false())  # what has no date is not late
 
@@ -161,14 +171,15 @@ def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) ->
         )
     )
     found = (
-        select(stages, Step.task_id, Step.name, Step.groups, Step.opened_at)
+        select(stages, Step.task_id, Step.element_id, Step.name, Step.groups, Step.opened_at)
         .join(Step, Step.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
         .where(Step.cycle_id.in_({one.cycle_id for one in documents}), Step.state == StepState.OPEN)
         .order_by(Step.id)
     )
     for row in session.execute(found):
         task = {"task_id": row.task_id, "name": row.name, "groups": tuple(filter(None, row.groups.split(",")))}
-        yield row.document_id, Pending(stage=row.stage, since=row.opened_at, due=row.due, count=row.tasks, **task)
+        stage = shown_in(row.stage, row.element_id)
+        yield row.document_id, Pending(stage=stage, since=row.opened_at, due=row.due, count=row.tasks, **task)
 
 
 def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int, Pending]]:
@@ -191,7 +202,7 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
         return
     homes = select(CycleUnit.cycle_id, CycleUnit.unit, CycleUnit.region).where(CycleUnit.cycle_id.in_(cycles))
     regions = {(cycle, unit): region for cycle, unit, region in session.execute(homes)}
-    last = _last_decided(session, sent)
+    last = _last_moved(session, sent)
     intakes = _open_intakes(session, sent)
     for one in sent:
         group, step = _REVIEWS[one.review_stage]
@@ -222,11 +233,10 @@ def _takes_inputs(document: Document) -> bool:
     return document.level == Level.CLUSTER and is_open and document.inputs_closed_at is None
 
 
-def _last_decided(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
-    """Return when a national body decided last on each plan."""
-    said = (
-        select(Decision.document_id, Decision.at)
-        .where(Decision.document_id.in_([one.id for one in documents]), _BY_THE_NATION)
-        .order_by(Decision.id)
-    )
-    return {row.document_id: row.at for row in session.execute(said)}
+def _last_moved(session: Session, documents: Sequence[Document]) -> dict[int | None, dt.datetime]:
+    """Return when a national body decided last on each plan, or its unit objected to that."""
+    ids = [one.id for one in documents]
+    said = select(Decision.document_id, Decision.at).where(Decision.document_id.in_(ids), _BY_THE_NATION)
+    objected = select(Step.document_id, Step.done_at).where(Step.document_id.in_(ids), _OBJECTION)
+    moves = union_all(said, objected).subquery()
+    return {row.document_id: row.at for row in session.execute(select(moves).order_by(moves.c.at))}

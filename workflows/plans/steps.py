@@ -89,6 +89,11 @@ ANSWERS_POSTPONEMENT: Final = "answer_postponement"
 STAGE_NAMES: Final[Mapping[str, str]] = {stage.code: stage.name for stage in BOARD_STAGES}
 
 
+def shown_in(stage: str, element_id: str) -> str:
+    """Return the stage in which a task is shown: until a unit has answered a rejection, nothing is drafted again."""
+    return "review" if element_id == ANSWERS_REJECTION else stage
+
+
 def stages_of(level: Level, *, reviews: bool, feeds_cluster: bool) -> tuple[Stage, ...]:
     """Return the stages of a plan: `reviews` in a revised edition, `feeds_cluster` when its cluster is in the cycle."""
     left_out = set() if reviews else {"review_decision"}

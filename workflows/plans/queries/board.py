@@ -27,7 +27,7 @@ from workflows.plans.queries.left_out import (
 )
 from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState, Subject
-from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
+from workflows.plans.steps import ANSWERS_REJECTION, BOARD_STAGES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
 
 DUE_SOON = 3
@@ -265,6 +265,7 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
             func.max(missing).label("missing"),
         )
         .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
+        .where(Step.element_id != ANSWERS_REJECTION)  # it is no drafting
         .group_by(Step.document_id, Step.stage)
         .subquery()
     )
@@ -329,7 +330,11 @@ def _with_closed_inputs(cell: BoardCell) -> BoardCell:
 
 def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
     if pending is not None:
-        return _active(facts, unit, stage, pending)
+        cell = _active(facts, unit, stage, pending)
+        if document is not None and stage.code == "review" and facts.standings[document.id] == REFUSED:
+            body, reason = facts.rejected.get(document.id, ("", ""))
+            return replace(cell, body=body, reason=reason)
+        return cell
     due = facts.due(stage.due_step, unit) if stage.due_step else None
     if document is not None and stage.code == "review":
         return _review(facts, document, stage, due)

@@ -17,7 +17,7 @@ from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, Stage, stages_of
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, Stage, shown_in, stages_of
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
@@ -216,7 +216,7 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
         if step.element_id in _AFTER_MENDING:
             return replace(by_code[_AFTER_MENDING[step.element_id]], due=None, may_consult_first=True)
         if step.element_id == ANSWERS_REJECTION:
-            return replace(by_code[REVIEW], due=None)
+            return None  # the answer says what follows
     here = max((path.index(by_code[step.stage]) for step in at_work), default=len(path))
     following = path[here + 1] if here + 1 < len(path) else None
     if (
@@ -238,7 +238,7 @@ def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, work
         left = working_days(session, now, step.due, unit)
     return StepView(
         task_id=step.task_id,
-        stage=step.stage,
+        stage=shown_in(step.stage, step.element_id),
         name=step.name,
         process_id=step.process_id,
         element_id=step.element_id,
@@ -266,6 +266,8 @@ def _standing(
     cell: BoardCell,
 ) -> _Standing:
     if stage.code == REVIEW:
+        if asked := [one for one in steps if one.element_id == ANSWERS_REJECTION and one.state == StepState.OPEN]:
+            return _Standing(StageState.CURRENT, asked[0].opened_at)
         return _review(session, document, tuple(left_out))
     if stage.code == INPUTS and document.level == Level.CLUSTER:
         return _inputs(document)

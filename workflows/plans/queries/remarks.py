@@ -77,6 +77,7 @@ class ObservationView:
     closed_by: str | None
     carried: tuple[CarryingView, ...]
     before_meeting: BeforeMeeting | None  # while its plan waits for that
+    decision_id: int | None = None  # with which it was made
 
 
 @dataclass(frozen=True, slots=True)
@@ -181,7 +182,7 @@ def _read(session: Session, units: Collection[str], *which: ColumnElement[bool])
             row.id, row.document_id, row.unit, row.body, row.text, row.owner, row.raised_on, row.raised_at,
             row.due_fiscal_year, _due_in(row.due_fiscal_year, plans[row.unit]), row.state, row.proof, row.closed_in,
             row.closed_document_id, row.closed_at, row.closed_by, tuple(carried[row.id]),
-            meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None,
+            meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None, row.decision_id,
         )
         for row in found
     ]  # fmt: skip
