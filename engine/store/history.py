@@ -10,7 +10,7 @@ from engine.store.base import BIG, Base, Json, Moment, Txt
 BY_PEOPLE = text("actor <> 'system'")
 ROUTINE = ("element_entered", "task_created")
 """Most lines, and nobody's acts: they are found within their runs only, and cost a commit no page of an index."""
-NO_ROUTINE = text(" AND ".join(f"kind <> '{kind}'" for kind in ROUTINE))
+NO_ROUTINE = text("kind <> 'element_entered' AND kind <> 'task_created'")
 
 
 class HistoryRow(Base):
