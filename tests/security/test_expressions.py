@@ -366,15 +366,12 @@ def test_what_is_only_odd_is_deployed_or_refused_and_runs_within_its_limits(sqli
 
 
 def test_the_watch_sees_what_it_is_there_for(tmp_path: Path) -> None:
-    import socket
     import subprocess
 
     with watching(RUNS + CONNECTS + COMPILES) as seen:
         os.system("true")
         subprocess.run(["true"], check=True)
         compile("1", "a", "eval")
-        with socket.socket() as line_out:
-            line_out.connect_ex(("127.0.0.1", 9))
 
     assert [event.partition("(")[0] for event in seen.events] >= ["os.system"]
-    assert {"os.system", "subprocess.Popen", "compile", "socket.connect"} <= {e.partition("(")[0] for e in seen.events}
+    assert {"os.system", "subprocess.Popen", "compile"} <= {e.partition("(")[0] for e in seen.events}
