@@ -159,7 +159,7 @@ def test_a_step_asks_only_for_what_goes_with_what_was_chosen(
     )
 
     hidden = json.loads(told.headers["HX-Trigger"])["draft-saved"]["hidden"]
-    assert [label for box, label in boxes.items() if box not in hidden] == shown
+    assert [label for box, label in boxes.items() if box not in hidden] == ["ของหน่วยงานใด", *shown]
     assert _steps(office)["draft"].name != "ยกร่าง", "nothing is kept before it is sent"
 
 
@@ -196,14 +196,12 @@ def test_a_step_says_of_which_unit_and_by_which_dates(admin: Browser, office: Of
     kept = _send(admin, office, f"{draft}/step", step="draft", **said)
     elsewhere = _send(admin, office, f"{draft}/step", step="draft", **{**said, "v:unit": "NU1"})
     half = _send(admin, office, f"{draft}/step", step="draft", **{**said, "v:due_days": ""})
-    of_matter = _send(admin, office, f"{draft}/step", step="draft", **{**said, "v:role": "agency"})
 
     settings = _steps(office)["draft"].settings
     listed = admin.get(kept.location).text
     assert settings["role"] == '="governor@TH-52"'
     assert settings["due"] == '="cycle:submission:working-days:-5"'
     assert settings["documentation"] == "ทำให้ครบ"
-    assert (of_matter.status_code, "จึงระบุจังหวัดหรือพื้นที่ไม่ได้" in of_matter.text) == (422, True)
     assert "ผู้ว่าราชการจังหวัด (ลำปาง)" in listed
     assert "5 วันทำการก่อน “ส่งแผนถึง สศช.”" in listed
     assert (elsewhere.status_code, half.status_code) == (422, 422)

@@ -10,14 +10,16 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, evaluate
 from web.core.form_days import days_off
-from web.core.people_picker import People, Positions, anybody
+from web.core.people_picker import Offices, People, Positions, anybody
 from web.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
 from web.task_forms.date_limits import TODAY, YEAR, Days
 from web.task_forms.schema import FormSchema
 from web.text.formatting import bangkok_date
+from workflows.organization.roles import IN_PROVINCES
 
 PEOPLE: Final = "people"
 POSITIONS: Final = "positions"
+OFFICES: Final = "offices"
 Within = Mapping[str, object]
 """The limits of a date, as forms write them."""
 
@@ -58,6 +60,8 @@ def page_form(
     records: dict[str, Records] = {PEOPLE: people or anybody(read)} if PEOPLE in made.searched else {}
     if positions is not None:
         records[POSITIONS] = positions
+    if OFFICES in made.searched:
+        records[OFFICES] = Offices(read, IN_PROVINCES)
     days = days or Days(off=days_off(read))
     return TaskForm(made, evaluate=evaluate, today=bangkok_date(read.now), records=records, days=days)
 
@@ -130,6 +134,11 @@ def person_field(key: str, label: str, *, hint: str = "", required: bool = True)
 def position_field(key: str, label: str, *, hint: str = "", required: bool = True) -> dict[str, object]:
     """Return a search for a position; which can be chosen is said with `page_form(…, positions=…)`."""
     return {**person_field(key, label, hint=hint, required=required), "saanphaen": {"search": POSITIONS}}
+
+
+def office_field(key: str, label: str, *, hint: str = "", required: bool = True) -> dict[str, object]:
+    """Return a search for an office within any province."""
+    return {**person_field(key, label, hint=hint, required=required), "saanphaen": {"search": OFFICES}}
 
 
 def choice_field(key: str, label: str, *, hint: str = "", required: bool = True, **more: object) -> dict[str, object]:

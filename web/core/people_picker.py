@@ -21,9 +21,12 @@ from web.core.encryption import SealBroken, present_sealer
 from web.core.route_guards import signed_in
 from web.task_forms import Hits, Option, Records
 from web.task_forms.records import LONGEST, said
+from web.text.areas import area_name
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 from workflows.organization.geography import NATION, clusters, province_of, provinces
+from workflows.organization.models import Unit
+from workflows.organization.office_search import find_offices
 from workflows.organization.people_search import SHOWN, Among, Others
 from workflows.organization.places import find_places
 
@@ -106,6 +109,38 @@ class Positions:
         return find_places(self.read.session, text, self.homes, may=may)
 
 
+@dataclass(frozen=True, slots=True)
+class Offices:
+    """The offices of some kinds, in all provinces, among which a field searches."""
+
+    read: Reading
+    kinds: tuple[str, ...]
+
+    @property
+    def sealed(self) -> str:
+        """Which can be chosen, for the page's script to send along."""
+        return present_sealer().seal(json.dumps({"kinds": self.kinds}), purpose=_purpose())
+
+    @property
+    def sought(self) -> str:
+        """By what offices are found, in words."""
+        return str(_("Part of the name of the office, and its province"))
+
+    def find(self, text: str) -> Hits:
+        """Return the first that have what was typed; none before anything is."""
+        found = find_offices(self.read.session, text, self.kinds, limit=SHOWN + 1) if text.strip() else ()
+        return Hits(tuple(map(_office, found[:SHOWN])), more=len(found) > SHOWN)
+
+    def chosen(self, code: str) -> Option | None:
+        """Return one that was chosen, also where it has closed since; None where there is none."""
+        found = self.read.session.get(Unit, code) if code.isascii() and code.isprintable() else None
+        return _office(found) if found is not None and found.kind in self.kinds else None
+
+
+def _office(unit: Unit) -> Option:
+    return Option(unit.name_th, unit.code, explain=area_name(unit.code))
+
+
 def _held_already(positions: str) -> str:
     words = _(
         "Is in this position already: %(positions)s. Where only the title of the job changes, correct it there.",
@@ -165,6 +200,8 @@ def search() -> Response:
 
 def _records(read: Reading, kept: dict[str, Any]) -> Records:
     """Return what a page has sealed."""
+    if "kinds" in kept:
+        return Offices(read, tuple(kept["kinds"]))
     if "homes" in kept:
         return Positions(read, homes=tuple(kept["homes"]), without=tuple(kept["without"]))
     among = Among(

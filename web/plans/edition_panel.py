@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine import Task
-from workflows.plans.enclosures import SIGNING
+from workflows.plans.enclosures import DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView
 from workflows.plans.states import SIGNERS, Body, Outcome, Subject
@@ -24,6 +24,7 @@ class Decided:
     others: tuple[EditionView, ...]
     explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
     resolution: DecisionView | None  # the committee's last one, where that is on another edition
+    unchanged: SendingView | None  # it comes to an added step once more with the very same files
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
 
@@ -47,6 +48,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         others=tuple(one for one in page.editions if one.number != number),
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
+        unchanged=_unchanged(page, task) if edition is not None else None,
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended,
     )
@@ -61,6 +63,18 @@ def sent_unresolved(page: PlanPage) -> int | None:
     resolved = [one for one in standing if one.body in _COMMITTEES and one.edition == went[-1].edition]
     is_resolved = resolved and resolved[-1].consents and resolved[-1].outcome != Outcome.SKIPPED
     return None if is_resolved else went[-1].edition
+
+
+def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
+    """Return the sending that brings an added step the files that it has had before; bodies have their dossier."""
+    if task.element_id in DECIDING or task.business_key != page.summary.plan_key:
+        return None
+    same = (one for one in page.steps if (one.process_id, one.element_id) == (task.process_id, task.element_id))
+    before = [one.done_at for one in same if one.task_id != task.id and one.done_at and one.done_at <= task.created_at]
+    sent = [one for one in page.sendings if one.element_id != SIGNING and one.at <= task.created_at]
+    if not before or not sent[1:] or sent[-1].at < before[-1]:
+        return None
+    return sent[-1] if sent[-1].hash == sent[-2].hash else None
 
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:

@@ -22,6 +22,7 @@ from web.plans.observations_panel import remarks_panel
 from web.plans.page import PlanView, build_view, visible_document
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS, question
+from workflows.plans.added_checks import is_sent_back
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
 from workflows.plans.consultations import TAKEN
@@ -142,7 +143,8 @@ def propose_edition(read: Reading, task: Task) -> str | None:
     newest = newest_draft(read.session, document)
     if newest is not None:
         return str(newest)
-    return "" if standing_return(read.session, document) is not None else None
+    is_back = standing_return(read.session, document) is not None or is_sent_back(read.session, document)
+    return "" if is_back else None
 
 
 def decided_panel(read: Reading, task: Task) -> Panel | None:

@@ -53,7 +53,7 @@ UNKNOWN_OFFICE: Final = Rule(
 ROLE_NOT_THERE: Final = Rule(
     "role_not_there",
     "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
-    "Choose of which unit it is: one by its name, or the office whose matter it is. Or choose another role.",
+    "Choose its unit, or find an office by its name, beside the role. Or choose another role.",
 )
 ROLE_WITHOUT_TASKS: Final = Rule(
     "role_without_tasks",

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.files.errors import FileRefused
+from workflows.plans.added_checks import is_sent_back
 from workflows.plans.documents import files_of, find_edition, hold, seal
 from workflows.plans.doubles import ensure_named_once
 from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep, ensure_enclosed
@@ -29,7 +30,7 @@ def send_on(
         FileRefused: It has no files.
         NamedTwice: Some of its files cannot be told apart.
         EnclosuresMissing: It lacks what the step asks for.
-        ReasonRequired: A body has returned it, or there is a newer one, and nobody says why it goes on.
+        ReasonRequired: It was returned, or there is a newer one, and nobody says why it goes on.
     """
     hold(session, edition)  # what is checked is what is sealed
     if not files_of(session, edition):
@@ -46,14 +47,15 @@ def send_on(
 def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
     """Return why an edition is sent on only with a reason, whatever files it has; None where it needs none."""
     number = edition.number
-    if returned(session, document, edition) is not None:
+    last = sent_last(session, document)
+    back = find_edition(session, document, last) if last is not None and is_sent_back(session, document) else None
+    if returned(session, document, edition) is not None or (back is not None and back.number == number):
         told = f"Expected a reason why edition {number} goes unchanged to those who returned it, but got none."
         return ReasonRequired(told, edition=number, why="returned")
-    last = sent_last(session, document)
     if last is not None and number < last:
         told = f"Expected a reason why edition {number} goes on after the newer edition {last}, but got none."
         return ReasonRequired(told, edition=number, last=last, why="older")
-    if _is_a_returned_copy(session, document, edition):
+    if _is_a_returned_copy(session, document, edition) or (back is not None and back.hash == edition.hash):
         told = f"Expected a reason why edition {number} is but a copy of the one that was returned, but got none."
         return ReasonRequired(told, edition=number, why="copy")
     if (newer := left_behind(session, edition)) is not None:

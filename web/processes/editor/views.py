@@ -27,6 +27,7 @@ from engine import (
     with_layout,
 )
 from web.core.composition import Reading, directory, reading, transact
+from web.core.people_picker import Offices
 from web.core.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
@@ -47,7 +48,7 @@ from web.text.formatting import date_time
 from web.text.ladders import present_names
 from workflows.organization.doers import PLANNING
 from workflows.organization.lanes import with_present_names
-from workflows.organization.roles import ADMINISTRATOR, ROLES
+from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES, ROLES
 from workflows.trials.scenarios import copy_scenarios
 
 _BESIDE: Final = ("form", "forms", "decision", "decisions")
@@ -70,6 +71,10 @@ def edit_draft(draft_id: int) -> str:
             "words": editor_words(),
             "functions": told_functions(),
             "choices": choices_of(read, files),
+            "offices": {
+                "url": url_for("picking.search"),
+                "among": {kind: Offices(read, (kind,)).sealed for kind in IN_PROVINCES},
+            },
             "levels": {code: str(role.level) for code, role in ROLES.items()},
             "known": known_in(read, draft_id).told(),
             "pieces": drawn_pieces(),

@@ -12,6 +12,7 @@ from flask_babel import lazy_gettext as _l
 from engine import Limits, ProcessDefinition, form_ids, read_decisions
 from web.core.composition import Reading
 from web.processes.text.diagrams import used_at
+from web.processes.text.named_offices import note_offices
 from web.text.areas import area_choices
 from web.text.labels import PROCESS_MESSAGES, label
 from web.text.ladders import role_words
@@ -89,6 +90,7 @@ def choices_of(read: Reading, files: Mapping[str, bytes]) -> Choices:
     return {
         "roles": [_choice(code, role_words(code)) for code in ROLES if code not in WITHOUT_TASKS],
         **_units(),
+        "offices": [_choice(code, name) for code, name in note_offices(read, files).items()],
         "forms": _forms(files),
         "work": [_choice(kind, str(WORK.get(kind, kind))) for kind in known_work()],
         "steps": [_choice(step.code, step.name) for step in CALENDAR],

@@ -19,6 +19,7 @@ from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, read_
 from web.processes.text.diagrams import names_in
 from web.processes.text.forms import form_title, labels_in
 from web.processes.text.known_values import Known, KnownValue, KnownValues
+from web.processes.text.named_offices import note_offices, unit_words
 from web.processes.text.result_roles import ByResult, answers_of, read_by_result
 from web.processes.text.step_names import kind_words
 from web.processes.text.step_order import steps_before
@@ -72,6 +73,7 @@ class VersionWords:
         files = {name: file.content for name, file in bundle.files.items()}
         self._read, self._process, self._files = read, bundle.process, files
         self._known = KnownValues([bundle.process], files)
+        note_offices(read, self._files)
         self._names = names_in(files)
 
     def name(self, element_id: str) -> str:
@@ -229,4 +231,4 @@ def _who(text: str) -> str:
     name = role_words(role.code)
     if who and who[1] == OFFICE:
         return f"{name} ({_('The office whose matter it is')})"
-    return f"{name} ({area_name(who[1])})" if who and who[1] and role.level is not UnitKind.NATION else name
+    return f"{name} ({unit_words(who[1])})" if who and who[1] and role.level is not UnitKind.NATION else name

@@ -6,9 +6,10 @@ import { useState } from "@bpmn-io/properties-panel/preact/hooks";
 import { Listed } from "./listed-field.js";
 import { Figure, wrongAt } from "./number-field.js";
 import { plainDigits } from "./numbers.js";
+import { OfficeSearch } from "./office-field.js";
 
 const BUDDHIST_ERA = 543;
-const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link };
+const KINDS = { text: TextFieldEntry, long: TextAreaEntry, select: SelectEntry, number: Figure, feel: FeelTextAreaEntry, listed: Listed, date: DateParts, link: Link, office: OfficeSearch };
 
 function Field({ id, element, field }) {
   const debounce = useService("debounceInput");

@@ -29,7 +29,7 @@ const documentation = {
 };
 
 /** Make the panel; `known` has the values that conditions may ask for, as the server found them last; `pages` edit the other files. */
-export function panelModule({ choices, levels, known, pages, file }) {
+export function panelModule({ choices, levels, offices, known, pages, file }) {
   // Leads to the form or table that a step uses, else to a new one for it, and from there back to the step.
   function fileLink(element, field, name, [present, other]) {
     const used = field.get(element);
@@ -103,7 +103,7 @@ export function panelModule({ choices, levels, known, pages, file }) {
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
-        { id: "who", label: "Who does it", fields: whoFields(element, translate, choices, levels, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
+        { id: "who", label: "Who does it", fields: whoFields(element, translate, { choices, levels, offices }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
         { id: "form-of-task", label: "What is filled in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
         { id: "until-when", label: "Until when", fields: [...dueFields(element, translate, choices), ladder, priority] },
       );

@@ -9,7 +9,7 @@ export const whoText = (element) => extensionOf(element, "zeebe:AssignmentDefini
 export const writeGroups = (services, element, groups) => writeExtension(services, element, "zeebe:AssignmentDefinition", { candidateGroups: groups || undefined });
 
 /** Describe the fields; `values` are those that earlier steps have given. */
-export function whoFields(element, translate, choices, levels, values) {
+export function whoFields(element, translate, { choices, levels, offices }, values) {
   const results = values.filter((value) => answersOf(value, translate).length);
   const only = (units) => (units?.length === 1 ? units[0].value : "");
   const whoOf = (role) => (levels[role] ? writeWho({ role, unit: only(choices[`unit-${levels[role]}`]) }) : role);
@@ -31,7 +31,26 @@ export function whoFields(element, translate, choices, levels, values) {
       set: (services, target, chosen) => set(services, target, writeWho({ role: read(get(target)).role, unit: chosen })),
       options: () => [{ value: "", label: translate("The unit whose plan it is") }, ...withPresent(units, who.unit)],
     };
-    return units.length > 1 || only(units) === OFFICE ? [role, unit] : [role];
+    if (only(units) !== OFFICE) return units.length > 1 ? [role, unit] : [role];
+    // Within provinces there are too many to list: the one that is named stands there, another is searched for.
+    const named = () => choices.offices.filter(({ value }) => value === who.unit);
+    const office = {
+      id: `office${id}`,
+      label: "Find an office by its name",
+      about: [
+        translate("The step then always goes to this one office, also for the plans of all other provinces."),
+        translate("It reads only the plans of its own province, and those from their consultation on."),
+      ].join(" "),
+      kind: "office",
+      url: offices.url,
+      among: offices.among[levels[who.role]],
+      get: () => "",
+      set: (services, target, { code, label: name }) => {
+        choices.offices = [...choices.offices.filter(({ value }) => value !== code), { value: code, label: name }];
+        unit.set(services, target, code);
+      },
+    };
+    return [role, { ...unit, options: () => [...(who.unit ? [] : [NOTHING]), ...withPresent([...units, ...named()], who.unit)] }, office];
   }
 
   // An answer that names a role is for that one, no answer for who did it before; all others are asked for.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections.abc import Mapping, Sequence
 from typing import Final
 
@@ -9,7 +10,7 @@ from flask_babel import gettext as _
 
 from engine import ElementKind, EventKind, Step
 from web.core.composition import Reading
-from web.core.page_forms import add_error, choice_field, page_form, schema, text_field
+from web.core.page_forms import add_error, choice_field, office_field, page_form, schema, text_field
 from web.processes.editor.steps.due_fields import (
     days_field,
     due_from,
@@ -29,7 +30,8 @@ from web.processes.text.step_lines import TAKES_TIME
 from web.task_forms import BoundForm
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import NATION
-from workflows.organization.roles import UnitKind
+from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
+from workflows.organization.units import get_unit
 
 _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.USER_TASK: ("role", "form"),
@@ -41,6 +43,7 @@ _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
 _LISTS: Final = {"form": "forms", "work": "work", "process": "processes", "decision": "decisions"}
 _NEEDED: Final = frozenset({"role", *_LISTS, "result", "message", "key", "due_days", "due_step", "due_text"})
 _AREAS: Final = (UnitKind.REGION, UnitKind.CLUSTER, UnitKind.PROVINCE)
+_AT_OFFICES: Final = [code for code, role in ROLES.items() if role.level in IN_PROVINCES]
 AT_DUE: Final = "due"
 """What a timer at the edge of a task says where it stands for the task's due date."""
 NO_LAW: Final = ":none"
@@ -77,9 +80,9 @@ def submit_form(
     role, unit = str(bound.values.get("role") or ""), str(bound.values.get("unit") or "")
     units = choices.get(f"unit-{level_of(role)}", ())
     usual = usual_unit(role) if level_of(role) else ""
-    if usual == OFFICE and unit not in {"", OFFICE, NATION}:
-        said = _("This role is at the office for which the matter is started, in whatever province. Leave this empty.")
-        add_error(bound, "unit", said)
+    office = str(bound.values.get("office") or "")
+    if office and get_unit(read.session, office).kind != level_of(role):
+        add_error(bound, "office", _("This office has no such role. Choose another office, or another role."))
     elif unit and not (usual and unit in {usual, NATION}) and all(choice["value"] != unit for choice in units):
         add_error(bound, "unit", _("There is no such role in this unit. Choose another unit, or leave it to the plan."))
     return bound
@@ -93,7 +96,7 @@ def settings_from(step: Step, values: Mapping[str, object], results: Sequence[Kn
     if step.kind is ElementKind.USER_TASK:
         role, unit = found["role"], str(values.get("unit") or "")
         if level_of(role):
-            found["role"] = write_who(role, usual_unit(role) or unit)
+            found["role"] = write_who(role, str(values.get("office") or "") or usual_unit(role) or unit)
         found["role"] = by_result_from(values, step.settings.get("role", ""), results) or found["role"]
         found["due"] = due_from(values)
         found["ladder"] = str(values.get("ladder") or "")
@@ -133,23 +136,14 @@ def _asked(
         "decision": _("Which decision is made"),
     }
     if step.kind is ElementKind.USER_TASK and (who := _known_who(step)):
-        known |= {"role": who[0], "unit": "" if who[1] == OFFICE else who[1]}
+        known |= {"role": who[0], "office" if who[0] in _AT_OFFICES else "unit": "" if who[1] == OFFICE else who[1]}
     for name in _PICKED.get(step.kind, ()):
         if name != "role":
             fields.append(_picker(name, labels[name], choices[_LISTS[name]], known))
         else:
             by_answer = result_fields(step.settings.get("role", ""), results, choices["roles"], known)
             fields += [_picker(name, labels[name], [*choices["roles"], *result_choices(results)], known), *by_answer]
-            areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
-            hint = " ".join(
-                [
-                    _("Leave it empty for the unit whose plan it is."),
-                    _("An office in a province is the one for which the matter is started."),
-                ]
-            )
-            plain = {"hide": f'=role != null and starts with(role, "{RESULT}")'}
-            unit = _picker("unit", _("Of which unit"), areas, known, hint=hint)
-            fields.append({**unit, "conditional": plain} if results else unit)
+            fields += _unit_fields(choices, known)
     if step.kind is ElementKind.BUSINESS_RULE_TASK:
         fields.append(text_field("result", _("The result is called"), required=False, longest=100))
     if step.kind is ElementKind.USER_TASK:
@@ -167,6 +161,21 @@ def _asked(
         words = text_field("documentation", _("What is done here, and why"), longest=LONGEST_TEXT, required=False)
         fields += [{**words, "type": "textarea"}, *_law_fields(choices, known)]
     return known, fields
+
+
+def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
+    """Return of which unit a role is: a choice among the areas, or for a role within provinces a search."""
+    areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
+    unit = _picker("unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan it is."))
+    hints = [
+        _("The step then always goes to this one office, also for the plans of all other provinces."),
+        _("It reads only the plans of its own province, and those from their consultation on."),
+        _("Left empty, it is the office for which a matter is started; a plan has none."),
+    ]
+    office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)
+    at_office = f"list contains({json.dumps(_AT_OFFICES)}, role)"
+    no_area = {"hide": f'=role != null and (starts with(role, "{RESULT}") or {at_office})'}
+    return [{**unit, "conditional": no_area}, {**office, "conditional": only_if(f"role != null and {at_office}")}]
 
 
 def _law_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:

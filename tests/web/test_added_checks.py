@@ -1,0 +1,146 @@
+"""A check that administrators add to a plan: it goes to an office by name, and what it returns needs a reason."""
+
+from __future__ import annotations
+
+import html
+import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from engine import DiagramSteps
+from tests.support.bodies import Bodies
+from tests.support.product import Product
+from tests.web.test_what_is_signed import LAMPANG, add, decided, opened, refusal
+from workflows.definitions import bundle
+from workflows.organization.offices import add_office
+from workflows.organization.people_search import SHOWN
+from workflows.organization.roles import UnitKind
+from workflows.plans.errors import ReasonRequired
+
+ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
+CHECK = (
+    '<bpmn:userTask id="check" name="ตรวจข้อกฎหมาย"><bpmn:extensionElements><zeebe:userTask />'
+    '<zeebe:formDefinition formId="check" /><zeebe:taskSchedule dueDate="=&quot;working-days:5&quot;" />'
+    '</bpmn:extensionElements></bpmn:userTask><bpmn:exclusiveGateway id="passed" default="on" />'
+    '<bpmn:sequenceFlow id="checked" sourceRef="check" targetRef="passed" />'
+    '<bpmn:sequenceFlow id="on" sourceRef="passed" targetRef="committee_resolution" />'
+    '<bpmn:sequenceFlow id="back" sourceRef="passed" targetRef="amend">'
+    '<bpmn:conditionExpression>=outcome = "{}"</bpmn:conditionExpression></bpmn:sequenceFlow></bpmn:process>'
+)
+
+
+def with_check(back: str) -> dict[str, bytes]:
+    files = dict(bundle("provincial-plan"))
+    text = files[FILE].decode()
+    text = re.sub(r"<bpmn:(incoming|outgoing)>\w+</bpmn:\1>", "", text)
+    text = re.sub(r'(sourceRef="(?:must_)?consult" targetRef=)"committee_resolution"', r'\1"check"', text)
+    values = [{"value": "fine", "label": "ผ่าน"}, {"value": back, "label": "ส่งกลับแก้ไข"}]
+    fields = [
+        {"type": "radio", "key": "outcome", "label": "ผล", "values": values, "saanphaen": {"role": "outcome"}},
+        {"type": "textarea", "key": "comment", "label": "ความเห็น"},
+    ]
+    files[FILE] = text.replace("</bpmn:process>", CHECK.format(back)).encode()
+    return files | {"check.form": json.dumps({"id": "check", "type": "default", "components": fields}).encode()}
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    product = Product(sqlite_url, tmp_path / "files")
+    yield product
+    product.close()
+
+
+def test_an_office_is_found_by_its_name_and_that_heals(product: Product) -> None:
+    holder = product.holder(ADMIN).actor
+    with product.engine.unit_of_work(holder) as uow:
+        draft = uow.drafts.begin_from(uow.deployments.latest("provincial-plan").id, title="ร่าง")
+        uow.drafts.save(draft.id, with_check("return"), revision=draft.revision)
+        justice = add_office(uow.session, LAMPANG, kind=UnitKind.AGENCY, name_th="สำนักงานยุติธรรมจังหวัดลำปาง").code
+        for number in range(SHOWN + 1):
+            add_office(uow.session, "TH-50", kind=UnitKind.AGENCY, name_th=f"ศูนย์ยุติธรรมที่ {number}")
+    admin, address = product.browser(holder.id, ADMIN), f"/processes/drafts/{draft.id}/step"
+
+    def save(role: str, office: str) -> tuple[int, str, set[str]]:
+        with product.engine.reading() as read:
+            sent = {"revision": read.drafts.get(draft.id).revision, "file": FILE, "step": "check", "v:form": "check"}
+        status = admin.post(address, sent | {"v:name": "ตรวจ", "v:role": role, "v:office": office}).status_code
+        with product.engine.reading() as read:
+            files = read.drafts.files(draft.id)
+            rules = {one.rule for one in read.deployments.check_proposed(files) if one.element_id == "check"} - {
+                "not_drawn"
+            }
+        return (
+            status,
+            next(one for one in DiagramSteps(files[FILE]).steps() if one.id == "check").settings["role"],
+            rules,
+        )
+
+    assert "role_not_there" in save("agency", "")[2]
+    among = html.unescape(re.findall(r'data-among="([^"]+)"', admin.get(f"{address}?step=check").text)[0])
+
+    def found(text: str) -> list[str]:
+        answer = admin.post("/people/search", {"among": among, "text": text})
+        return [one["code"] for one in json.loads(answer.text)["found"]]
+
+    assert (found("ยุติธรรม ลำปาง"), len(found("ยุติธรรม เชียงใหม่")), found("%"), found("\0")) == ([justice], SHOWN, [], [])
+    assert save("agency", justice) == (303, f'="agency@{justice}"', {"unit_fixed"})
+    assert [save("agency", "TH-52")[0], save("district", justice)[0]] == [422, 422]
+    assert "(สำนักงานยุติธรรมจังหวัดลำปาง)" in admin.get(f"{address}s").text
+    page = admin.get(f"{address}?step=check").text
+    assert re.search(f'value="{justice}" checked', page)
+    assert "แม้เป็นแผนของจังหวัดอื่น" in page
+    assert "ลบเส้นทางที่ไปยัง" in page
+
+
+def at_the_check(product: Product, folder: Path, back: str, position: str) -> Bodies:
+    files = with_check(back)
+    steps = DiagramSteps(files[FILE])
+    steps.assign("check", "role", f'="{position}"')
+    product.engine.deploy(files | {FILE: steps.written()})
+    story = Bodies(product, folder / "files")
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    add(story, "แผน.pdf")
+    story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
+    return story
+
+
+def test_the_task_reaches_the_office_and_its_return_counts(product: Product, tmp_path: Path) -> None:
+    position = f"agency@{LAMPANG}-AGRI"
+    story = at_the_check(product, tmp_path, "return", position)
+    task = story.task("check", LAMPANG)
+
+    assert task.candidate_groups == (position,)
+    assert f"/tasks/{task.id}" in story.browser(position).get("/", follow_redirects=True).text
+    story.do("check", outcome="return", unit=LAMPANG, comment="แก้บทที่ 3")
+    with pytest.raises(ReasonRequired) as refused:
+        story.do("amend", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
+    assert refused.value.facts["why"] == "returned"
+
+
+def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Product, tmp_path: Path) -> None:
+    back = "answer_2"
+    story = at_the_check(product, tmp_path, back, f"province_office_head@{LAMPANG}")
+    task = story.task("check", LAMPANG)
+    assert "แผน.pdf" in decided(story.page(task))
+    assert "ไฟล์ชุดเดิม" not in story.page(task).text
+
+    def send_back() -> None:
+        story.clock.advance(minutes=1)
+        story.do("check", outcome=back, unit=LAMPANG, comment="แก้บทที่ 3")
+        story.clock.advance(minutes=1)
+
+    send_back()
+    task, sent = opened(story, "amend")
+    refused = story.post(task, "/complete", sent | {"v:edition": "1"})
+    assert (refused.status_code, "ฉบับที่ 1" in refusal(refused), "บันทึกการแก้ไข" in refusal(refused)) == (422, True, True)
+    assert story.post(task, "/complete", sent | {"v:edition": "1", "v:comment": "ถูกต้องแล้ว"}).status_code == 303
+    assert "ไฟล์ชุดเดิมมาอีกครั้งโดยไม่ได้แก้ไข “ถูกต้องแล้ว”" in decided(story.page(story.task("check", LAMPANG)))
+
+    send_back()
+    add(story, "แบบฟอร์ม.pdf", "forms")
+    story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG)
+    assert "ไฟล์ชุดเดิม" not in story.page(story.task("check", LAMPANG)).text
