@@ -21,6 +21,7 @@ from web.core.encryption import SealBroken, present_sealer
 from web.core.route_guards import signed_in
 from web.task_forms import Hits, Option, Records
 from web.task_forms.records import LONGEST, said
+from web.task_forms.values import clean_text
 from web.text.areas import area_name
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
@@ -128,6 +129,7 @@ class Offices:
 
     def find(self, text: str) -> Hits:
         """Return the first that have what was typed; none before anything is."""
+        text = clean_text(text)
         found = find_offices(self.read.session, text, self.kinds, limit=SHOWN + 1) if text.strip() else ()
         return Hits(tuple(map(_office, found[:SHOWN])), more=len(found) > SHOWN)
 

@@ -21,7 +21,9 @@ export function OfficeSearch({ id, label, about, setValue, translate, url, among
     setTimeout(async () => {
       if (!isNewest()) return;
       const answer = await ask(value).catch(failed);
-      if (isNewest()) setHits(answer);
+      if (!isNewest()) return;
+      setHits(answer);
+      requestAnimationFrame(() => input.current?.nextSibling.firstChild?.scrollIntoView({ block: "nearest" }));
     }, PAUSE);
   };
   const pick = (office) => {
@@ -36,7 +38,7 @@ export function OfficeSearch({ id, label, about, setValue, translate, url, among
     "data-entry-id": id,
     children: [
       jsx("label", { for: name, class: "bio-properties-panel-label", children: label }),
-      jsx("input", { id: name, ref: input, class: "bio-properties-panel-input", maxlength: 100, autocomplete: "off", "aria-describedby": `${name}-about`, onInput: typed }),
+      jsx("input", { id: name, type: "text", ref: input, class: "bio-properties-panel-input", maxlength: 100, autocomplete: "off", "aria-describedby": `${name}-about`, onInput: typed }),
       jsx("div", { children: hits.found.map(hit) }),
       jsx("div", { class: "bio-properties-panel-description", "aria-live": "polite", children: hits.said }),
       jsx("div", { id: `${name}-about`, class: "bio-properties-panel-description", children: about }),
