@@ -122,6 +122,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "task_already_claimed": _l("Somebody else has taken this task. Ask them to give it back or hand it over."),
     "instance_not_active": _l("This work has ended or is paused, so it cannot go on. Look at what stands now."),
     "draft_changed": _l("Somebody has saved this draft since you opened it. Look at what stands now."),
+    "draft_overtaken": _l("Nothing is approved yet: merge the draft with the version in force first."),
     "draft_not_editable": _l(
         "The draft is no longer in the state that this act needs. Look on its page at what can be done now."
     ),
