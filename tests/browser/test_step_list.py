@@ -93,7 +93,7 @@ def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keybo
     choose(phone, "ให้ต่อไปยัง", "ตรวจร่าง")
     press(phone, "เชื่อม")
     assert [len(step.ways) for step in _steps(office)] == [1, 2, 1, 1, 0]
-    press(phone, phone.get_by_role("button", name="ตรวจร่าง ออก").inner_text())
+    press(phone, phone.get_by_role("button", name="ลบเส้นทางที่ไปยัง").filter(has_text="ตรวจร่าง").inner_text())
     press(phone, "นำขั้นตอนนี้ออก")
     press(phone, "เลิกทำการแก้ไขล่าสุด")
 
