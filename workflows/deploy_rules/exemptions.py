@@ -43,6 +43,11 @@ class Exemptions:
         """Return the lines of a version that are no way around the step."""
         return ways.shut(self._step, self._allowed, self._marks, self._back)
 
+    @property
+    def names(self) -> frozenset[str]:
+        """The values that the exemptions ask for."""
+        return frozenset(self._names)
+
     def reworded(self) -> str | None:
         """Return a step that works out differently what the exemptions ask for; as it is shipped is lawful."""
         for one in self._writers(self._old):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable
 from functools import reduce
@@ -15,6 +16,7 @@ from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
 from tests.support.turns import in_turn
 from workflows.definitions import ORDER, bundle, required_by
+from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
 Edit = Callable[[str], str]
@@ -238,3 +240,40 @@ def test_no_marked_step_of_any_shipped_process_goes_unrefused(process_id: str) -
     problems = required_steps(None, "a.bpmn", process(others), process(old))
 
     assert [one.rule for one in problems] == ["required_step_gone"] * len(required_by(process_id))
+
+
+@pytest.mark.parametrize("process_id", ["provincial-plan", "cluster-plan"])
+@pytest.mark.parametrize(
+    ("key", "refused"),
+    [
+        ("needs_consultation", True),
+        ("consultation_owed", True),
+        ("budget", False),
+        ("outcome", False),
+        ("comment", False),
+    ],
+)
+def test_no_field_of_an_added_form_frees_a_plan_of_its_consultation(process_id, key, refused) -> None:
+    files, old = dict(bundle(process_id)), shipped(process_id)
+    form = {"id": "check", "type": "default", "components": [{"type": "checkbox", "key": key, "label": "ตรวจ"}]}
+    choice = re.search(r'sourceRef="draft" targetRef="(\w+)"', old)[1]
+    task = (
+        '<bpmn:userTask id="check"><bpmn:extensionElements><zeebe:formDefinition formId="check"/>'
+        f'</bpmn:extensionElements></bpmn:userTask><bpmn:sequenceFlow id="on" sourceRef="check" targetRef="{choice}"/>'
+    )
+    new = process(lead("draft", choice, "check", task)(old)), files | {"check.form": json.dumps(form).encode()}
+
+    problems = exempting_answers("a.bpmn", new, (process(old), files))
+
+    assert [(one.rule, one.element_id, one.facts["source"]) for one in problems] == (
+        [("required_step_exempted", CONSULTATION, "check")] if refused else []
+    )
+    assert exempting_answers("a.bpmn", new, new) == []
+
+
+@pytest.mark.parametrize("process_id", ORDER)
+def test_the_shipped_forms_free_of_nothing_that_those_of_the_last_release_asked_for(process_id) -> None:
+    released = {path.name: path.read_bytes() for path in (RELEASED / f"{process_id}-1").iterdir()}
+    old = process(released[f"{process_id}.bpmn"].decode()), released
+
+    assert exempting_answers("a.bpmn", (process(shipped(process_id)), bundle(process_id)), old) == []
