@@ -57,9 +57,11 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 
 .PHONY: test
 # Three workers for two cores: a tenth of the time, tests wait for processes and browsers.
+# Tests are shuffled, the same way for one commit; ORDER=7 takes another order, and `make zones` new ones.
+ORDER ?= 2569
 test: setup system ## set up and run everything: checks, all test tiers on SQLite and PostgreSQL, browser tests
 	@$(MAKE) --no-print-directory --jobs 2 --output-sync types form compiled
-	$(BIN)/python -m pytest -n 3 --dist loadscope --no-loadscope-reorder
+	$(BIN)/python -m pytest -n 3 --dist loadscope --no-loadscope-reorder --randomly-seed=$(ORDER)
 
 .PHONY: system
 system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import itertools
 from collections.abc import Iterator
 
 import pytest
@@ -40,6 +41,7 @@ class Office:
 
     def __init__(self) -> None:
         self.entered: set[str] = set()
+        self._rows = itertools.count()
         self._clock = ManualClock("2026-01-05T02:00:00+00:00")
         ports = Ports(clock=self._clock, listeners=[self._hear])
         self.engine = ProcessEngine.open("sqlite://", clock=self._clock, ports=ports)
@@ -48,7 +50,8 @@ class Office:
         """Deploy and start a diagram as its start event asks; return the last state, and codes of its incidents."""
         self._clock.set("2026-01-05T02:00:00+00:00")
         before = {run.id for run in self.engine.instances(process_id="p")}
-        self.engine.deploy({"a.bpmn": data, "other.bpmn": OTHER, "d.dmn": DECISION})
+        own = data + b"<!-- %d -->" % next(self._rows)  # the file of the row before would be no new version
+        self.engine.deploy({"a.bpmn": own, "other.bpmn": OTHER, "d.dmn": DECISION})
         self.entered.clear()
         try:
             self.engine.start("p", variables)
