@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from tests.support.browser import SIZES, launch, served
+from tests.support.product import Product
 from tests.support.web import Office
 
 
@@ -30,9 +32,17 @@ def office(sqlite_url: str) -> Iterator[Office]:
 
 
 @pytest.fixture
-def address(office: Office) -> Iterator[str]:
-    """Where the office is served."""
-    with served(office.app) as url:
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    """The whole product instead of the small office."""
+    product = Product(sqlite_url, tmp_path)
+    yield product
+    product.close()
+
+
+@pytest.fixture
+def address(request: pytest.FixtureRequest) -> Iterator[str]:
+    """Where the product is served, if the test uses it; else the office."""
+    with served(request.getfixturevalue("product" if "product" in request.fixturenames else "office").app) as url:
         yield url
 
 

@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -19,14 +16,12 @@ PLANNER = f"province_strategy@{LAMPHUN}"
 
 
 @pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+def product(product: Product) -> Product:
     """A province in which thirty further offices owe data."""
-    product = Product(sqlite_url, tmp_path)
     with product.engine.unit_of_work() as uow:
         for number in range(30):
             add_office(uow.session, LAMPHUN, kind=UnitKind.AGENCY, name_th=f"สำนักงานสมมติที่ {number + 1} จังหวัดลำพูน")
-    yield product
-    product.close()
+    return product
 
 
 def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, sized: Page) -> None:

@@ -2,13 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import flaws, look, open_editor, sign_in
+from tests.support.browser import flaws, look, open_editor, select_element, sign_in
 from tests.support.product import Product
 from tests.web.test_added_checks import ADMIN, FILE, LAMPANG
 from workflows.organization.offices import add_office
@@ -16,27 +13,18 @@ from workflows.organization.roles import UnitKind
 
 pytestmark = pytest.mark.browser
 JUSTICE, PRISON = "สำนักงานยุติธรรมจังหวัดลำปาง", "เรือนจำกลางลำปาง"
-SELECT = "(id) => { const { modeler } = window.saanphaenEditor; modeler.get('selection').select(modeler.get('elementRegistry').get(id)); }"
 
 
-@pytest.fixture
-def office(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    """The whole product instead of the small office."""
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
-
-
-def test_both_editors_find_an_office(office: Product, address: str, desk: Page) -> None:
-    admin = office.holder(ADMIN).actor
-    with office.engine.unit_of_work(admin) as uow:
+def test_both_editors_find_an_office(product: Product, address: str, desk: Page) -> None:
+    admin = product.holder(ADMIN).actor
+    with product.engine.unit_of_work(admin) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("provincial-plan").id, title="ร่าง")
         _justice, prison = (
             add_office(uow.session, LAMPANG, kind=UnitKind.AGENCY, name_th=name).code for name in (JUSTICE, PRISON)
         )
     sign_in(desk, address, person=admin.id)
     open_editor(desk, address, draft.id)
-    desk.evaluate(SELECT, "analysis")
+    select_element(desk, "analysis")
     desk.locator("[data-entry-id=role] select").select_option("agency")
     desk.get_by_label("ค้นหาหน่วยงานตามชื่อ").fill("ยุติธรรม ลำปาง")
     expect(desk.locator(".own-hit")).to_have_count(1)
@@ -60,5 +48,5 @@ def test_both_editors_find_an_office(office: Product, address: str, desk: Page) 
     assert flaws(desk) == []
     desk.locator("#step-form .btn-primary").click()
     expect(desk.get_by_text(f"({PRISON})")).to_be_visible()
-    with office.engine.reading() as read:
+    with product.engine.reading() as read:
         assert f"agency@{prison}".encode() in read.drafts.files(draft.id)[FILE]

@@ -3,38 +3,28 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
-from tests.support.browser import Complaints, flaws, served, sign_in
+from tests.support.browser import Complaints, flaws, sign_in
 from tests.support.product import Product
 from workflows.notifications import MessageKind, Notice, notify
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 
 CYCLE = "FY2571-NEW"
 DESK = "demo-th-nesdc"
 
 
 @pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+def product(product: Product) -> Product:
     """A cycle of NU1, some days after the first date."""
-    product = Product(sqlite_url, tmp_path)
     product.open_cycle(["NU1", "TH-50", "TH-51", "TH-52", "TH-58"])
     product.clock.advance(days=9)
     product.act(f"{CYCLE}/TH-52", "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
-    yield product
-    product.close()
-
-
-@pytest.fixture
-def address(product: Product) -> Iterator[str]:
-    with served(product.app) as url:
-        yield url
+    return product
 
 
 def tell(product: Product, key: str) -> None:

@@ -2,28 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from engine import SYSTEM
 from tests.support.bpmn import process
-from tests.support.browser import HOME, SIZES, Complaints, flaws, overflow, served, sign_in
+from tests.support.browser import HOME, SIZES, Complaints, flaws, overflow, sign_in
 from tests.support.product import Product
 from workflows.organization.appointments import appoint, register_person
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 
 ADMINISTRATOR, PLANNER = "demo-th-system-admin", "demo-th52-planner"
 POSITION = "/positions/province_office_head@TH-81"
 
 
 @pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+def product(product: Product) -> Product:
     """Two people of one name, and a task that one of them could do."""
-    product = Product(sqlite_url, tmp_path)
     with product.engine.unit_of_work(SYSTEM) as uow:
         for number, position in enumerate(("governor@TH-81", "province_strategy@TH-52")):
             person = register_person(uow.session, "นางสาวอรทัย สมมติ", person_id=f"orathai-{number}")
@@ -35,14 +31,7 @@ def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
     for number in range(2):
         run = product.engine.start("ask", {}, f"letter {number}")
         product.engine.claim(product.engine.tasks(instance_id=run.id)[0].id, PLANNER)
-    yield product
-    product.close()
-
-
-@pytest.fixture
-def address(product: Product) -> Iterator[str]:
-    with served(product.app) as url:
-        yield url
+    return product
 
 
 def test_a_person_is_typed_and_picked_by_keyboard(address: str, phone: Page) -> None:

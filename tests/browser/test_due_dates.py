@@ -9,10 +9,10 @@ import pytest
 from playwright.sync_api import Browser, Page, expect
 
 from tests.support.bpmn import process
-from tests.support.browser import SIZES, flaws, served, sign_in
+from tests.support.browser import SIZES, flaws, sign_in
 from tests.support.product import Product
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 
 DESK = "demo-th-nesdc"
 
@@ -26,12 +26,6 @@ def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
     product.engine.start("ask", {}, "letter 1")
     yield product
     product.close()
-
-
-@pytest.fixture
-def address(product: Product) -> Iterator[str]:
-    with served(product.app) as url:
-        yield url
 
 
 def test_the_due_date_of_a_row_opens_its_sum_by_keyboard(address: str, phone: Page) -> None:

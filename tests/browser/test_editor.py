@@ -9,7 +9,7 @@ from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, InstanceState, validate, with_layout
 from tests.support.bpmn import process
-from tests.support.browser import Complaints, edit_new_draft, overflow, violations
+from tests.support.browser import Complaints, edit_new_draft, overflow, select_element, violations
 from tests.support.played_pieces import play_pieces
 from tests.support.web import PLANNERS, Office
 from web.processes.drafts.new_diagram import new_diagram
@@ -35,10 +35,6 @@ WALK = """() => {
   return [...untranslated];
 }"""
 
-SELECT = """(id) => {
-  const { modeler } = window.saanphaenEditor;
-  modeler.get("selection").select(modeler.get("elementRegistry").get(id));
-}"""
 CONDITION = """(id) => {
   const { modeler } = window.saanphaenEditor;
   return modeler.get("elementRegistry").get(id).businessObject.conditionExpression?.body;
@@ -108,7 +104,7 @@ def test_with_nothing_selected_the_side_tells_what_the_process_is_and_how_one_be
     expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
     expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
     assert violations(desk) == []
-    desk.evaluate(SELECT, "draft")
+    select_element(desk, "draft")
     expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
 
 
@@ -161,7 +157,7 @@ def test_a_condition_is_clicked_together_and_its_expression_stays_in_step(
     def condition() -> str:
         return str(desk.evaluate(CONDITION, flow))
 
-    desk.evaluate(SELECT, flow)
+    select_element(desk, flow)
     desk.get_by_label("เทียบกับ").select_option(label="ต้องทบทวน")
     assert condition() == '=review_decision.outcome = "revise"'
     desk.get_by_label("เพิ่มเงื่อนไขเกี่ยวกับ").select_option(label="วันที่มีมติ (พิจารณาทบทวนแผน)")
@@ -192,7 +188,7 @@ def test_a_legal_basis_is_read_in_full_and_chosen_by_keyboard_and_another_one_is
     chosen = field.locator("summary")
     own = "ระเบียบสำนักนายกรัฐมนตรี ว่าด้วยการบริหารงานจังหวัดและกลุ่มจังหวัดแบบบูรณาการ ข้อ 12"
 
-    phone.evaluate(SELECT, "draft")
+    select_element(phone, "draft")
     expect(chosen).to_have_text(re.compile(r"^พ.ร.บ. ระเบียบบริหารราชการแผ่นดิน .* มาตรา 53/1$"))
     assert chosen.evaluate("(node) => node.scrollWidth <= node.clientWidth")  # nothing of it is cut
     chosen.press("Enter")
@@ -206,10 +202,10 @@ def test_a_legal_basis_is_read_in_full_and_chosen_by_keyboard_and_another_one_is
     expect(chosen).to_have_text(own)
     assert (violations(phone), overflow(phone) <= 0) == ([], True)
 
-    phone.evaluate(SELECT, "amend")
+    select_element(phone, "amend")
     chosen.press("Enter")
     field.get_by_label(own).check()
-    phone.evaluate(SELECT, "survey")
+    select_element(phone, "survey")
     chosen.press("Enter")
     field.get_by_label("ไม่ได้ระบุ").check()
     expect(phone.locator("[data-save-state]")).to_have_attribute("data-state", "saved")

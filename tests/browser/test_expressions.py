@@ -6,22 +6,18 @@ import pytest
 from playwright.sync_api import Locator, Page, expect
 
 from tests.browser.test_every_shape import LATIN
-from tests.support.browser import edit_new_draft, violations
+from tests.support.browser import edit_new_draft, select_element, violations
 from tests.support.web import Office
 from workflows.definitions import bundle
 
 pytestmark = pytest.mark.browser
-SELECT = """(id) => {
-  const { modeler } = window.saanphaenEditor;
-  modeler.get("selection").select(modeler.get("elementRegistry").get(id));
-}"""
 
 
 @pytest.fixture
 def written(desk: Page, address: str, office: Office) -> Locator:
     """The expression of a way in the plan of a province."""
     edit_new_draft(desk, address, office, bundle("provincial-plan"))
-    desk.evaluate(SELECT, "must_review_to_sign_unchanged")
+    select_element(desk, "must_review_to_sign_unchanged")
     desk.get_by_text("ขั้นสูง").click()
     return desk.locator("[data-entry-id=condition]")
 

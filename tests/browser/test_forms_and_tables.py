@@ -7,14 +7,10 @@ from collections.abc import Iterator
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, overflow, sign_in, violations
+from tests.support.browser import Complaints, overflow, select_element, sign_in, violations
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
-SELECT = """(id) => {
-  const { modeler } = window.saanphaenEditor;
-  modeler.get("selection").select(modeler.get("elementRegistry").get(id));
-}"""
 
 
 @pytest.fixture
@@ -40,7 +36,7 @@ def test_a_field_and_a_rule_are_added_tried_put_in_force_and_decide(office: Offi
     draft = phone.url.removesuffix("/edit")
 
     # from the diagram to the form of a step, whose new field stands at once in the page that people will get
-    phone.evaluate(SELECT, "draft")
+    select_element(phone, "draft")
     phone.get_by_role("link", name="แก้ไขแบบฟอร์มนี้").click()
     phone.get_by_label("คำถามหรือชื่อช่อง").last.fill("ความยาวถนน")
     phone.get_by_label("ตอบอย่างไร").select_option(label="ตัวเลข")

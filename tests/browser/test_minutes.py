@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -16,13 +13,6 @@ from tests.web.test_shown_editions import PLANNER, to_the_draft
 pytestmark = pytest.mark.browser
 INVITED = [f"สำนักงานสมมติที่ {number} จังหวัดลำพูน" for number in range(1, 9)]
 SAID = "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน และใช้ข้อมูลฐานปีล่าสุด"
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
 
 
 def to_the_meeting(product: Product) -> str:

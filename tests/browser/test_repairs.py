@@ -3,32 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect
 
-from tests.support.browser import SIZES, overflow, served, sign_in, violations
+from tests.support.browser import SIZES, overflow, sign_in, violations
 from tests.support.product import Product
 
-pytestmark = pytest.mark.browser
+pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 LAMPANG = "TH-52"
 
 
 @pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+def product(product: Product) -> Product:
     """A product in which Lampang's work plan is done."""
-    product = Product(sqlite_url, tmp_path)
     product.act(f"{product.open_cycle([LAMPANG])}/{LAMPANG}", "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
-    yield product
-    product.close()
-
-
-@pytest.fixture
-def address(product: Product) -> Iterator[str]:
-    """Where it is served."""
-    with served(product.app) as url:
-        yield url
+    return product
 
 
 @pytest.fixture

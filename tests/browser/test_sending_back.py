@@ -6,9 +6,8 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import DiagramSteps, with_layout
-from tests.browser.test_what_approval_asks import SELECT, office  # noqa: F401 - the whole product
 from tests.support.bpmn import process
-from tests.support.browser import look, open_editor, sign_in
+from tests.support.browser import look, open_editor, select_element, sign_in
 from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
 from tests.support.with_law import FIRST
@@ -17,25 +16,25 @@ pytestmark = pytest.mark.browser
 PLAIN = b'{"id": "plain", "type": "default", "components": [{"type": "textfield", "key": "what", "label": "x"}]}'
 
 
-def test_sending_back_gets_its_way_and_its_answer(office: Product, address: str, desk: Page) -> None:  # noqa: F811
+def test_sending_back_gets_its_way_and_its_answer(product: Product, address: str, desk: Page) -> None:
     own = process("own", "ขอเปลี่ยนแปลงโครงการ").start()
     own.user_task("ask", name="ยื่นคำขอ", groups="province_strategy@TH-52", form="plain")
     own.user_task("decide", name="พิจารณาคำขอ", groups=GOVERNOR, form="decide").end()
     steps = DiagramSteps(with_layout(own.xml()))
     steps.put_into_lanes({"ask": "กลุ่มงานยุทธศาสตร์", "decide": "ผู้ว่าราชการจังหวัด"})
-    with office.engine.unit_of_work() as uow:
+    with product.engine.unit_of_work() as uow:
         draft = uow.drafts.create({"own.bpmn": steps.written(), "plain.form": PLAIN, DECIDE_FILE[0]: DECIDE_FILE[1]}).id
     sign_in(desk, address, person=FIRST)
     open_editor(desk, address, draft)
 
     desk.locator(".finding.is-refusing").get_by_role("button", name="ลากเส้นทางของผลนี้").click()
     expect(desk.locator(".finding")).to_have_count(0)
-    with office.engine.reading() as read:
+    with product.engine.reading() as read:
         ways = [way for step in DiagramSteps(read.drafts.files(draft)["own.bpmn"]).steps() for way in step.ways]
     (back,) = (way for way in ways if way.condition)
     assert (back.target, back.condition) == ("ask", '=outcome = "return"')
 
-    desk.evaluate(SELECT, back.id)
+    select_element(desk, back.id)
     desk.locator("[data-entry-id=name] input").fill("แก้")
     desk.locator("[data-entry-id=way] select").select_option("always")
     desk.locator("[data-entry-id=way] select").select_option("simple")

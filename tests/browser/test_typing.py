@@ -2,9 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
 import pytest
 from playwright.sync_api import Page, expect
 
@@ -15,13 +12,6 @@ from tests.web.test_shown_editions import PLANNER, to_the_draft
 pytestmark = pytest.mark.browser
 ADDRESS = f"https://example.go.th/{'a' * 150}"
 TABLE = f"งบประมาณ\n\tปี 2569\nถนน\t5 ล้านบาท\n{ADDRESS}"
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
 
 
 def send(page: Page, day: int) -> None:

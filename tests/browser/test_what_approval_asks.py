@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -12,7 +10,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor
 from tests.support.bpmn import process
-from tests.support.browser import flaws, look, open_editor, sign_in
+from tests.support.browser import flaws, look, open_editor, select_element, sign_in
 from tests.support.product import Product
 from tests.support.web import DECIDE_FORM, GOVERNOR
 from tests.support.with_law import FIRST, LAW, SECOND, files_of, lawful
@@ -22,22 +20,13 @@ from workflows.organization.models import Holding
 from workflows.organization.roles import ADMIN
 
 pytestmark = pytest.mark.browser
-SELECT = "(id) => { const { modeler } = window.saanphaenEditor; modeler.get('selection').select(modeler.get('elementRegistry').get(id)); }"
 
 
-@pytest.fixture
-def office(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    """The whole product instead of the small office."""
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
-
-
-def test_from_a_draft_that_strands_people_to_its_approval(office: Product, address: str, desk: Page) -> None:
-    office.engine.deploy(lawful())
+def test_from_a_draft_that_strands_people_to_its_approval(product: Product, address: str, desk: Page) -> None:
+    product.engine.deploy(lawful())
     stranding = process("plan", "จัดทำแผน").start()
     stranding.user_task("sign", name="ลงนาม", groups="governor@TH-XX", form=DECIDE_FORM["id"], due='="working-days:5"')
-    with office.engine.unit_of_work(Actor(SECOND)) as uow:
+    with product.engine.unit_of_work(Actor(SECOND)) as uow:
         draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่าง")
         uow.drafts.save(draft.id, files_of(stranding, drawn=True), revision=draft.revision)
     sign_in(desk, address, person=FIRST)
@@ -60,7 +49,7 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Product, addre
         expect(days.locator("input")).to_have_value(shown)
         expect(days.locator("input")).to_have_attribute("aria-invalid", is_wrong)
         look(desk, f"days-{is_wrong}")
-    desk.evaluate(SELECT, "")
+    select_element(desk, "")
     expect(findings).to_have_text([re.compile(f"มติ.*{LAW}")])
     expect(desk.locator("[data-save-state]")).to_contain_text("บันทึก")
     findings.get_by_role("link", name="ระบุกฎหมายที่แก้ไข").click()
@@ -68,8 +57,8 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Product, addre
     expect(desk.locator("[data-second-people]")).to_contain_text("ยังไม่มีผู้ใดอนุมัติเรื่องนี้ได้")
     look(desk, "nobody-may-approve")
     assert flaws(desk) == []
-    third = office.holder("nesdc@TH").actor.id
-    with office.engine.unit_of_work() as uow:
+    third = product.holder("nesdc@TH").actor.id
+    with product.engine.unit_of_work() as uow:
         for held in uow.session.scalars(select(Holding).where(Holding.person_id == third)).all():
             end_holding(uow.session, held.id, end=uow.now, reason="ย้าย", actor=SYSTEM)
         appoint(uow.session, third, ADMIN, start=uow.now, actor=SYSTEM, now=uow.now)
@@ -90,17 +79,17 @@ def test_from_a_draft_that_strands_people_to_its_approval(office: Product, addre
     desk.locator("form[action$=approve] button[type=submit]").click()
 
     expect(desk.get_by_text("ยืนยันว่ากฎหมายไม่ได้กำหนด")).to_be_visible()
-    with office.engine.reading() as read:
+    with product.engine.reading() as read:
         version = read.deployments.latest("plan").id
         assert b"working-days:7" in read.deployments.xml(version)
         assert read.deployments.process(version).elements["sign"].outgoing
-    _a_task_of_nobody_is_given_to_a_position(office, address, desk)
+    _a_task_of_nobody_is_given_to_a_position(product, address, desk)
 
 
-def _a_task_of_nobody_is_given_to_a_position(office: Product, address: str, desk: Page) -> None:
+def _a_task_of_nobody_is_given_to_a_position(product: Product, address: str, desk: Page) -> None:
     asking = process("ask", "ขอไปราชการ").start().user_task("check", name="ตรวจคำขอ", assignee="ghost", form="decide")
-    office.engine.deploy(files_of(asking.end()))
-    office.engine.start("ask", variables={"unit": "TH-52"})
+    product.engine.deploy(files_of(asking.end()))
+    product.engine.start("ask", variables={"unit": "TH-52"})
 
     desk.goto(f"{address}/operations")
     look(desk, "task-of-nobody")
@@ -112,4 +101,4 @@ def _a_task_of_nobody_is_given_to_a_position(office: Product, address: str, desk
     desk.get_by_role("button", name="กำหนดผู้รับผิดชอบ").click()
 
     expect(desk.get_by_text("ไม่มีสิ่งใดติดขัด").first).to_be_visible()
-    assert [one.candidate_groups for one in office.engine.tasks(element_id="check")] == [("governor@TH-52",)]
+    assert [one.candidate_groups for one in product.engine.tasks(element_id="check")] == [("governor@TH-52",)]

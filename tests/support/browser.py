@@ -134,6 +134,15 @@ def open_editor(page: Page, address: str, draft: int) -> None:
     page.wait_for_selector("[data-editor][data-state=ready]")
 
 
+def select_element(page: Page, element: str) -> None:
+    """Select a step or a way on the editor's canvas; an id that none has selects nothing."""
+    script = """(id) => {
+      const { modeler } = window.saanphaenEditor;
+      modeler.get("selection").select(modeler.get("elementRegistry").get(id));
+    }"""
+    page.evaluate(script, element)
+
+
 def edit_new_draft(page: Page, address: str, office: Office, files: Mapping[str, bytes]) -> int:
     """Open the editor of a draft with these files as an administrator; returns the draft's number."""
     with office.engine.unit_of_work(SYSTEM) as uow:
