@@ -20,6 +20,7 @@ from engine.bpmn.model import (
     SequenceFlow,
 )
 from engine.bpmn.starts import begins_alone
+from engine.bpmn.walks import walk_from
 from engine.clock import SystemClock
 from engine.codec import dumps as write_variables
 from engine.codec import loads as read_variables
@@ -452,6 +453,7 @@ __all__ = [
     "validate",
     "validate_each",
     "verify_chains_of",
+    "walk_from",
     "with_layout",
     "words_are_indexed",
     "write_variables",

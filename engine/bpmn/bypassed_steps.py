@@ -7,10 +7,11 @@ from collections.abc import Collection, Iterable, Iterator
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import ElementKind, Process
 from engine.bpmn.starts import begins_alone
+from engine.bpmn.walks import walk_from
 
 
-class Ways:
-    """The ways through a process, its sub-processes included."""
+class Bypasses:
+    """What a token would pass by in a process, its sub-processes included."""
 
     def __init__(self, process: Process) -> None:
         self._process = process
@@ -67,13 +68,7 @@ class Ways:
 
     def _until(self, here: str, stops: Collection[str]) -> set[str]:
         """Return all to which a token can come from an element without going on from a stop."""
-        found, todo = {here}, [here]
-        while todo:
-            if (one := todo.pop()) not in stops:
-                new = set(self._next[one]) - found
-                found |= new
-                todo += new
-        return found
+        return set(walk_from([here], lambda one: () if one in stops else self._next[one]))
 
     def _parts(self, stop: str, here: str, there: str) -> bool:
         return stop == here or there not in self._reach([here], without=stop)
@@ -82,13 +77,12 @@ class Ways:
         return any(not self._next[one] for one in (there, *self._reach([there], without=stop)))
 
     def _reach(self, begins: Iterable[str], *, without: str = "") -> set[str]:
-        found: set[str] = set()
-        todo = [one for one in begins if one != without]
-        while todo:
-            new = {one for one in self._next[todo.pop()] if one != without} - found
-            found |= new
-            todo += new
-        return found
+        """Return all to which a token can come in one move or more, without ever entering an element."""
+
+        def onward(one: str) -> list[str]:
+            return [after for after in self._next[one] if after != without]
+
+        return set(walk_from((after for one in begins if one != without for after in onward(one)), onward))
 
     def _after(self, element_id: str) -> Iterator[str]:
         element = self._process.elements[element_id]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
 
-from engine.bpmn.bypassed_steps import Ways
+from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import Process
 from engine.errors import DecidedByOthers
 from engine.execution.transaction import Transaction
@@ -38,14 +38,14 @@ def passed_on_the_way(
     reserved: Reserved, process: Process, calls: Sequence[str], way: tuple[str, str], visited: Collection[str]
 ) -> str | None:
     """Return the step past which a token would be led if it were put from one element to another."""
-    ways, required = Ways(process), list(dict.fromkeys([*reserved.required(process), *calls]))
+    ways, required = Bypasses(process), list(dict.fromkeys([*reserved.required(process), *calls]))
     stops = stops_of(reserved, process, calls)
     return ways.passed_by(*way, stops, visited) or ways.gone_around(*way, required, visited)
 
 
 def kept_anew(reserved: Reserved, process: Process, to: str) -> Iterator[str]:
     """Yield the steps whose decision would be kept without them if a token were put at an element."""
-    ways = Ways(process)
+    ways = Bypasses(process)
     for work, deciding in reserved.records(process).items():
         if ways.comes_around(to, work, deciding):
             yield next(iter(deciding))

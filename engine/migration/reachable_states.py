@@ -17,6 +17,7 @@ from typing import Final, NamedTuple
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, EventKind, Process, SequenceFlow
 from engine.bpmn.starts import begins_alone, entries, entry_gateway
+from engine.bpmn.walks import walk_from
 
 Spot = tuple[str, str]
 """An element, and the flow on which a token waits there for others; empty where it waits for none."""
@@ -276,18 +277,15 @@ class ReachableStates:
         return found
 
     def _leading_over(self, flow: str, join_id: str, *, by_events: bool) -> frozenset[str]:
-        found: set[str] = set()
-        to_see = [self._process.flows[flow].source]
-        while to_see:
-            element = self._process.elements[to_see.pop()]
-            if element.id in found or element.id == join_id:
-                continue
-            found.add(element.id)
-            to_see.extend(self._process.flows[incoming].source for incoming in element.incoming)
-            to_see.extend(throw for throw, catch in self._links.items() if catch == element.id)
-            if element.attached_to is not None and by_events:
-                to_see.append(element.attached_to)
-        return frozenset(found)
+        def before(element_id: str) -> Iterator[str]:
+            element = self._process.elements[element_id]
+            if element_id != join_id:
+                yield from (self._process.flows[incoming].source for incoming in element.incoming)
+                yield from (throw for throw, catch in self._links.items() if catch == element_id)
+                if element.attached_to is not None and by_events:
+                    yield element.attached_to
+
+        return frozenset(walk_from([self._process.flows[flow].source], before)) - {join_id}
 
 
 def _interrupts(process: Process, element: Element) -> bool:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from engine.bpmn.bypassed_steps import Ways
+from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import Process
 from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of
 from engine.execution.transaction import Transaction
@@ -46,7 +46,7 @@ def led_past(
         elif after in earlier:  # the step is gone, so only the old version knows the way from it
             passed = passed_on_the_way(reserved, old, calls(plan.source), (before, earlier[after]), been)
         else:
-            passed = Ways(new).first_before(
+            passed = Bypasses(new).first_before(
                 after, [one for one in stops if one not in visited and (decides or one in earlier)]
             )
         if passed is None and (here is not None or after in earlier):

@@ -12,6 +12,7 @@ from typing import Any, Final
 
 from engine.bpmn.model import Element, WorkSettings
 from engine.bpmn.vocabulary import ACTIVITIES
+from engine.bpmn.walks import walk_from
 from engine.interpreter.as_of import as_of
 from engine.interpreter.compensation_records import activities_in, renamed
 from engine.interpreter.contract import StepFailed, Wait, WaitKind
@@ -190,17 +191,12 @@ class TokenPlacement:
     def _nearest(self, element_id: str) -> set[FlowNode]:
         """Return where the steps are now that come before an old one, or that one itself: the last that are left."""
         process, specs = self._route.source.process, self._route.target.specs
-        found: set[FlowNode] = set()
-        seen: set[str] = set()
-        to_see = [element_id]
-        while to_see:
-            one = to_see.pop()
-            if one in self._route.places:
-                found.add(specs[self._route.places[one]])
-            elif one not in seen:
-                seen.add(one)
-                to_see += [process.flows[incoming].source for incoming in process.elements[one].incoming]
-        return found
+        places = self._route.places
+
+        def before(one: str) -> list[str]:
+            return [] if one in places else [process.flows[flow].source for flow in process.elements[one].incoming]
+
+        return {specs[places[one]] for one in walk_from([element_id], before) if one in places}
 
     # -- the whole ---------------------------------------------------------------------------------------------------
 

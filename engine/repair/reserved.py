@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
-from engine.bpmn.bypassed_steps import Ways
+from engine.bpmn.bypassed_steps import Bypasses
 from engine.bpmn.model import ElementKind
 from engine.execution import stepper
 from engine.execution.reserved import kept_anew, passed_on_the_way, stops_of, subjects_among, writer_of
@@ -25,7 +25,7 @@ def in_the_way(run: Run, steps: Sequence[RepairStep], calls: Sequence[str]) -> I
     if reserved is None:
         yield from (Obstacle(ObstacleCode.CANNOT_SKIP) for step in steps if step.act is RepairAct.LEAVE_OUT)
         return
-    stops, ways, tokens = stops_of(reserved, process, calls), Ways(process), _tokens(run)
+    stops, ways, tokens = stops_of(reserved, process, calls), Bypasses(process), _tokens(run)
     visited = entered(run.tx, run.id) if stops else {}
     for step in steps:
         at = [tokens[token].element_id for token in step.tokens if token in tokens]

@@ -8,7 +8,7 @@ from typing import Final
 
 from sqlalchemy import bindparam, select
 
-from engine.bpmn.bypassed_steps import Ways
+from engine.bpmn.bypassed_steps import Bypasses
 from engine.execution import stepper
 from engine.execution.transaction import Run
 from engine.migration.rows import entered
@@ -82,7 +82,7 @@ class SkippedSteps:
 
     def _within(self, token: Token, tokens: Sequence[Token]) -> list[Token]:
         """Return a token with those that end with it: in its sub-process, and of its items."""
-        inside = {*Ways(self.run.deployed.process).inside(token.element_id), *([token.element_id] * token.whole)}
+        inside = {*Bypasses(self.run.deployed.process).inside(token.element_id), *([token.element_id] * token.whole)}
         depth = len(token.items)
         return [
             one for one in tokens if one is token or (one.element_id in inside and one.items[:depth] == token.items)

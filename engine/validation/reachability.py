@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from engine.bpmn.links import link_targets
 from engine.bpmn.model import Element, ElementKind, Process
 from engine.bpmn.starts import begins_alone
+from engine.bpmn.walks import walk_from
 from engine.validation.catalogue import structure as c
 from engine.validation.report import Report
 
@@ -36,49 +37,41 @@ def entries_of(process: Process, scope: str) -> Iterator[str]:
 
 def reached_elements(process: Process, *, patient_joins: bool) -> set[str]:
     """Spread from the entries; with patient joins a parallel gateway is passed only when all its flows came."""
-    reached: set[str] = set()
     links = link_targets(process)
     arrived: Counter[str] = Counter()
-    waiting = list(entries_of(process, process.id))
-    while waiting:
-        element_id = waiting.pop()
-        if element_id in reached:
-            continue
-        reached.add(element_id)
+
+    def following(element_id: str) -> Iterator[str]:
         element = process.elements[element_id]
-        waiting.extend(element.boundary)
-        waiting.extend(entries_of(process, element_id))
+        yield from element.boundary
+        yield from entries_of(process, element_id)
         if element_id in links:
-            waiting.append(links[element_id])
+            yield links[element_id]
         for flow_id in element.outgoing:
             target = process.elements[process.flows[flow_id].target]
             arrived[target.id] += 1
             is_join = patient_joins and target.kind is ElementKind.PARALLEL_GATEWAY
             if not is_join or arrived[target.id] == len(target.incoming):
-                waiting.append(target.id)
-    return reached
+                yield target.id
+
+    return set(walk_from(entries_of(process, process.id), following))
 
 
 def _check_ends(process: Process, reached: set[str], report: Report) -> None:
     """Walk backward from where tokens end; what is not met there can never end."""
-    ending: set[str] = set()
     throws: dict[str, list[str]] = {}
     for throw, catch in link_targets(process).items():
         throws.setdefault(catch, []).append(throw)
     jumping = frozenset(throw for found in throws.values() for throw in found)
-    waiting = [
-        element.id for element in process.elements.values() if not element.outgoing and element.id not in jumping
-    ]
-    while waiting:
-        element_id = waiting.pop()
-        if element_id in ending:
-            continue
-        ending.add(element_id)
+
+    def before(element_id: str) -> Iterator[str]:
         element = process.elements[element_id]
-        waiting.extend(process.flows[flow_id].source for flow_id in element.incoming)
-        waiting.extend(throws.get(element_id, ()))
+        yield from (process.flows[flow_id].source for flow_id in element.incoming)
+        yield from throws.get(element_id, ())
         if element.attached_to is not None:
-            waiting.append(element.attached_to)
+            yield element.attached_to
+
+    last = (element.id for element in process.elements.values() if not element.outgoing and element.id not in jumping)
+    ending = set(walk_from(last, before))
     for ids in process.children.values():
         stuck = [element_id for element_id in ids if element_id not in ending and element_id in reached]
         if stuck:

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
-from collections import Counter, deque
-from collections.abc import Mapping, Sequence
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
+
+from engine import walk_from
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,13 +54,9 @@ def _by_place(key: str, steps: Mapping[str, Placed]) -> str:
 
 def _nearest(start: str, steps: Mapping[str, Placed], *, ahead: bool) -> str:
     """Return the name of the nearest step with one, against the ways or along them; empty where there is none."""
-    seen, waiting = set[str](), deque([start])
-    while waiting:
-        key = waiting.popleft()
-        if key in seen or key not in steps:
-            continue
-        seen.add(key)
-        if key != start and steps[key].name:
-            return steps[key].name
-        waiting.extend(steps[key].before if ahead else steps[key].after)
-    return ""
+
+    def next_to(key: str) -> Iterable[str]:
+        return () if key not in steps else steps[key].before if ahead else steps[key].after
+
+    names = (steps[key].name for key in walk_from([start], next_to) if key != start and key in steps)
+    return next(filter(None, names), "")

@@ -5,6 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection
 from typing import TYPE_CHECKING
 
+from engine import walk_from
+
 if TYPE_CHECKING:
     from engine import Process
 
@@ -22,11 +24,10 @@ def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]
 
 def _beside(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
     """Return the nearest of some elements after a step, or before it."""
-    seen, waiting = set[str](), [step]
-    while waiting:
-        near = process.elements[waiting.pop()]
+
+    def next_to(one: str) -> list[str]:
+        near = process.elements[one]
         flows = [process.flows[flow] for flow in (near.outgoing if ahead else near.incoming)]
-        found = {flow.target if ahead else flow.source for flow in flows} - seen
-        seen |= found
-        waiting += [one for one in found if one not in among]
-    return seen.intersection(among)
+        return [flow.target if ahead else flow.source for flow in flows]
+
+    return set(walk_from(next_to(step), lambda one: () if one in among else next_to(one))).intersection(among)

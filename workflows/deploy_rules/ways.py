@@ -6,7 +6,7 @@ from collections import defaultdict, deque
 from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind, begins_alone, link_targets
+from engine import ElementKind, begins_alone, link_targets, walk_from
 
 if TYPE_CHECKING:
     from engine import Element, Process, SequenceFlow
@@ -139,12 +139,4 @@ def _ends_its_scope(element: Element, links: Collection[str]) -> bool:
 
 
 def _spread(starts: Iterable[str], lines: Mapping[str, Sequence[str]], passes: Callable[[str, str], bool]) -> set[str]:
-    found = set(starts)
-    waiting = list(found)
-    while waiting:
-        near = waiting.pop()
-        for far in lines.get(near, ()):
-            if far not in found and passes(near, far):
-                found.add(far)
-                waiting.append(far)
-    return found
+    return set(walk_from(starts, lambda near: (far for far in lines.get(near, ()) if passes(near, far))))

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
-from engine import ElementKind
+from engine import ElementKind, walk_from
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group, split_group
 
 if TYPE_CHECKING:
@@ -61,20 +61,17 @@ def stands_alone(process: Process) -> bool:
 
 def first_positions(process: Process, variables: Mapping[str, object]) -> set[str]:
     """Return the positions that may get the first task of a run that begins with these values."""
-    found: set[str] = set()
-    waiting, seen = _starts(process), set[str]()
-    while waiting:
-        element = process.elements[waiting.pop()]
-        if element.id in seen:
-            continue
-        seen.add(element.id)
+
+    def following(element_id: str) -> list[str]:
+        element = process.elements[element_id]
         if element.user_task is not None:
-            found |= _positions(element, variables)
-        elif process.children.get(element.id):
-            waiting += _starts(process, element.id)
-        else:
-            waiting += [process.flows[flow].target for flow in element.outgoing]
-    return found
+            return []
+        if process.children.get(element_id):
+            return _starts(process, element_id)
+        return [process.flows[flow].target for flow in element.outgoing]
+
+    come_to = (process.elements[one] for one in walk_from(_starts(process), following))
+    return {position for one in come_to if one.user_task is not None for position in _positions(one, variables)}
 
 
 def choosers(process: Process, scope: str, variables: Mapping[str, object]) -> set[str]:

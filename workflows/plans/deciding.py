@@ -13,7 +13,7 @@ from typing import Final
 from sqlalchemy import ColumnElement, select, update
 from sqlalchemy.orm import Session
 
-from engine import ElementKind, LeftOut, Process, Variables
+from engine import ElementKind, LeftOut, Process, Variables, walk_from
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.models import Document, LeftOutStep, Step
@@ -156,12 +156,12 @@ def _adopting(process: Process) -> list[str]:
 
 def _leading_to(process: Process, work: str, steps: Collection[str]) -> list[str]:
     """Return those of some steps that are the last on a way to a work; all where no flows lead from one to it."""
-    seen, todo = {work}, [work]
-    while todo:
-        here = todo.pop()
-        new = {flow.source for flow in process.flows.values() if flow.target == here} - seen
-        seen |= new
-        todo += new.difference(steps)
+
+    def before(here: str) -> list[str]:
+        is_last = here in steps and here != work
+        return [] if is_last else [flow.source for flow in process.flows.values() if flow.target == here]
+
+    seen = set(walk_from([work], before))
     return [step for step in steps if step in seen] or list(steps)
 
 

@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 
-from engine import MigrationVerdict, Process
+from engine import MigrationVerdict, Process, walk_from
 
 
 class NewSteps:
@@ -25,7 +25,8 @@ class NewSteps:
         if not (self._new and verdict.moves):
             return list(verdict.passed_over)
         places = {scope for _step, place in verdict.steps for scope in self._with_scopes(place)}
-        behind = _reached(self._before, places) - _reached(self._after, places)
+        behind = set(walk_from(places, lambda step: self._before.get(step, ())))
+        behind.difference_update(walk_from(places, lambda step: self._after.get(step, ())))
         passed = (step for step in self._new if not behind.isdisjoint(self._with_scopes(step)))
         return list(dict.fromkeys((*verdict.passed_over, *passed)))
 
@@ -54,13 +55,4 @@ def _onward(process: Process) -> dict[str, list[str]]:
                 found[step].append(after)
                 if after not in found:
                     found[after], way[after] = [], following(after)
-    return found
-
-
-def _reached(lines: Mapping[str, list[str]], places: Iterable[str]) -> set[str]:
-    found, waiting = set[str](), list(places)
-    while waiting:
-        if (step := waiting.pop()) not in found:
-            found.add(step)
-            waiting += lines.get(step, ())
     return found

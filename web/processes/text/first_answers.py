@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 
-from engine import ElementKind, Step, Way
+from engine import ElementKind, Step, Way, walk_from
 from web.processes.text.conditions import read_condition
 from web.processes.text.known_values import KnownValue
 
@@ -28,13 +28,11 @@ def first_answer(value: KnownValue, way: Way | None, steps: Sequence[Step]) -> s
 def _leads_back(source: Step, way: Way, steps: Mapping[str, Step]) -> bool:
     """Tell whether a way comes to its beginning again: by a step done before, or by steps that lead nowhere else."""
 
+    def following(name: str) -> list[str]:
+        return [one.target for one in steps[name].ways] if name in steps and name != source.id else []
+
     def up_to_it(*first: str) -> set[str]:
-        found, waiting = set[str](), list(first)
-        while waiting:
-            if (name := waiting.pop()) in steps and name not in found:
-                found.add(name)
-                waiting += [one.target for one in steps[name].ways if name != source.id]
-        return found
+        return steps.keys() & walk_from(first, following)
 
     ahead = up_to_it(way.target)
     done = up_to_it(*(step.id for step in steps.values() if step.kind is ElementKind.START_EVENT))

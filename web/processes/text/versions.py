@@ -10,7 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Bundle, form_ids
+from engine import Bundle, form_ids, walk_from
 from web.core.composition import Reading
 from web.processes.text.choices import KEYS, WORK
 from web.processes.text.condition_form import condition_words, quoted_expression
@@ -121,14 +121,9 @@ class VersionWords:
         """Return the first step on a way that leads to another one only by steps that another version lacks."""
         new = self._process.elements.keys() - other._process.elements.keys()
         for first in self._after(source):
-            seen, waiting = set[str](), [first]
-            while waiting:
-                step = waiting.pop()
-                if step == target and seen:
-                    return first
-                if step in new and step not in seen:
-                    seen.add(step)
-                    waiting += self._after(step)
+            beyond = self._after(first) if first in new else []
+            if target in walk_from(beyond, lambda step: self._after(step) if step in new else ()):
+                return first
         return ""
 
     def _after(self, step: str) -> list[str]:
