@@ -15,7 +15,6 @@ if TYPE_CHECKING:
 def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
     """Make the application: the order of wiring, nothing else."""
     # Imported here, so that commands that serve nothing start without them.
-    from flask import Flask
     from werkzeug.middleware.proxy_fix import ProxyFix
 
     from web import (
@@ -40,6 +39,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         tasks,
     )
     from web.core import confirm_effects, second_person, signers
+    from web.core.application import Application
     from web.core.assets import install_assets
     from web.core.composition import compose
     from web.core.cookies import install_cookie
@@ -58,7 +58,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.operations import healthz, metrics
     from web.text.formatting import install_formatting
 
-    app = Flask(__name__)
+    app = Application(__name__)
     app.config.update(
         SECRET_KEY=settings.secret_key,
         MAX_CONTENT_LENGTH=settings.upload_limit,

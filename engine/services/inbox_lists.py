@@ -157,7 +157,7 @@ def page_and_counts(shape: Shape, bounds: int) -> Prepared:
     Where all of a list is looked at to find some of its tasks, it is looked at once for both.
     """
     whole = replace(shape, starts=False, ends=False, undated=True)
-    found = _tasks(whole).with_only_columns(T.id, T.due_at).cte("found")
+    found = _tasks(whole).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
     earlier = [
         func.count(case((found.c.due_at < _moment(f"bound_{position}"), 1))).label(f"before_{position}")
         for position in range(bounds)

@@ -6,10 +6,10 @@ import json
 from functools import lru_cache
 from pathlib import Path
 
-from flask import Flask, g, url_for
+from flask import Flask, g
 from markupsafe import Markup, escape
 
-from web.core.url_cache import install_addresses
+from web.core.url_cache import install_addresses, static_address
 
 DIST = Path(__file__).resolve().parents[1] / "static" / "dist"
 
@@ -40,7 +40,7 @@ def asset(name: str) -> str:
     """Return the address of one asset, e.g. `app.css`; a page asks for each once."""
     known: dict[str, str] = g.setdefault("assets", {})
     if name not in known:
-        known[name] = url_for("static", filename=f"dist/{manifest()[name]}")
+        known[name] = static_address(f"dist/{manifest()[name]}")
     return known[name]
 
 

@@ -15,6 +15,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.core.config.settings import Settings
+from web.core.identity import SignedIn
 from web.core.logs import note_instances
 from web.core.panels import Panels
 from web.core.people import Directory
@@ -28,6 +29,7 @@ EXTENSION = "saanphaen"
 _HANDED_ON = "saanphaen_reading"
 _AT_HAND = "saanphaen_readings_open"
 _SAVED = "saanphaen_saved"
+_APPLICATION = current_app._get_current_object  # type: ignore[attr-defined]  # noqa: SLF001
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
 """Gets the transaction that has changed the addresses for mail of these people; answers what the page tells of it."""
@@ -73,8 +75,14 @@ def file_store(settings: Settings) -> DirectoryStore:
 
 def composition() -> Composition:
     """Return the parts of the present application."""
-    parts: Composition = current_app.extensions[EXTENSION]
+    parts: Composition = _APPLICATION().extensions[EXTENSION]
     return parts
+
+
+def present_user() -> SignedIn:
+    """Return who `current_user` stands for: through that, each attribute costs as much as finding them."""
+    user: SignedIn = current_user._get_current_object()  # noqa: SLF001
+    return user
 
 
 def directory() -> Directory:

@@ -8,8 +8,8 @@ from typing import Any, Final
 from flask import Blueprint, current_app, g, render_template, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
-from flask_login import current_user
 
+from web.core.composition import present_user
 from web.core.route_guards import may_open, signed_in
 from web.core.url_cache import address
 
@@ -171,7 +171,7 @@ def rail() -> Rail:
     """Return the places for the present person; made once for a page."""
     known: Rail | None = g.get("rail")
     if known is None:
-        known = g.rail = _rail(current_user._get_current_object())  # noqa: SLF001 - asked often, found once
+        known = g.rail = _rail(present_user())
     return known
 
 

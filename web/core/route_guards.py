@@ -8,9 +8,9 @@ from enum import StrEnum
 from typing import Any, TypeVar
 
 from flask import Flask, abort, current_app, redirect, request, session, url_for
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
+from web.core.composition import present_user
 from web.core.identity import Capacity
 from workflows.organization.authority import AUDITOR
 from workflows.organization.roles import ADMINISTRATOR
@@ -129,7 +129,7 @@ def may_open(app: Flask, endpoint: str, user: Any) -> bool:
 
 def opens(endpoint: str) -> bool:
     """Tell a template whether the signed-in person may open an endpoint: nothing links to what answers 403."""
-    return may_open(current_app, endpoint, current_user)
+    return may_open(current_app, endpoint, present_user())
 
 
 def enforce_access(app: Flask) -> None:
@@ -161,12 +161,13 @@ def _guard() -> Response | None:
     access = access_of(current_app, request.endpoint)
     if access.kind is Kind.PUBLIC:
         return None
-    owed = next((each for each in _OWED if getattr(current_user, each[0], False)), None)
+    user = present_user()
+    owed = next((each for each in _OWED if getattr(user, each[0], False)), None)
     if owed is not None and not getattr(current_app.view_functions[request.endpoint], owed[1], False):
         return _lead_to(owed[2])
-    if access.allows(current_user):
+    if access.allows(user):
         return None
-    if current_user.is_authenticated:
+    if user.is_authenticated:
         abort(403)
     if request.headers.get("HX-Request"):
         abort(401)  # a part of a page: the page stays, with what is typed in it

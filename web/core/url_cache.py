@@ -13,11 +13,20 @@ def address(endpoint: str, **values: Any) -> str:
     """Return what `url_for` does."""
     if values or not has_request_context():
         return url_for(endpoint, **values)
-    known: dict[tuple[str, str], str] = current_app.extensions[_EXTENSION]
-    key = (request.script_root, endpoint)
+    return _known(endpoint)
+
+
+def static_address(filename: str) -> str:
+    """Return the address of a file of the front end."""
+    return _known("static", filename) if has_request_context() else url_for("static", filename=filename)
+
+
+def _known(endpoint: str, filename: str | None = None) -> str:
+    known: dict[tuple[str, str, str | None], str] = current_app.extensions[_EXTENSION]
+    key = (request.script_root, endpoint, filename)
     found = known.get(key)
     if found is None:
-        found = known[key] = url_for(endpoint)
+        found = known[key] = url_for(endpoint, filename=filename)
     return found
 
 

@@ -21,7 +21,7 @@ from engine import (
     TaskState,
     UnitOfWork,
 )
-from web.core.composition import Reading, composition, reading, unit_of_work
+from web.core.composition import Reading, composition, present_user, reading, unit_of_work
 from web.core.confirm_effects import MARK, NotShown, told_effects, transact_shown
 from web.core.errors import status_of
 from web.core.request_limits import takes_long_form
@@ -59,7 +59,7 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
     """Finish a task and go on to the next one of the list."""
     typed = request.form.to_dict(flat=False)
     with reading() as read:
-        task = visible_task(read, current_user, task_id)
+        task = visible_task(read, present_user(), task_id)
         decides = shown_by(read.session, task)
         form = read_form(read, task)
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
@@ -230,7 +230,7 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
 
 def _to_next(read: Reading) -> AnyResponse:
     """Open the next task of the list from which the finished one was opened."""
-    page = read.inbox.page(TaskList.MINE, task_filter(current_user), limit=1)
+    page = read.inbox.page(TaskList.MINE, task_filter(present_user()), limit=1)
     back = back_sent()
     if not page.items:
         return redirect(url_for("tasks.inbox"), code=303)

@@ -7,11 +7,10 @@ from typing import Any, Final
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
-from flask_login import current_user
 from sqlalchemy import select
 
 from engine import Task, TaskFilter
-from web.core.composition import Reading, directory
+from web.core.composition import Reading, directory, present_user
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
 from workflows.plans.agendas import going_on_from
@@ -81,7 +80,7 @@ def _asked_again(read: Reading, task: Task) -> str:
 def _next_tasks(read: Reading, task: Task) -> str:
     own = going_on_from(read, task)
     following = read.tasks.open_in(task.instance_id, limit=NAMED) if own is None else own[:NAMED]
-    holders = holders_of(read, following, reader=current_user)
+    holders = holders_of(read, following, reader=present_user())
     named = [f"{other.name} ({holders[other.id]})" for other in following]
     if own is not None:
         more = len(own) - NAMED

@@ -18,7 +18,7 @@ from engine import (
     TaskNotFound,
 )
 from web.core.approvals import waiting_acts, waiting_proposals, waiting_repairs
-from web.core.composition import Reading, composition, directory, reading, unit_of_work
+from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.double_submit import was_done
 from web.core.route_guards import opens, signed_in
 from web.core.visibility import visible_task
@@ -81,11 +81,11 @@ def inbox() -> str:
         count_days = directory().day_counter(read.session, read.now)
         found = read_inbox(
             read,
-            current_user,
+            present_user(),
             wish,
             panels=composition().panels,
             count_days=count_days,
-            holders=lambda tasks: holders_of(read, tasks, reader=current_user),
+            holders=lambda tasks: holders_of(read, tasks, reader=present_user()),
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
         optional = OptionalPage()
@@ -119,8 +119,8 @@ def inbox() -> str:
 def show(task_id: str) -> str:
     """Show one task, as a page or as the right side of the inbox."""
     with reading() as read:
-        task = visible_task(read, current_user, task_id)
-        page = build_page(read, current_user, task, back=back_asked(request.args), chosen=_chosen(request.args))
+        task = visible_task(read, present_user(), task_id)
+        page = build_page(read, present_user(), task, back=back_asked(request.args), chosen=_chosen(request.args))
         return _render(read, page)
 
 

@@ -165,8 +165,7 @@ def due_chip(
     if due is None:
         return DueChip(_("no due date"), "plain", "calendar-event", "")
     if came_late(due, came):
-        return DueChip(came_late_words(working_days or 0), "due", "clock", _due_title(due))
-    # A list shows few due moments many times.
+        return _came_late_chip(due, working_days or 0, language())
     return _due_chip(due, (bangkok_date(due) - bangkok_date(now)).days, working_days, language(), late=due <= now)
 
 
@@ -196,6 +195,11 @@ def came_late_done_words(working_days: int) -> str:
 
 def _due_title(due: dt.datetime) -> str:
     return str(_("due %(date)s", date=f"{weekday_date(due)} {clock_time(due)}"))
+
+
+@lru_cache(maxsize=10_000)  # a list shows few due moments many times
+def _came_late_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
+    return DueChip(came_late_words(working_days), "due", "clock", _due_title(due))
 
 
 @lru_cache(maxsize=10_000)

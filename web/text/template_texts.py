@@ -5,19 +5,23 @@ from __future__ import annotations
 from functools import lru_cache
 from typing import Final
 
-from flask import Flask, g, has_app_context
+from flask import Flask, g
 from flask_babel import get_locale, get_translations
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup
 
 _TH: Final = "th"
+_OF_THIS_REQUEST: Final = g._get_current_object  # noqa: SLF001
 
 
 def language() -> str:
     """Return the code of the language in which this request is answered; Thai outside of one."""
     # Asked some hundred times with each page: flask-babel's own way to what it keeps is four times as long.
-    kept = getattr(g.get("_flask_babel"), "babel_locale", None) if has_app_context() else None
+    try:
+        kept = _OF_THIS_REQUEST()._flask_babel.babel_locale  # noqa: SLF001
+    except (RuntimeError, AttributeError):  # no request, or not chosen yet
+        kept = None
     locale = kept or get_locale()
     return _TH if locale is None else locale.language
 

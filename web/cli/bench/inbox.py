@@ -30,7 +30,7 @@ from web.text.formatting import Urgency
 
 _FILTERS: Final[dict[str, dict[str, str]]] = {
     "": {},
-    **{str(due): {"due": due.value} for due in Urgency if due is not Urgency.CAME_LATE},
+    **{str(due): {"due": due.value} for due in Urgency},
     "process": {"process": "provincial-plan"},
     "text": {"q": "เชียงใหม่"},
     "text-of-step": {"q": "ลงนาม"},

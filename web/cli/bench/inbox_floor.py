@@ -48,7 +48,7 @@ class InboxFloor:
         if query.get("process"):
             conditions.append("t.definition_id IN (SELECT id FROM bpm_process_definition WHERE key = ?)")
             values.append(query["process"])
-        if query.get("due") == "overdue":
+        if query.get("due") in {"overdue", "came_late"}:
             conditions.append("t.due_at < ?")
             values.append(self._write(SystemClock().now()))
         moment = "t.ended_at DESC, t.id DESC" if which is TaskList.DONE else "t.due_at, t.id"
