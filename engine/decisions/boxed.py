@@ -131,7 +131,7 @@ class Boxed:
         return tree.Quantified(local(xml) == "every", (self._iterator(xml),), self._part(xml, "satisfies"))
 
     def _filter(self, xml: etree._Element) -> Node:
-        return tree.Filter(self._part(xml, "in"), self._part(xml, "match"))
+        return tree.Filter(self._part(xml, "in"), self._part(xml, "match"), by_position=False)
 
     def _iterator(self, xml: etree._Element) -> tree.Iterator:
         return tree.Iterator(xml.get("iteratorVariable", ""), self._part(xml, "in"), None)

@@ -82,9 +82,9 @@ def filtered(node: tree.Filter, build: Build) -> Closure:
     A condition that can be none makes null: a text, a date, a list, a number of the item.
     """
     base, condition, cost = build(node.base), build(node.condition), weight(node.condition)
-    names_item, may_be_position = mentions(node.condition, _ITEM), not is_truth(node.condition)
+    names_item, may_be_position = mentions(node.condition, _ITEM), node.by_position and not is_truth(node.condition)
 
-    if isinstance(node.condition, tree.Literal) and is_number(node.condition.value):
+    if node.by_position and isinstance(node.condition, tree.Literal) and is_number(node.condition.value):
         place = whole(node.condition.value)
         return lambda scope: at(as_list(base(scope)), place)
 

@@ -43,6 +43,7 @@ class Filter(Node):
 
     base: Node
     condition: Node
+    by_position: bool = True  # a number picks an item; in a boxed filter it is a test that is no boolean
 
 
 @dataclass(frozen=True, slots=True)

@@ -133,6 +133,8 @@ def test_every_version_of_the_standard_is_read(version: str) -> None:
             False,
         ),
         (f"<filter><in>{literal('[1, 5, 9]')}</in><match>{literal('item > x')}</match></filter>", [5, 9]),
+        (f"<filter><in>{literal('[1, 5, 9]')}</in><match>{literal('2')}</match></filter>", None),
+        (f"<filter><in>{literal('[1, 5, 9]')}</in><match>{literal('x - 2')}</match></filter>", None),
         (
             (
                 f'<invocation>{literal("f")}<binding><parameter name="b"/>{literal("x")}</binding>'
