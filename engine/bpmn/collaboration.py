@@ -53,7 +53,8 @@ def _check_message_flow(
         elif end not in pool_of:
             ids = _all_ids(xml) if ids is None else ids
             if end not in ids:
-                context.dangling(xml, element_id, attribute, end)
+                with context.describing():
+                    context.dangling(xml, element_id, attribute, end)
     pools = {pool_of.get(end) for end in ends.values()}
     if len(pools) == 1 and None not in pools:
         context.report(rules.MESSAGE_FLOW_INSIDE, xml, element_id, pool=pools.pop())

@@ -123,7 +123,8 @@ class Correlation:
         properties = tuple(reference(text_of(each)) for each in xml.iterchildren(_PROPERTY_REF))
         for name in properties:
             if name not in paths:
-                self._context.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
+                with self._context.describing(only=not any(paths.values())):
+                    self._context.dangling(xml, xml.get("id"), "correlationPropertyRef", name)
         known = [paths.get(name) or {} for name in properties]
         messages = [message for message in (known[0] if known else {}) if all(message in one for one in known)]
         if any(message in self._of_message for message in messages) or key_id in self._keys:

@@ -70,7 +70,7 @@ class Flows:
             self.incoming.setdefault(flow.target, []).append(flow.id)
 
     def compare(self, node: Node, context: ParseContext) -> None:
-        """Report where a node's own list of flows contradicts the flows."""
+        """Report where a node's own list of flows contradicts the flows, which count."""
         element = node.element
         for direction, listed in (("incoming", node.incoming), ("outgoing", node.outgoing)):
             for reference in filter(None, listed):
@@ -83,9 +83,8 @@ class Flows:
                 else:
                     facts = {"flow": flow.id, "direction": direction, "source": flow.source, "target": flow.target}
                     rule = rules.FLOW_MISMATCH
-                context.problems.append(
-                    rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
-                )
+                problem = rule.problem(element_id=element.id, file=context.file, line=element.line, **facts)
+                context.problems.append(rules.in_description(problem))
 
     def _read(
         self, xml: etree._Element, scope: str, nodes: Mapping[str, Node], taken: set[str | None]

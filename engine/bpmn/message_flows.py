@@ -27,7 +27,7 @@ def carried_messages(root: etree._Element, known: Mapping[str, Message], *, by_n
     flows = list(root.iter(v.MESSAGE_FLOW))
     if not flows:
         return {}
-    named = _named(root, {end for flow in flows for end in _ends(flow)})
+    named = _named(root, {end for flow in flows for end in ends_of(flow)})
     names = Counter(_name_of(flow) for flow in flows) + Counter(message.name.text for message in known.values())
     found: dict[str, Message] = {}
     for elements, joining in _groups(flows, named):
@@ -38,6 +38,12 @@ def carried_messages(root: etree._Element, known: Mapping[str, Message], *, by_n
         message = known[said.pop()] if said else _own(joining[0], names, by_name=by_name)
         found |= {element: message for element in elements if not named[element]}
     return found
+
+
+def without_message(root: etree._Element) -> set[str]:
+    """Return the elements that send or wait for whatever their message flow carries."""
+    ends = {end for flow in root.iter(v.MESSAGE_FLOW) for end in ends_of(flow)}
+    return {element for element, message in _named(root, ends).items() if not message} if ends else set()
 
 
 def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
@@ -54,7 +60,7 @@ def _named(root: etree._Element, ids: set[str]) -> dict[str, str]:
 def _groups(flows: Iterable[etree._Element], named: Mapping[str, str]) -> list[_Group]:
     groups: list[_Group] = []
     for flow in flows:
-        elements, joining = {end for end in _ends(flow) if end in named}, [flow]
+        elements, joining = {end for end in ends_of(flow) if end in named}, [flow]
         apart = []
         for group in groups:
             if group[0] & elements:
@@ -74,5 +80,6 @@ def _name_of(flow: etree._Element) -> str:
     return str(flow.get("name", "")).strip()
 
 
-def _ends(flow: etree._Element) -> tuple[str, str]:
+def ends_of(flow: etree._Element) -> tuple[str, str]:
+    """Return the ids of a message flow's source and target."""
     return reference(flow.get("sourceRef")), reference(flow.get("targetRef"))

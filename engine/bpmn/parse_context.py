@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from contextlib import contextmanager
 from typing import Any, overload
 
 from lxml import etree
@@ -49,6 +50,14 @@ class ParseContext:
         """Note a reference into nothing."""
         rule = rules.DANGLING_REFERENCE if reference else rules.EMPTY_REFERENCE
         self.report(rule, xml, element_id, attribute=attribute, reference=reference)
+
+    @contextmanager
+    def describing(self, *, only: bool = True) -> Iterator[None]:
+        """Weigh what is noted meanwhile as found in something that `only` describes."""
+        first = len(self.problems)
+        yield
+        if only:
+            self.problems[first:] = map(rules.in_description, self.problems[first:])
 
     def leave(self, xml: etree._Element, element_id: str | None) -> None:
         """Note an XML element, with all that is in it, for which the model has no place; extensions one by one."""

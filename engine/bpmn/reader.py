@@ -34,6 +34,7 @@ from engine.bpmn.vocabulary import reference
 __all__ = ["Limits", "UnreadableXml", "read"]
 
 _DEFAULT_LIMITS = Limits()
+_NOTES = tuple(map(v.bpmn, ("documentation", "textAnnotation", "association", "group", "category", "categoryValue")))
 _Associations = Mapping[str, list[str]]
 
 
@@ -74,7 +75,11 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     roots.carried = carried_messages(root, roots.messages, by_name=not context.of_camunda_8)
     joined = _read_associations(root)
     settle(processes_xml, context)
-    processes = [_read_process(xml, roots, joined, correlation, context) for xml in processes_xml]
+    one_runs = not all(map(_is_drawing, processes_xml))
+    processes = []
+    for xml in processes_xml:
+        with context.describing(only=one_runs and _is_drawing(xml)):
+            processes.append(_read_process(xml, roots, joined, correlation, context))
     processes += [read_global_task(xml, roots, context) for xml in tasks_xml]
     if has_diagram:
         tell_undrawn(root, processes, context)
@@ -89,6 +94,10 @@ def read(data: bytes, file: str, limits: Limits = _DEFAULT_LIMITS) -> Definition
     )
 
 
+def _is_drawing(process: etree._Element) -> bool:
+    return process.get("isExecutable", "false").strip() in ("false", "0")
+
+
 def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
     seen: Counter[str] = Counter()
     second: dict[str, etree._Element] = {}
@@ -100,8 +109,10 @@ def _report_duplicates(root: etree._Element, context: ParseContext) -> None:
             seen[xml_id] += 1
             if seen[xml_id] == 2:  # noqa: PLR2004 - the second is the duplicate
                 second[xml_id] = xml
+    of_notes = Counter(xml.get("id") for xml in root.iter(*_NOTES)) if second else Counter()
     for xml_id, xml in second.items():
-        context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=seen[xml_id])
+        with context.describing(only=of_notes[xml_id] == seen[xml_id]):
+            context.report(rules.DUPLICATE_ID, xml, xml_id, id=xml_id, count=seen[xml_id])
 
 
 def _read_associations(root: etree._Element) -> _Associations:

@@ -12,8 +12,9 @@ from typing import Final
 
 from lxml import etree
 
+from engine.bpmn.message_flows import ends_of, without_message
 from engine.bpmn.parse_context import ParseContext, text_of
-from engine.bpmn.vocabulary import NODE_KINDS, bpmn, local, reference
+from engine.bpmn.vocabulary import MESSAGE_FLOW, NODE_KINDS, bpmn, local, reference
 
 _REFERENCES: Final[Mapping[str, tuple[str, ...]]] = {
     bpmn("association"): ("sourceRef", "targetRef"),
@@ -26,19 +27,21 @@ _ITEMS: Final = (bpmn("loopDataInputRef"), bpmn("loopDataOutputRef"))
 
 
 def check_references(root: etree._Element, context: ParseContext) -> None:
-    """Report references to ids that the file does not have."""
+    """Report references to ids that the file does not have; what lacks data or a handler thereby is refused itself."""
     items = [] if context.items_are_names else list(root.iter(*_ITEMS))
     found = list(root.iter(*_REFERENCES))
     if not found and not items:
         return
     ids = {xml.get("id") for xml in root.iter("*")}
     target = root.get("targetNamespace")
+    silent = without_message(root)
     for xml in found:
         for attribute in _REFERENCES[str(xml.tag)]:
             prefix, _, named = (xml.get(attribute) or "").strip().rpartition(":")
             if not named or named in ids or (prefix and xml.nsmap.get(prefix, target) != target):
                 continue
-            context.dangling(xml, xml.get("id"), attribute, named)
+            with context.describing(only=xml.tag != MESSAGE_FLOW or silent.isdisjoint(ends_of(xml))):
+                context.dangling(xml, xml.get("id"), attribute, named)
     for xml in items:
         named = reference(text_of(xml))
         if named not in ids:

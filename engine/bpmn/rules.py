@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from engine.errors import DeploymentRejected
-from engine.problems import Rule, Severity
+from engine.problems import Problem, Rule, Severity
 
 
 class UnreadableXml(DeploymentRejected):
@@ -190,6 +192,17 @@ ASSUMED_EXECUTABLE = Rule(
     Severity.WARNING,
     clause="10.2",
 )
+
+_OF_FORM = frozenset(
+    rule.code
+    for rule in (DUPLICATE_ID, MISSING_ID, BAD_ATTRIBUTE, DANGLING_REFERENCE, EMPTY_REFERENCE, DOUBLED_SETTING)
+)
+
+
+def in_description(problem: Problem) -> Problem:
+    """Return a problem as it weighs in what only describes: a fault of form changes no run there, and is a warning."""
+    return replace(problem, severity=Severity.WARNING) if problem.rule in _OF_FORM else problem
+
 
 READER_RULES = (
     TOO_LARGE,

@@ -36,8 +36,8 @@ RULE: Final = (
     ),
     (
         "it only describes",
-        "keeps it and passes over it",
-        "operations, categories, interfaces, correlation in words, choreographies, performers of what no person does",
+        "keeps it and passes over it; warns of broken ids in it",
+        "operations, categories, interfaces, correlation in words, choreographies, drawings, performers of no userTask",
     ),
 )
 """What the gate does with what a file says; each of its rules is held against this."""
@@ -47,7 +47,7 @@ _ROWS = """
 where this engine or another dialect asks for something).
 
 The gate is a whitelist. Each row below says `executed`, or the code of the rule that refuses it. The page is written
-from `engine/validation/whitelist.py`; tests send each row through the gate, and run what is executed to its end.
+from `engine/validation/whitelist.py`; tests try each row.
 """
 
 _CYCLES = """

@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from engine import DeploymentRejected, Rehearsal
+from engine.validation import validate
 from tests.support.bpmn_xml import bpmn_file, line
 
 Play = Callable[..., Rehearsal]
@@ -59,6 +60,13 @@ XPATH = """<bpmn:message id="M" name="m"/><bpmn:correlationProperty id="cp">
 </bpmn:correlationPropertyRetrievalExpression></bpmn:correlationProperty><bpmn:collaboration id="co">
 <bpmn:correlationKey id="k"><bpmn:correlationPropertyRef>cp</bpmn:correlationPropertyRef></bpmn:correlationKey>
 </bpmn:collaboration>"""
+TASK = '<bpmn:task id="x"/>'
+PAPER = '<bpmn:dataObjectReference id="paper" dataObjectRef="gone"/>'
+POOLS = """<bpmn:collaboration id="co"><bpmn:participant id="ours" processRef="p"/>
+<bpmn:participant id="theirs" processRef="gone"/><bpmn:messageFlow id="m" sourceRef="theirs" targetRef="x" messageRef="gone"/>
+</bpmn:collaboration>"""
+DRAWING = """<bpmn:process id="q"><bpmn:receiveTask id="r" messageRef="gone" startQuantity="0"/><bpmn:task/>
+<bpmn:sequenceFlow id="loose" sourceRef="r"/></bpmn:process>"""
 
 
 @pytest.mark.parametrize(
@@ -71,14 +79,41 @@ XPATH = """<bpmn:message id="M" name="m"/><bpmn:correlationProperty id="cp">
         (around('<bpmn:task id="x"/>' + LINK + line("l", "e")), "unreachable", "s x e"),
         (around(f'<bpmn:task id="x">{repeated(TWICE + ITEMS)}</bpmn:task>'), None, "s x x x e"),
         (around('<bpmn:task id="x">' + repeated(TWICE, 'c:elementVariable="i"') + "</bpmn:task>"), "setting_without_effect", "s x x x e"),
+        (around(TASK + PAPER + '<bpmn:association id="a" sourceRef="x" targetRef="gone"/>'), "dangling_reference", "s x e"),
+        (around('<bpmn:task id="x"><bpmn:incoming>gone</bpmn:incoming></bpmn:task>'), "dangling_reference", "s x e"),
+        (around(TASK, POOLS), "dangling_reference", "s x e"),
+        (around(TASK, XPATH[XPATH.index("<bpmn:collaboration") :]), "dangling_reference", "s x e"),
+        (around(TASK, DRAWING), "empty_reference", "s x e"),
+        (around(TASK + '<bpmn:textAnnotation id="n"/>' * 2), "duplicate_id", "s x e"),
     ],
-    ids=["idle key", "role", "transaction", "direction", "lone link", "items", "element"],
+    ids=["idle key", "role", "transaction", "direction", "lone link", "items", "element", "loose ends", "listed flow", "pools", "empty key", "drawing", "notes"],
 )  # fmt: skip
 def test_what_changes_nothing_refuses_nothing(play: Play, data: bytes, rule: str | None, visited: str) -> None:
     run = play(data, automatic=True)
 
     assert (run.state, run.visited) == ("completed", visited.split())
     assert rule in warned(run) if rule else not warned(run)
+
+
+READS = """<bpmn:task id="x"><bpmn:property id="in" name="read"/><bpmn:dataInputAssociation>
+<bpmn:sourceRef>paper</bpmn:sourceRef><bpmn:targetRef>in</bpmn:targetRef></bpmn:dataInputAssociation></bpmn:task>"""
+UNDONE = """<bpmn:boundaryEvent id="b" attachedToRef="x"><bpmn:compensateEventDefinition/></bpmn:boundaryEvent>
+<bpmn:association id="a" sourceRef="b" targetRef="gone"/>"""
+
+
+@pytest.mark.parametrize(
+    ("data", "element", "rule"),
+    [
+        (around(READS + PAPER), "x", "data_association"),
+        (around(TASK + UNDONE), "b", "compensation_handler"),
+        (around('<bpmn:receiveTask id="x"/>', POOLS), "m", "dangling_reference"),
+        (around(TASK, DRAWING.replace('id="q"', 'id="q" isExecutable="true"')), "loose", "empty_reference"),
+        (around(TASK + '<bpmn:textAnnotation id="x"/>'), "x", "duplicate_id"),
+    ],
+    ids=["data", "undoing", "message", "pool that runs", "id of a step"],
+)
+def test_a_broken_id_that_a_token_depends_on_refuses(data: bytes, element: str, rule: str) -> None:
+    assert (element, rule) in {(each.element_id, each.rule) for each in validate({"a.bpmn": data}).errors}
 
 
 @pytest.mark.parametrize(

@@ -42,8 +42,7 @@ def test_messages_go_between_pools(source: str, target: str):
     ],
 )
 def test_message_flows_that_the_standard_does_not_know_are_told(source: str, target: str, rule: str):
-    severity = "warning" if rule.startswith("message_flow") else "error"  # a token does without them
-    assert told(message(source, target)) == [(rule, severity, "m")]
+    assert told(message(source, target)) == [(rule, "warning", "m")]  # a token does without them
 
 
 def test_an_element_in_two_lanes_beside_each_other_is_told_and_in_an_inner_one_too_is_not():
