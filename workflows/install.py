@@ -27,6 +27,7 @@ from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
+from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
@@ -184,7 +185,7 @@ def open_with(
         handlers=handlers,
         inverses=INVERSES,
         rules=definition_rules(roles=roles, handlers=handlers),
-        change_rules=(known_offices, required_steps),
+        change_rules=(known_offices, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
         need_grounds=NEED_GROUNDS,
         not_approved=NOT_APPROVED,

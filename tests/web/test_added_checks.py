@@ -95,6 +95,20 @@ def test_an_office_is_found_by_its_name_and_that_heals(product: Product) -> None
     assert "ลบเส้นทางที่ไปยัง" in page
 
 
+def test_a_check_on_one_way_to_the_committee_is_remarked_by_the_names_of_the_other(product: Product) -> None:
+    files = with_check("return")
+    files[FILE] = files[FILE].replace(
+        b'"must_consult" targetRef="check"', b'"must_consult" targetRef="committee_resolution"'
+    )
+    with product.engine.unit_of_work() as uow:
+        draft = uow.drafts.begin_from(uow.deployments.latest("provincial-plan").id, title="ร่าง")
+        uow.drafts.save(draft.id, files, revision=draft.revision)
+
+    page = product.browser(product.holder(ADMIN).actor.id, ADMIN).get(f"/processes/drafts/{draft.id}").text
+
+    assert "ไปยัง “บันทึกมติ ก.บ.จ.” เรื่องที่มาจาก “ต้องรับฟังความคิดเห็นหรือไม่” จะไปถึงโดยไม่ผ่านขั้นตอนนี้" in page
+
+
 def at_the_check(product: Product, folder: Path, back: str, position: str) -> Bodies:
     files = with_check(back)
     steps = DiagramSteps(files[FILE])

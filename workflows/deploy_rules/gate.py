@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
+from workflows.deploy_rules.added_steps import STEP_ON_ONE_WAY
 from workflows.deploy_rules.answer_roles import (
     ANSWER_WITHOUT_ROLE,
     OTHER_ANSWER_WITHOUT_ROLE,
@@ -114,6 +115,7 @@ DOMAIN_RULES: Final = {
         UNKNOWN_DUE_STEP,
         BUDDHIST_YEAR,
         *LAW_RULES,
+        STEP_ON_ONE_WAY,
         UNIT_FIXED,
         RESULT_GONE,
         ANSWER_GONE,

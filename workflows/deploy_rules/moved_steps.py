@@ -18,11 +18,11 @@ def moved_steps(steps: Collection[str], old: Process, new: Process) -> list[str]
         step
         for step in steps
         if step in both
-        and all(_beside(step, old, both, ahead=way) != _beside(step, new, both, ahead=way) for way in (True, False))
+        and all(beside(step, old, both, ahead=way) != beside(step, new, both, ahead=way) for way in (True, False))
     ]
 
 
-def _beside(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
+def beside(step: str, process: Process, among: Collection[str], *, ahead: bool) -> set[str]:
     """Return the nearest of some elements after a step, or before it."""
 
     def next_to(one: str) -> list[str]:

@@ -16,6 +16,7 @@ from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
 from tests.support.turns import in_turn
 from workflows.definitions import ORDER, bundle, required_by
+from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps
 
@@ -201,6 +202,28 @@ def test_a_way_around_is_named_and_a_step_with_a_legal_basis_does_not_go_unremar
 
     assert (way.element_id, way.facts["source"], way.facts["target"]) == (CONSULTATION, "draft", COMMITTEE)
     assert (gone.rule, gone.facts["name"], gone.rule in NEED_GROUNDS) == ("step_with_basis_gone", "ประกาศแผน", False)
+
+
+@pytest.mark.parametrize(
+    ("sources", "target", "around"),
+    [
+        ([CONSULTATION], COMMITTEE, ["must_consult"]),
+        (["must_consult"], COMMITTEE, [CONSULTATION]),
+        ([CONSULTATION, "must_consult"], COMMITTEE, []),  # what is postponed comes again, and has passed it
+        (["committee_decided"], SIGNATURE, []),  # what is corrected has passed it
+        (["survey"], "draft", []),
+        (["draft"], "must_consult", []),
+    ],
+)
+def test_a_new_task_on_one_of_several_ways_is_remarked(sources: list[str], target: str, around: list[str]) -> None:
+    new = add(f'<bpmn:userTask id="new"/>{line("new", target)}')(shipped())
+    new = reduce(lambda xml, source: lead(source, target, "new")(xml), sources, new)
+
+    remarks = steps_on_one_way(None, "a.bpmn", process(new), process(shipped()))
+
+    assert [(one.element_id, one.facts["source"], one.facts["target"]) for one in remarks] == [
+        ("new", source, target) for source in around
+    ]
 
 
 def test_a_consultation_cannot_end_before_its_meeting() -> None:

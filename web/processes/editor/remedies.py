@@ -252,6 +252,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
+    "step_on_one_way": Remedy(Act.NONE),  # it may be meant
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
