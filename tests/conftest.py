@@ -27,6 +27,8 @@ from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away
 
 if TYPE_CHECKING:
     from tests.support.driver import Driver
+    from tests.support.post_office import PostOffice
+    from tests.support.product import Product
 
 # The same examples each time; other work may slow any single one down. `make fuzz` looks for new ones.
 settings.register_profile("shared machine", deadline=None, derandomize=True, database=None)
@@ -175,6 +177,37 @@ def memory_driver() -> Iterator[Driver]:
     driver = Driver("sqlite://")
     yield driver
     driver.close()
+
+
+@pytest.fixture
+def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
+    """The whole product on a database of the test's own."""
+    from tests.support.product import Product
+
+    product = Product(sqlite_url, tmp_path / "files")
+    yield product
+    product.close()
+
+
+@pytest.fixture(scope="module")
+def shared_product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
+    """One for all tests of a module. They come in any order: none may ask for what another leaves or changes."""
+    from tests.support.product import Product
+
+    folder = tmp_path_factory.mktemp("product")
+    shutil.copyfile(sqlite_template, folder / "test.db")
+    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
+    yield product
+    product.close()
+
+
+@pytest.fixture(scope="module")
+def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
+    """A mail server for all tests of a module; it is emptied before letters are sent."""
+    from tests.support.post_office import post_office
+
+    with post_office(tmp_path_factory.mktemp("mail")) as opened:
+        yield opened
 
 
 def _repeats_sql(item: pytest.Item) -> bool:

@@ -5,11 +5,13 @@ from __future__ import annotations
 import ast
 import re
 import subprocess
+from collections.abc import Iterable
 from graphlib import TopologicalSorter
 from pathlib import Path
 
 import grimp
 import pytest
+import waitress
 
 from tests.support.longest_first import LONGEST_FIRST
 
@@ -117,3 +119,14 @@ def test_no_files_import_each_other_in_a_circle() -> None:
     graph = grimp.build_graph(*PACKAGES, cache_dir=None)
 
     TopologicalSorter({name: graph.find_modules_directly_imported_by(name) for name in graph.modules}).prepare()
+
+
+def test_serving_uses_no_private_member_of_waitress(sources: dict[str, str]) -> None:
+    def private(texts: Iterable[str]) -> set[str]:
+        return {name for text in texts for name in re.findall(r"(?:\.|def |import )(_[a-z]\w*)", text)}
+
+    theirs = private(path.read_text("utf-8") for path in Path(waitress.__file__).parent.glob("*.py"))
+    ours = private(text for path, text in sources.items() if path.startswith("web/cli/serve/"))
+
+    assert ("_flush_some" in theirs, "_let_in" in ours) == (True, True)
+    assert ours & theirs == set()

@@ -3,13 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
 from tests.support.browser import SIZES, launch, served
-from tests.support.product import Product
 from tests.support.web import Office
 
 
@@ -29,14 +27,6 @@ def office(sqlite_url: str) -> Iterator[Office]:
     office = Office(sqlite_url, demo=True)
     yield office
     office.close()
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    """The whole product instead of the small office."""
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
 
 
 @pytest.fixture

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
@@ -119,13 +118,6 @@ def write_date(form: Locator, legend: str, day: dt.date) -> None:
     group.locator("input.day").fill(str(day.day))
     group.locator("select.month").select_option(str(day.month))
     group.locator("input.year").fill(str(day.year + 543))
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path / "files")
-    yield product
-    product.close()
 
 
 @pytest.fixture

@@ -10,22 +10,16 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, overflow, served, violations
-from tests.support.post_office import PostOffice, post_office
+from tests.support.post_office import PostOffice
 from tests.support.staffed import Staffed, code_in
 from tests.support.web import PASSWORD
 
 pytestmark = pytest.mark.browser
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
-        yield opened
-
-
 @pytest.fixture
-def staffed(sqlite_url: str, tmp_path: Path, server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(sqlite_url, tmp_path, server)
+def staffed(sqlite_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
+    opened = Staffed(sqlite_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
     opened.employ("prasert", "นายประเสริฐ บุญมา")
     yield opened

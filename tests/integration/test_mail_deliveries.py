@@ -30,16 +30,10 @@ from workflows.organization.models import Person
 EMAIL = Channel.EMAIL
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
-        yield opened
-
-
 @pytest.fixture
-def mail(server: PostOffice) -> PostOffice:
-    server.empty()
-    return server
+def mail(mail_server: PostOffice) -> PostOffice:
+    mail_server.empty()
+    return mail_server
 
 
 @pytest.fixture

@@ -37,9 +37,9 @@ def product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> 
     product.close()
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def planner(product: Product) -> Browser:
-    """Who drafts the plan of Lampang."""
+    """Who drafts the plan of Lampang; signed in anew, since other tests send every form, also those that end sessions."""
     return _signed_in(product, "province_strategy@TH-52")
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import io
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from pathlib import Path
 
 import pytest
@@ -22,13 +22,6 @@ from tests.web.test_shown_editions import to_the_draft
 from web.core.spreadsheet_writer import Sheet, as_file
 
 GOVERNOR = f"governor@{LAMPHUN}"
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path / "files")
-    yield product
-    product.close()
 
 
 def to_the_meeting(product: Product) -> str:

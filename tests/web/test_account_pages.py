@@ -10,7 +10,7 @@ import pytest
 from lxml import html
 
 from engine import SYSTEM
-from tests.support.post_office import PostOffice, post_office
+from tests.support.post_office import PostOffice
 from tests.support.staffed import PLANNERS, Staffed, code_in, set_password
 from tests.support.web import PASSWORD
 from workflows.calendar import day_of, moment_of
@@ -19,15 +19,9 @@ from workflows.organization.appointments import appoint, register_person
 ADMINISTRATORS = "/positions/system_admin@TH"
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
-        yield opened
-
-
 @pytest.fixture
-def staffed(sqlite_url: str, tmp_path: Path, server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(sqlite_url, tmp_path, server)
+def staffed(sqlite_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
+    opened = Staffed(sqlite_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
     yield opened
     opened.engine.close()
@@ -92,8 +86,10 @@ def test_a_new_colleague_is_made_administrator_where_the_page_offers_it(staffed:
     assert not html.fromstring(admin.get(person).text).xpath("//a[contains(@href, 'appoint=')]")  # is one already
 
 
-def test_an_invitation_names_its_sender_and_the_first_day(sqlite_url: str, tmp_path: Path, server: PostOffice) -> None:
-    staffed = Staffed(sqlite_url, tmp_path, server, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456")
+def test_an_invitation_names_its_sender_and_the_first_day(
+    sqlite_url: str, tmp_path: Path, mail_server: PostOffice
+) -> None:
+    staffed = Staffed(sqlite_url, tmp_path, mail_server, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456")
     with staffed.engine.unit_of_work(SYSTEM) as uow:
         appoint(uow.session, "admin", PLANNERS, start=uow.now, actor=uow.actor, now=uow.now)
         for person, days in (("now", 0), ("later", 38)):

@@ -5,7 +5,6 @@ from __future__ import annotations
 import html
 import json
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -44,13 +43,6 @@ def with_check(back: str) -> dict[str, bytes]:
     ]
     files[FILE] = text.replace("</bpmn:process>", CHECK.format(back)).encode()
     return files | {"check.form": json.dumps({"id": "check", "type": "default", "components": fields}).encode()}
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path / "files")
-    yield product
-    product.close()
 
 
 def test_an_office_is_found_by_its_name_and_that_heals(product: Product) -> None:

@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
 from lxml import html
 
@@ -19,18 +17,16 @@ TERM = {"act": "appoint", "v:title": "นักวิเคราะห์", "v:
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
+def product(shared_product: Product) -> Product:
     """Two people of one name in Krabi, and 600 more: as many as no list can hold."""
-    folder = tmp_path_factory.mktemp("people")
-    product = Product(f"sqlite:///{folder / 'product.db'}", folder)
+    product = shared_product
     with product.engine.unit_of_work(SYSTEM) as uow:
         for number in range(600):
             register_person(uow.session, f"นาย{number:03} สมมติ")
         for person, role in (("one", "governor"), ("other", "province_strategy")):
             register_person(uow.session, "นางสาวอรทัย สมมติ", person_id=person, email=f"{person}@example.go.th")
             appoint(uow.session, person, f"{role}@TH-81", start=uow.now, actor=SYSTEM, now=uow.now)
-    yield product
-    product.close()
+    return product
 
 
 def test_without_scripts_one_types_searches_and_chooses_and_nothing_typed_is_lost(product: Product) -> None:

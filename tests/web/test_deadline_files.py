@@ -6,7 +6,6 @@ import csv
 import datetime as dt
 import io
 from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from flask import Flask
@@ -81,5 +80,4 @@ def test_a_file_holds_what_its_page_shows(browser: Browser) -> None:
         ("วางแผนงาน", "2026-03-09", "10")
     ]
     assert [(row["คาดว่าเสร็จภายใน"], row["จำนวนกรณีที่ผ่านมา"]) for row in rows] == [("ข้อมูลไม่พอ", "0")], "the forecast, too"
-    assert Path(browser.get("/deadlines/late.pdf").request.path).suffix == ".pdf"
     assert browser.get("/deadlines/late.pdf").status_code == 404

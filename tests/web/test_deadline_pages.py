@@ -5,7 +5,6 @@ from __future__ import annotations
 import html
 import json
 import re
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -24,14 +23,12 @@ NESDC, HEAD, PLANNER, NEIGHBOUR, AUDITOR = (
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
+def product(shared_product: Product) -> Product:
     """Work plans of two provinces, due a week after the circular; two more weeks have passed, a test may add a day."""
-    folder = tmp_path_factory.mktemp("deadlines")
-    product = Product(f"sqlite:///{folder / 'product.db'}", folder)
+    product = shared_product
     product.open_cycle(["NU1", "TH-51", "TH-52"])
     product.clock.advance(days=21)
-    yield product
-    product.close()
+    return product
 
 
 def browser(product: Product, person: str) -> Browser:

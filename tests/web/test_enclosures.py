@@ -3,23 +3,12 @@
 from __future__ import annotations
 
 import html
-from collections.abc import Iterator
-from pathlib import Path
-
-import pytest
 
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft
 
 DRAFT_FORMS = "ask:provincial-plan/draft:forms"
 MISSING = "<span>ยังขาด: แบบ"
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path / "files")
-    yield product
-    product.close()
 
 
 def test_what_an_administrator_asks_for_is_listed_before_the_button_and_keeps_the_draft_back(product: Product) -> None:

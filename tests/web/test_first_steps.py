@@ -39,13 +39,6 @@ def empty(tmp_path: Path) -> Iterator[tuple[install.ProcessEngine, Browser]]:
     engine.close()
 
 
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
-
-
 def hire(uow, name: str, position: str, *, login: str = "") -> None:
     person = register_person(uow.session, name)
     appoint(uow.session, person.id, position, start=uow.now, actor=uow.actor, now=uow.now)

@@ -11,7 +11,7 @@ import pytest
 from sqlalchemy import event
 
 from engine import SYSTEM
-from tests.support.post_office import PostOffice, post_office
+from tests.support.post_office import PostOffice
 from tests.support.staffed import Staffed, code_in, set_password
 from tests.support.web import PASSWORD
 from web.accounts.passwords import hash_password
@@ -22,15 +22,9 @@ NEW = "ข้าวเหนียว น้ำพริกอ่อง"
 PEOPLE = {"kanda": "kanda@lampang.go.th", "wipa": "saraban@lampang.go.th", "somchai": "saraban@lampang.go.th"}
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
-        yield opened
-
-
 @pytest.fixture
-def staffed(database_url: str, tmp_path: Path, server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(database_url, tmp_path, server)
+def staffed(database_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
+    opened = Staffed(database_url, tmp_path, mail_server)
     hire(opened)
     yield opened
     opened.engine.close()

@@ -13,7 +13,7 @@ from sqlalchemy import select, update
 from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Base
-from tests.support.post_office import PostOffice, post_office
+from tests.support.post_office import PostOffice
 from tests.support.staffed import PLANNERS, SITE, Staffed, code_in, set_password
 from tests.support.web import PASSWORD
 from web import create_app
@@ -30,15 +30,9 @@ from workflows.organization.appointments import appoint, register_person
 LAMPANG = "/users/invite?area=TH-52"
 
 
-@pytest.fixture(scope="module")
-def server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
-    with post_office(tmp_path_factory.mktemp("mail")) as opened:
-        yield opened
-
-
 @pytest.fixture
-def staffed(database_url: str, tmp_path: Path, server: PostOffice) -> Iterator[Staffed]:
-    opened = Staffed(database_url, tmp_path, server)
+def staffed(database_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
+    opened = Staffed(database_url, tmp_path, mail_server)
     opened.employ("kanda", "นางสาวกานดา ใจดี", email="Kanda@lampang.go.th")
     opened.employ("wipa", "นางวิภา คำปัน", email="saraban@lampang.go.th")
     opened.employ("somchai", "นายสมชาย แสงทอง", email="saraban@lampang.go.th")

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
 from decimal import Decimal
 from typing import Any
 
@@ -45,11 +44,8 @@ def _forking(condition: str) -> dict[str, bytes]:
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("lacking")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield product
-    product.close()
+def product(shared_product: Product) -> Product:
+    return shared_product
 
 
 @pytest.fixture(scope="module")

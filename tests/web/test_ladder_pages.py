@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 
@@ -16,12 +14,10 @@ HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-5
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder: Path = tmp_path_factory.mktemp("ladders")
-    made = Product(f"sqlite:///{folder}/a.db", folder)
-    made.open_cycle(["TH-52"])
-    yield made
-    made.close()
+def product(shared_product: Product) -> Product:
+    product = shared_product
+    product.open_cycle(["TH-52"])
+    return product
 
 
 def day(name: str, number: int, month: int = 3, year: int = 2569) -> dict[str, str]:

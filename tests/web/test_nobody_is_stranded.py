@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 
 import pytest
 from sqlalchemy import delete, select, update
@@ -24,12 +23,10 @@ OFFICE, GOVERNOR = "province_strategy@TH-52", "governor@TH-50"
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("product")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
+def product(shared_product: Product) -> Product:
+    product = shared_product
     product.open_cycle(["TH-50", "TH-52"])
-    yield product
-    product.close()
+    return product
 
 
 def test_whoever_closes_the_intake_reads_who_has_sent_by_now(product: Product) -> None:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Iterator
 
 import pytest
 from lxml import html
@@ -21,11 +20,8 @@ NOBODY = "ยังไม่มีผู้ใดอนุมัติเรื�
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("product")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield product
-    product.close()
+def product(shared_product: Product) -> Product:
+    return shared_product
 
 
 @pytest.fixture(scope="module")

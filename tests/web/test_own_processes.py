@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -55,9 +54,8 @@ def _found(built: Builder, rule: str) -> list[tuple[str | None, str]]:
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("own")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
+def product(shared_product: Product) -> Product:
+    product = shared_product
     own = process("change", "ขอเปลี่ยนแปลงโครงการ").start()
     own.user_task("ask", name="ยื่นคำขอ", groups=who_of("agency"), form="ask")
     own.user_task("check", name="ตรวจคำขอ", groups=who_of("province_strategy"), form="check")
@@ -65,8 +63,7 @@ def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
     with product.engine.unit_of_work() as uow:
         add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="แขวงทางหลวงลำปางที่ 2")
     product.engine.deploy(own.file() | FORMS)
-    yield product
-    product.close()
+    return product
 
 
 def _as(product: Product, position: str) -> Browser:

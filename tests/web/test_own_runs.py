@@ -41,11 +41,8 @@ FORMS = {
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("runs")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield product
-    product.close()
+def product(shared_product: Product) -> Product:
+    return shared_product
 
 
 def _as(product: Product, position: str) -> Browser:

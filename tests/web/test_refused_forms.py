@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from functools import wraps
 from pathlib import Path
 from typing import Any
@@ -32,13 +31,6 @@ PAGE = """<main><div id="messages"></div><a href="?tab=2">2</a>
 SENT = [("row", "2"), ("seen", "old"), ("why", "\r\nหนึ่ง\x0bสอง\x01 </textarea>"), ("title", "mine"), ("kind", "b")]
 WHY = "\n\nหนึ่ง\nสอง </textarea>"  # browsers drop the first line end
 POSTED = re.compile(r'<form [^\n]*?method="post".*?</form>', re.DOTALL)
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
 
 
 def back(product: Product, refusal: Refusal, action: str = "/a") -> HtmlElement:

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from pathlib import Path
-
-import pytest
 from lxml import html
 
 from tests.support.by_forms import Clerks, Page, words
@@ -14,13 +10,6 @@ from tests.web.test_shown_editions import A_PDF, PLANNER, mark_of, to_the_draft,
 from workflows.plans import commands
 
 REASON, REMARK = "ตัวชี้วัดไม่มีข้อมูลฐาน", "ระบุพื้นที่เป้าหมายของโครงการแหล่งน้ำ"
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path / "files")
-    yield product
-    product.close()
 
 
 def test_a_returned_plan_says_why_until_an_edition_is_sent_on(product: Product) -> None:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
 from html import unescape
 
 import pytest
@@ -24,11 +23,8 @@ ADMIN, DESK, WHY = "system_admin@TH", "province_strategy@TH-52", "ผู้ร�
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("nobody")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield product
-    product.close()
+def product(shared_product: Product) -> Product:
+    return shared_product
 
 
 @pytest.fixture(scope="module")

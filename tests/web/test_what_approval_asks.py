@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator
 
 import pytest
 from lxml import html
@@ -24,11 +23,8 @@ CHANGE = "พ.ร.ฎ. (ฉบับที่ 2) พ.ศ. 2570"
 
 
 @pytest.fixture(scope="module")
-def product(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    folder = tmp_path_factory.mktemp("product")
-    product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield product
-    product.close()
+def product(shared_product: Product) -> Product:
+    return shared_product
 
 
 def test_a_way_that_stops_is_deployed_with_a_warning_and_never_proposed(product: Product) -> None:

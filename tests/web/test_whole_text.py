@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -79,13 +78,6 @@ def test_a_refusal_of_the_domain_stands_at_its_field(refused: NoticeTooShort, at
 
     assert mark_refusal(refused, bound) == []
     assert [(error.html_id, told in error.message) for error in bound.errors] == [(at, True)]
-
-
-@pytest.fixture
-def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
-    product = Product(sqlite_url, tmp_path)
-    yield product
-    product.close()
 
 
 def test_three_thousand_opinions_of_an_agency_are_kept_and_answered(product: Product, tmp_path: Path) -> None:
