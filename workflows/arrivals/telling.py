@@ -2,18 +2,17 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Sequence
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, bindparam, delete, func, insert, select, text, union_all
-from sqlalchemy.orm import Session
 
 from engine import Prepared
 from workflows.arrivals.batch import REASONS, Batch
 from workflows.arrivals.models import PUT_OFF, ArrivalEvent
 from workflows.arrivals.newcomers import NEWCOMERS, welcome
 from workflows.clocks import Positions
+from workflows.duties import TimedDuty
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -33,20 +32,13 @@ _LATER: Final = (
 _IS_FREE: Final = text("SELECT pg_try_advisory_xact_lock(5170004)")
 
 
-class Arrivals:
+class Arrivals(TimedDuty):
     """A duty of the engine: tells of all that has come to somebody, and of what waits for who is new in a position."""
+
+    next_due = _EARLIEST
 
     def __init__(self, *, positions: Positions) -> None:
         self._positions = positions
-
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when there is something to tell next."""
-        found: dt.datetime | None = _EARLIEST.scalar(session.connection(), {})
-        return found
 
     def run(self, uow: UnitOfWork) -> int:
         """Tell of a batch of what has happened; returns of how much."""

@@ -28,6 +28,7 @@ from workflows.clocks.models import COUNTED, LADDERED, Clock, ClockEvent
 from workflows.clocks.positions import Positions, Remembered
 from workflows.clocks.states import TASK_OPENED, ClockEventKind
 from workflows.clocks.told import key_of_rung
+from workflows.duties import TimedDuty
 from workflows.notifications import MessageKind, Notice, overtake, overtake_arrivals, tell
 
 if TYPE_CHECKING:
@@ -78,23 +79,16 @@ def go_on(session: Session, clocks: Sequence[int], now: dt.datetime) -> None:
     session.connection().execute(_GO_ON, {"clocks": clocks, "now": now})
 
 
-class LadderSweep:
+class LadderSweep(TimedDuty):
     """A duty of the engine: what the ladders of all clocks have to tell by now."""
+
+    next_due = _EARLIEST
 
     def __init__(self, *, areas_of: AreasOf, positions: Positions, tells_with_task: bool = False) -> None:
         """Args: `tells_with_task` says that whoever gets a task is told so, with its due date (workflows.arrivals)."""
         self._areas_of = areas_of
         self._positions = positions
         self._tells_with_task = tells_with_task
-
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when a clock is to be looked at next."""
-        found: dt.datetime | None = _EARLIEST.scalar(session.connection(), {})
-        return found
 
     def run(self, uow: UnitOfWork) -> int:
         """Climb a batch of rungs that are due, the earliest first; returns how many clocks it had in hand."""

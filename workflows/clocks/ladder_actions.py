@@ -21,6 +21,7 @@ from workflows.clocks.listener import line
 from workflows.clocks.models import WAITING, Clock, ClockDeed, ClockEvent
 from workflows.clocks.positions import Positions, Remembered
 from workflows.clocks.states import ClockEventKind
+from workflows.duties import TimedDuty
 from workflows.organization.roles import DECIDING
 
 if TYPE_CHECKING:
@@ -57,20 +58,13 @@ def put_deeds(session: Session, rows: Sequence[dict[str, object]]) -> None:
         session.connection().execute(statement, [{**row, "outcome": ""} for row in rows])
 
 
-class Deeds:
+class Deeds(TimedDuty):
     """A duty of the engine: does what rungs have left to be done, one a transaction."""
+
+    next_due = _EARLIEST
 
     def __init__(self, *, positions: Positions) -> None:
         self._positions = positions
-
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when something is to be done next."""
-        found: dt.datetime | None = _EARLIEST.scalar(session.connection(), {})
-        return found
 
     def run(self, uow: UnitOfWork) -> int:
         """Do the next of what is due; returns how many."""

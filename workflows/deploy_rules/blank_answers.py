@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING, Final
 from engine import FeelError, Rule, Severity, compile_expression
 from workflows.calendar import BANGKOK
 from workflows.deploy_rules.lost_results import expressions_read, names_read
+from workflows.deploy_rules.outcomes import fields_of
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -80,14 +81,8 @@ def _given_by(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, 
 
 
 def _optional_in(form: Field) -> Iterator[Field]:
-    waiting: list[object] = [form]
-    while waiting:
-        part = waiting.pop()
-        if not isinstance(part, dict) or part.get("type") == "dynamiclist":
-            continue
-        if isinstance(inner := part.get("components"), list):
-            waiting += inner
-        elif part.get("key") and str(part.get("type")) in _ASKED and not (part.get("readonly") or part.get("disabled")):
+    for part in fields_of(form):
+        if part["key"] and str(part.get("type")) in _ASKED and not (part.get("readonly") or part.get("disabled")):
             asks = part.get("validate")
             if not (isinstance(asks, dict) and asks.get("required") is True):
                 yield part

@@ -53,7 +53,7 @@ class Outcomes:
 
     def __init__(self, process: Process, forms: Mapping[str, Form], tables: str) -> None:
         self._process = process
-        self._fields = {name: list(_fields(form)) for name, form in forms.items()}
+        self._fields = {name: list(fields_of(form)) for name, form in forms.items()}
         self._tables = tables
         self._links = link_targets(process)
 
@@ -160,7 +160,8 @@ def _condition(task: Element, field: Form, option: Form) -> str:
     return ""
 
 
-def _fields(form: Form) -> Iterator[Form]:
+def fields_of(form: Form) -> Iterator[Form]:
+    """Yield the fields of a form that have a key, without those in rows of lists."""
     waiting: list[object] = [form]
     while waiting:
         part = waiting.pop()

@@ -10,6 +10,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, InstanceNotActive, Prepared, TaskNotActive
+from workflows.duties import TimedDuty
 from workflows.organization.acting import ActingKind, lock, make_order
 from workflows.organization.appointments import bring_to_end, get_person
 from workflows.organization.authority import Authority
@@ -143,20 +144,13 @@ def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict
     return {row.person_id: row.substitute_id for row in session.execute(found)}
 
 
-class HandedOver:
+class HandedOver(TimedDuty):
     """A duty of the engine: when an absence begins, the person's open tasks go to the substitute."""
+
+    next_due = _EARLIEST
 
     def __init__(self, authority: Authority) -> None:
         self._authority = authority
-
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when the next absence begins."""
-        found: dt.datetime | None = _EARLIEST.scalar(session.connection(), {})
-        return found
 
     def run(self, uow: UnitOfWork) -> int:
         """Hand over the work of those whose absence has begun, the earliest first; returns how many."""

@@ -11,8 +11,10 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select, union_all
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
 from engine import InstanceNotActive, Prepared, TaskNotActive
+from workflows.duties import TimedDuty
 from workflows.organization.absences import hand_over, tasks_of
 from workflows.organization.authority import Authority
 from workflows.organization.departures import let_go, successor_of
@@ -29,18 +31,17 @@ _ENDS: Final = union_all(
 _EARLIEST: Final = Prepared(select(func.min(_ENDS.c.ends).label("ends"), RENAMED))
 
 
-class LapsedTasks:
+class LapsedTasks(TimedDuty):
     """Settles holdings and acting orders that have ended (engine.Duty)."""
+
+    next_due = _EARLIEST
 
     def __init__(self, authority: Authority, *, left: Callable[[UnitOfWork, set[str]], None] | None = None) -> None:
         """Args: `left` hears of the positions that somebody has left."""
         self._left = left
         self._authority = authority
 
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
+    @override
     def earliest(self, session: Session) -> dt.datetime | None:
         """Return when the next holding or order ends.
 

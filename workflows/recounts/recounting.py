@@ -21,6 +21,7 @@ from workflows.clocks import Positions
 from workflows.clocks.counts import keep_counts
 from workflows.clocks.escalation import go_on
 from workflows.clocks.models import Clock
+from workflows.duties import TimedDuty
 from workflows.recounts.clocks import Closing, Counter, MovedClock, closing_of, read_clocks
 from workflows.recounts.models import UNFINISHED, Recount, RecountedClock
 from workflows.recounts.notices import tell_owners
@@ -57,21 +58,14 @@ def _note(insert: type[postgresql.Insert | sqlite.Insert]) -> Prepared:
 _NOTE: Final = {"sqlite": _note(sqlite.Insert), "postgresql": _note(postgresql.Insert)}
 
 
-class Recounting:
+class Recounting(TimedDuty):
     """A duty of the engine: the recounts that are under way."""
+
+    next_due = _EARLIEST
 
     def __init__(self, *, areas_of: AreasOf, positions: Positions) -> None:
         self._areas_of = areas_of
         self._positions = positions
-
-    def ask_when(self, session: Session) -> None:
-        """Ask for that along with what others ask (engine.AsksWhen)."""
-        _EARLIEST.ahead(session.connection(), {})
-
-    def earliest(self, session: Session) -> dt.datetime | None:
-        """Return when a batch is due next."""
-        found: dt.datetime | None = _EARLIEST.scalar(session.connection(), {})
-        return found
 
     def run(self, uow: UnitOfWork) -> int:
         """Look at a batch of clocks; returns how many, and 1 for the end of a recount."""
