@@ -55,6 +55,7 @@ from workflows.plans.known_parties import KnownParties
 from workflows.plans.letter_numbers import keep_letter_number
 from workflows.plans.parties import Parties
 from workflows.plans.progress import Progress, WorkingDays
+from workflows.plans.sent_unsealed import seal_what_was_sent
 from workflows.plans.states import Level
 from workflows.plans.submissions import check_submission
 from workflows.plans.undo_handlers import INVERSES
@@ -146,6 +147,7 @@ def open_engine(
     try:
         if migrate or not is_prepared(engine):
             prepare(engine)
+        seal_what_was_sent(engine)
         if deploy:
             deploy_definitions(engine)
     except BaseException:

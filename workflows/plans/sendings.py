@@ -147,7 +147,7 @@ def ensure_sent(session: Session, document: Document) -> None:
     Raises:
         NothingSent: No edition is sealed, and none went on before editions were.
     """
-    if sent_last(session, document) is None and session.scalar(_sent_by_writers(document).limit(1)) is None:
+    if sent_last(session, document) is None and session.scalar(sent_by_writers(document).limit(1)) is None:
         raise NothingSent
 
 
@@ -163,7 +163,7 @@ def standing_return(session: Session, document: Document) -> Decision | None:
         return None  # a unit that objects, or lets its plan end, sends nothing
     sent = select(Sending.id).where(Sending.document_id == document.id, Sending.answers == last.id).limit(1)
     # Before sendings were kept, the path says that it went on.
-    done = _sent_by_writers(document).where(Step.done_at > last.at)
+    done = sent_by_writers(document).where(Step.done_at > last.at)
     went_on = session.scalar(sent) or session.scalar(done.limit(1))
     return None if went_on else last
 
@@ -184,7 +184,8 @@ def _reason(event: engine.events.TaskCompleted) -> str:
     return (event.comment or "").strip() or text(event.variables, "comment")
 
 
-def _sent_by_writers(document: Document) -> Select[int]:
+def sent_by_writers(document: Document) -> Select[int]:
+    """Select the steps by which those who write a plan have sent an edition on."""
     steps = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
     return select(Step.id).where(Step.document_id == document.id, Step.state == StepState.DONE, or_(*steps))
 
