@@ -321,14 +321,13 @@ class Handlers:
     def record_screening(self, context: HandlerContext) -> Answer:
         """Record the central team's result."""
         cycle, document = _plan(context)
-        ensure_said_by(context, Body.CENTRAL_TEAM, document)
         told = review.record_screening(
             context.session,
             cycle,
             document,
             context.variables.get("arrival"),
             as_decided(context),
-            actor=context.actor,
+            actor=ensure_said_by(context, Body.CENTRAL_TEAM, document),
             now=context.now,
         )
         return {"review": told}
@@ -357,13 +356,13 @@ class Handlers:
     def record_outcomes(self, context: HandlerContext) -> Answer:
         """Record a body's outcome for each plan."""
         body = code(Body, context.headers["body"])
-        decision = as_decided(context)
+        decision, actor = as_decided(context), context.actor
         for row in rows(decision.get("plans"))[:1]:
-            ensure_said_by(context, body, documents.get_document(context.session, text(row, "plan_key")))
+            actor = ensure_said_by(context, body, documents.get_document(context.session, text(row, "plan_key")))
         own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
         recording = bundles.record_meeting if own_way else review.record_outcomes
         cycle, answers = _cycle(context), partial(endings.answers_rejections, context)
-        return recording(context.session, cycle, body, decision, answers=answers, actor=context.actor, now=context.now)
+        return recording(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
 
     def count_rest(self, context: HandlerContext) -> Answer:
         """Tell whether plans are left for a further bundle."""

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Final
 
 from sqlalchemy import select
@@ -13,9 +13,10 @@ from workflows.plans.concerning import sent_until
 from workflows.plans.deciding import SAYS, BodiesDecide
 from workflows.plans.decisions import About
 from workflows.plans.documents import signer_of
-from workflows.plans.models import Cycle, Decision, Document, LeftOutStep, Step
+from workflows.plans.models import Cycle, CycleUnit, Decision, Document, LeftOutStep, Step
 from workflows.plans.states import Body, Outcome, StepState, Subject
 from workflows.plans.values import mapping, text
+from workflows.plans.visibility import NATION
 
 _MOST_STEPS: Final = 1_000  # of one kind in a cycle
 _MEETING: Final = "hold_meeting"  # follows every invitation
@@ -45,8 +46,9 @@ def ensure_decided(context: HandlerContext, about: About, is_kept: IsKept | None
     wanted = wanted.where(Step.element_id.in_(deciding)).order_by(Step.id.desc())
     if about.document is not None and about.document.plan_key != context.business_key:  # a national body has many
         wanted = wanted.where(Step.document_id.is_(None) | (Step.document_id == about.document.id))
-        if any(_is_unkept(session, step, about) for step in session.scalars(wanted.limit(_MOST_STEPS)).all()):
-            return context.actor
+        steps = session.scalars(wanted.limit(_MOST_STEPS)).all()
+        if unkept := [step for step in steps if _is_unkept(session, step, about)]:
+            return _who_of(context, unkept, about.document)
     else:
         own = wanted.where(Step.document_id == (about.document.id if about.document is not None else None))
         step, work = session.scalar(own.limit(1)), process.elements[context.element_id].work
@@ -61,14 +63,14 @@ def ensure_decided(context: HandlerContext, about: About, is_kept: IsKept | None
     )
 
 
-def ensure_said_by(context: HandlerContext, body: Body, document: Document) -> None:
-    """Refuse the word of a body on a plan that no task has said, where the work itself names no edition.
+def ensure_said_by(context: HandlerContext, body: Body, document: Document) -> Actor:
+    """Return who has said the word of a body on a plan, where the work itself names no edition.
 
     Raises:
         DecidedByOthers: No task has decided so, or its decision is kept already.
     """
     cycle = context.session.get_one(Cycle, document.cycle_id)
-    ensure_decided(context, About(cycle=cycle, body=body, document=document))
+    return ensure_decided(context, About(cycle=cycle, body=body, document=document))
 
 
 def ensure_once(context: HandlerContext, document: Document, is_kept: IsKept) -> None:
@@ -93,6 +95,21 @@ def as_decided(context: HandlerContext) -> Mapping[str, object]:
     task = context.after
     source = {"task_id": task.id if task else None, "words": task.words if task else None}
     return {**mapping(context.variables.get("decision")), **source}
+
+
+def _who_of(context: HandlerContext, unkept: Sequence[Step], document: Document) -> Actor:
+    """Return who has done the one of some national tasks that was about a plan; nobody is named who may not have."""
+    home = select(CycleUnit.region).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.unit == document.unit)
+    seats, outcome = {NATION, context.session.scalar(home)}, text(mapping(context.variables.get("decision")), "outcome")
+    people = {
+        Actor(step.actor, step.capacity or "")
+        for step in unkept
+        if step.actor
+        and step.groups.rpartition("@")[2] in seats
+        and (not outcome or step.outcome in (None, outcome))
+        and (step.done_at is None or document.submitted_at is None or step.done_at >= document.submitted_at)
+    }
+    return people.pop() if len(people) == 1 else context.actor
 
 
 def _has_said(session: Session, step: Step, about: About, outcome: str) -> bool:
