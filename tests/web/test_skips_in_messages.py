@@ -23,7 +23,7 @@ from workflows.notifications import page as messages
 from workflows.notifications.dispatch import Parcel
 
 LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
-BARE = '//*[not(contains(@class, "visually-hidden") or parent::dd)]/text()[normalize-space() = "ข้าม"]'  # dd: data
+BARE = '//*[not(contains(@class, "visually-hidden"))]/text()[normalize-space() = "ข้าม" or . = "skipped"]'
 NATIONAL = ("ทีมบูรณาการกลาง", "อ.ก.น.บ. ภาค", "ก.น.บ.", "คณะรัฐมนตรี")
 
 
@@ -64,7 +64,13 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert cells == dict.fromkeys(("consultation", "committee", "submission", "review", "announcement"), BOTH)
     admin, auditor = drafting.browser(FIRST), drafting.browser(AUDITOR)
     run = drafting.engine.instances(business_key=LAMPANG, process_id="provincial-plan")[0].id
+    consultation = drafting.engine.instances(business_key=LAMPANG, process_id="consultation")[0].id
+    data = html.fromstring(admin.get(f"/processes/runs/{run}").text)
+    for label in ("ผลการพิจารณา (บันทึกมติ ก.บ.จ.)", "การลงนาม (ลงนามส่งแผน)", "ผลการพิจารณาแผน"):
+        assert set(data.xpath(f'//dt[. = "{label}"]/following-sibling::dd[1]/span/text()')) == {BOTH}, label
     for reader, address in (
+        (admin, f"/processes/runs/{consultation}"),
+        (admin, f"/processes/runs/{run}?lines=all"),
         (planner, f"/plans/{LAMPANG}?tab=all"),
         (planner, f"/plans/{LAMPANG}?tab=diagram"),
         (admin, f"/processes/runs/{run}"),

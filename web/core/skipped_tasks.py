@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from typing import Final, cast
 
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from engine import SYSTEM, HistoryEntry, RepairAct, Task, TaskState
+from engine import SYSTEM, HistoryEntry, Instance, RepairAct, Task, TaskState
 from web.core.composition import Reading, directory
 from workflows.plans.models import Decision, Document
 from workflows.plans.queries.left_out import instead_of_one, left_out_under
@@ -38,12 +38,18 @@ def skipped_outcome(read: Reading, entry: HistoryEntry) -> str:
     review = mapping(mapping(entry.details.get("variables")).get("review"))
     if entry.kind != "message_received" or review.get("outcome") != Outcome.SKIPPED:
         return ""
-    of_plan = select(Decision.id).join(Document, Document.id == Decision.document_id)
-    wanted = of_plan.where(
-        Document.process_instance_id == int(entry.instance_id), Decision.body == text(review, "body")
-    )
-    last = wanted.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= entry.at).order_by(Decision.id.desc())
-    return skipped_decision(read, read.session.scalar(last.limit(1)))
+    return _skipped_review(read, entry.instance_id, review, entry.at)
+
+
+def skipped_value(read: Reading, run: Instance, name: str) -> str:
+    """Return them for a variable of a run whose outcome says that its step was skipped."""
+    if "body" in (review := mapping(run.variables.get(name))):
+        return _skipped_review(read, run.id, review, read.now)
+    elements = read.deployments.process(run.definition_id).elements
+    own = [one for one in left_out_under(read.session, [run.business_key or ""]) if str(one.run) == run.id]
+    steps = {key for key, one in elements.items() if any(put.target.partition(".")[0] == name for put in one.outputs)}
+    last = next((one for one in own[::-1] if not steps or one.element_id in steps), None)
+    return skipped_words(read, last.people, last.at) if last is not None else ""
 
 
 def skipped_in_repair(read: Reading, repair: HistoryEntry) -> str:
@@ -78,6 +84,13 @@ def skipped_lines(read: Reading, entries: Collection[HistoryEntry]) -> dict[tupl
 def people_of(repair: HistoryEntry) -> tuple[str, ...]:
     """Return who has asked for a repair and who has approved it; one where it was done alone."""
     return tuple(dict.fromkeys([text(repair.details, "asked_by") or repair.actor, repair.actor]))
+
+
+def _skipped_review(read: Reading, run: str, review: Mapping[str, object], until: dt.datetime) -> str:
+    of_plan = select(Decision.id).join(Document, Document.id == Decision.document_id)
+    wanted = of_plan.where(Document.process_instance_id == int(run), Decision.body == text(review, "body"))
+    last = wanted.where(Decision.outcome == Outcome.SKIPPED, Decision.at <= until).order_by(Decision.id.desc())
+    return skipped_decision(read, read.session.scalar(last.limit(1)))
 
 
 def _skipped_in(read: Reading, run: str) -> Iterator[tuple[tuple[str, str, dt.datetime], tuple[str, ...]]]:

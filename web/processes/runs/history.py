@@ -143,7 +143,9 @@ def _more(entry: HistoryEntry, known: _Known) -> ToldData:
         return ToldData([ToldLine(*one) for one in told], [])
     values = {name: value for name, value in entry.details.items() if name not in _QUIET and value}
     typed = values.pop("variables", None)
-    data = told_data(typed, known.words.asked_at(entry.element_id)) if isinstance(typed, Mapping) else ToldData([], [])
+    data = ToldData([], [])
+    if isinstance(typed, Mapping):
+        data = told_data(typed, known.words.asked_at(entry.element_id), lambda _name: known.instead(entry))
     lines = [ToldLine(str(_LABELS[name]), _words(value, known)) for name, value in values.items() if name in _LABELS]
     rest = described({name: value for name, value in values.items() if name not in _LABELS})
     return ToldData([*lines, *data.lines], [*rest, *data.rest])

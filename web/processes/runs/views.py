@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
+from functools import partial
 from typing import Final
 
 from flask import abort, flash, redirect, render_template, request, url_for
@@ -37,6 +38,7 @@ from web.core.panels import Subject
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
 from web.core.run_words import JOB_KINDS, JOB_STATES, TOLD_KINDS, element_names, stuck_elements
+from web.core.skipped_tasks import skipped_value
 from web.processes.blueprint import blueprint
 from web.processes.runs.history import RunHistory, run_history
 from web.processes.text.run_data import ToldData, told_data, words_in
@@ -202,7 +204,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         done=standing.done,
         skipped=standing.skipped,
         here=standing.here,
-        data=told_data(found.variables, words.everywhere()),
+        data=told_data(found.variables, words.everywhere(), partial(skipped_value, read, found)),
         tasks=_open_tasks(read, instance_id),
         jobs=read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN),
         incidents=incidents,

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
@@ -13,6 +13,7 @@ from engine import Bundle
 from web.core.variables import Variable, described, feel_text
 from web.processes.text.known_values import KnownValue, KnownValues
 from web.text.formatting import date_time, long_date
+from workflows.plans.states import Outcome
 
 _LONGEST_YEAR = 9999
 
@@ -39,18 +40,22 @@ def words_in(bundle: Bundle) -> KnownValues:
     return KnownValues([bundle.process], files, all_asked=True)
 
 
-def told_data(variables: Mapping[str, object], asked: Iterable[KnownValue]) -> ToldData:
-    """Return variables in the words of those who were asked for them; empty ones are left out."""
+def told_data(
+    variables: Mapping[str, object], asked: Iterable[KnownValue], skipped: Callable[[str], str] = lambda _name: ""
+) -> ToldData:
+    """Return variables in the words of those who were asked for them; empty ones are left out.
+
+    `skipped` says of a variable who has skipped the step that would have decided on its outcome.
+    """
     # A name in Thai was made of its label; one in Latin letters that stands for a label is a programmer's.
     known = {one.name: one for one in asked if not (one.name.isascii() and one.label.startswith(one.name))}
     lines, rest = [], {}
     for name, value in variables.items():
         parts = {f"{name}.{key}": part for key, part in value.items()} if isinstance(value, Mapping) else {name: value}
-        lines += [
-            ToldLine(known[path].label, texts)
-            for path, part in parts.items()
-            if path in known and (texts := in_words(part, known[path]))
-        ]
+        for path, part in parts.items():
+            instead = skipped(name) if part == Outcome.SKIPPED and path.rpartition(".")[2] == "outcome" else ""
+            if path in known and (texts := [instead] if instead else in_words(part, known[path])):
+                lines.append(ToldLine(known[path].label, texts))
         if not parts.keys() <= known.keys():
             rest[name] = value
     return ToldData(lines, described(rest))
