@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import io
 from collections.abc import Callable, Iterable
 from http import HTTPStatus
 from pathlib import Path
@@ -14,21 +15,25 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
-from tests.support.walls import CYCLE, LAMPANG, Walls
+from tests.support.walls import CYCLE, LAMPANG, PDF, Walls
 from workflows.clocks.shipped_ladders import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
+from workflows.plans.commands import attach_file
 from workflows.plans.consultations import invite, keep_opinions, open_consultation
-from workflows.plans.documents import add_edition, get_edition, seal
-from workflows.plans.models import Document
-from workflows.plans.states import EditionState, Sector
+from workflows.plans.documents import get_edition, seal
+from workflows.plans.models import Document, PlanFile
+from workflows.plans.states import EditionState, FileRole, Sector
 
 MANUAL: Final = Path(__file__).parents[2] / "docs/organization.md"
-WHO: Final = {
-    "its unit": ("province_strategy", "governor"),
-    "partners": ("agency", "business", "cluster_office"),
+CLUSTER: Final = f"{CYCLE}/NU1"
+_ABOVE: Final = {
     "reviewers": ("central_team", "regional_subcommittee"),
     "auditors, administrators": ("auditor", "system_admin"),
+}
+WHO: Final = {
+    LAMPANG: {"its unit": ("province_strategy", "governor"), "partners": ("agency", "business", "cluster_office")},
+    CLUSTER: {"its unit": ("cluster_office", "cluster_head"), "partners": ("province_strategy", "governor")},
 }
 SPEAKER: Final = "นางสาวผู้พูด สมมติ"
 
@@ -58,33 +63,46 @@ def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
     document.submitted_at = now
 
 
-def reads_the_draft(walls: Walls, role: str) -> bool:
+def book_of(walls: Walls, plan: str) -> str:
+    """Return the address of the plan book; the cluster writes its own when it is first asked for."""
+    engine = walls.product.engine
+    books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
+    with engine.reading() as read:
+        book = read.session.scalar(books)
+    if book is None:
+        stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
+        with engine.unit_of_work(SYSTEM) as uow:
+            book = attach_file(uow, plan, stored, name="แผน.pdf", role=FileRole.PLAN).file_id
+    return f"/plans/{plan}/files/{book}"
+
+
+def reads_the_draft(walls: Walls, role: str, plan: str) -> bool:
     """Ask for the file, and whether the page of the plan leads to it: both say the same."""
-    address = f"/plans/{LAMPANG}/files/{walls.files['draft']}"
+    address = book_of(walls, plan)
     answer = walls.ask(f"home-{role}", "GET", address)
     assert answer.status_code in {200, 404}
-    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}").text) == (answer.status_code == 200)
+    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}").text) == (answer.status_code == 200)
     return answer.status_code == 200
 
 
-def reads_names(walls: Walls, role: str) -> bool:
-    page = walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=consultations").text
+def reads_names(walls: Walls, role: str, plan: str) -> bool:
+    page = walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
     assert "ขอเพิ่มพื้นที่สีเขียว" in page
     return SPEAKER in page
 
 
-def explains(walls: Walls, role: str) -> bool:
+def explains(walls: Walls, role: str, plan: str) -> bool:
     with walls.product.engine.reading() as read:
         try:
             Authority(Directory()).check_unit(
-                read.session, "explain", Actor(f"wall-home-{role}"), read.now, unit="TH-52"
+                read.session, "explain", Actor(f"wall-home-{role}"), read.now, unit=plan.partition("/")[2]
             )
         except NotAuthorized:
             return False
     return True
 
 
-def reads_rules(walls: Walls, role: str) -> bool:
+def reads_rules(walls: Walls, role: str, _plan: str) -> bool:
     found = {
         walls.ask(f"home-{role}", "GET", page).status_code for page in ("/processes", "/processes/repairs", "/ladders")
     }
@@ -93,7 +111,7 @@ def reads_rules(walls: Walls, role: str) -> bool:
 
 
 Stage = Callable[[Session, Document, dt.datetime], None]
-LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str], bool]]]] = {
+LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] = {
     "a working copy": (None, reads_the_draft),
     "an edition that went to the unit's own committee": (send_on, reads_the_draft),
     "an edition in consultation, and those sent on after it": (consult, reads_the_draft),
@@ -108,30 +126,33 @@ def test_the_table_has_these_lines_and_no_other() -> None:
     assert read_table().keys() == LINES.keys()
 
 
+@pytest.mark.parametrize("plan", WHO)
 @pytest.mark.parametrize("what", LINES)
-def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str) -> None:
+def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan: str) -> None:
     stage, sees = LINES[what]
+    book_of(walls, plan)
     if stage is not None:
         with walls.product.engine.unit_of_work(SYSTEM) as uow:
-            document = uow.session.scalars(select(Document).where(Document.plan_key == LAMPANG)).one()
+            document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
             stage(uow.session, document, uow.now)
 
-    found = {who: {sees(walls, role) for role in roles} for who, roles in WHO.items()}
+    found = {who: {sees(walls, role, plan) for role in roles} for who, roles in (WHO[plan] | _ABOVE).items()}
 
     assert found == {who: {said} for who, said in read_table()[what].items()}
 
 
 def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(walls: Walls) -> None:
     """The chamber of Lampang is invited by the cluster; the network of its rivers is not."""
-    page, asked = f"/plans/{CYCLE}/NU1", ("home-business", "home-civil_society")
-    before = [walls.ask(who, "GET", page).status_code for who in asked]
+    page, asked = f"/plans/{CLUSTER}", ("home-business", "home-civil_society")
+    book = book_of(walls, CLUSTER)
+    before = [walls.ask(who, "GET", address).status_code for who in asked for address in (page, book)]
     with walls.product.engine.unit_of_work(SYSTEM) as uow:
         session, now = uow.session, uow.now
-        document = session.scalars(select(Document).where(Document.plan_key == f"{CYCLE}/NU1")).one()
-        add_edition(session, document, actor=SYSTEM, now=now)
+        document = session.scalars(select(Document).where(Document.plan_key == CLUSTER)).one()
         send_on(session, document, now)
         held = open_consultation(session, document, edition=1, instance_id=str(document.process_instance_id), now=now)
-        meeting = {"place": "หอประชุมเชียงใหม่", "invitations": [{"sector": "business", "name": "หอการค้า"}]}
+        meeting = {"date": dt.date(2026, 3, 19), "place": "หอประชุมเชียงใหม่"}
+        meeting["invitations"] = [{"sector": "business", "name": "หอการค้า"}]
         invite(
             session,
             held,
@@ -143,10 +164,14 @@ def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(wall
 
     after = [walls.ask(who, "GET", f"{page}?tab=all") for who in asked]
 
-    assert before == [404, 404]
+    assert before == [404] * 4
     assert [answer.status_code for answer in after] == [200, 404]
     assert "หอประชุมเชียงใหม่" in after[0].text
-    assert 'id="edition-1"' in after[0].text
+    assert "19 มีนาคม 2569" in after[0].text
+    assert book in after[0].text
+    assert [walls.ask(who, "GET", book).status_code for who in asked] == [200, 404]
+    for role in ("business", "province_strategy"):
+        assert closed_doors(walls, role, [f"{page}?tab=all"]) == {}, role
 
 
 def closed_doors(walls: Walls, role: str, pages: Iterable[str]) -> dict[str, int]:

@@ -8,6 +8,7 @@ import re
 from pathlib import Path
 
 import pytest
+from lxml.html import fromstring
 from sqlalchemy import select
 
 from tests.support.bpmn import process
@@ -128,7 +129,8 @@ def test_who_is_above_a_late_office_adds_a_remark_and_leaves_its_cause(product: 
 
     assert empty.status_code == 422
     assert "โปรดระบุหมายเหตุ" in empty.text
-    assert "โปรดเร่งดำเนินการ" in shown
+    (remark,) = fromstring(shown).xpath('//li[contains(., "โปรดเร่งดำเนินการ")]')
+    assert product.holder("nesdc@TH").name in remark.text_content()
     assert 'value="agency_data" selected' in shown
     assert 'name="cause"' not in above.get(path).text
 

@@ -9,11 +9,16 @@ from pathlib import Path
 import pytest
 from lxml import html
 
+from engine import Actor
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
 from tests.web.test_shown_editions import GOVERNOR, mark_of, to_the_draft, upload
 from web.text.formatting import bangkok_date
+from workflows.organization.acting import ActingKind
+from workflows.organization.authority import OwnWork
+from workflows.organization.capacities import capacities_of
 
+SECRETARY = "province_committee@TH-51"
 LETTER = {"document_number": "ลพ 0017.2/1", "comment": "เอกสารประกอบจะส่งตามไป"}
 TYPED = {f"v:{name}": text for name, text in LETTER.items()}
 
@@ -163,3 +168,33 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     (done,) = words(governor.get("/away").text, "//*[@data-meanwhile]//li")
     assert done.startswith("ลงนามส่งแผน")
     assert deputy.name in done
+
+
+@pytest.mark.repeats_sql
+def test_the_planner_does_not_record_the_resolution_on_her_plan_while_the_secretary_is_away(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    plan_meeting(product, key, 10)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.act(key, "hold_meeting", {"held_on": product.day(10), "attendance": [], "opinions": [], "summary": "สรุป"})
+    task, secretary = product.task(key, "committee_resolution").id, at(product, SECRETARY)
+    planner = product.holder("province_strategy@TH-51").actor.id
+    secretary.post(f"/tasks/{task}/claim")
+    had_it = product.engine.task(task).assignee
+
+    away = {"v:substitute": planner, "v:reason": "ลาพักผ่อน", "v:number": "13/2569"} | on("start", 2) | on("end", 6)
+    assert secretary.post("/away", away).status_code == 303
+    product.engine.work()
+
+    assert (had_it is None, product.engine.task(task).assignee) == (False, None), "it goes back to the office"
+    with product.engine.reading() as read:
+        acting = {one.position: one for one in capacities_of(read.session, planner, read.now)}[SECRETARY]
+    assert acting.kind is ActingKind.AWAY
+    hers = product.browser(planner, acting.capacity)
+    page = hers.get(f"/tasks/{task}").text
+    assert "ผู้จัดทำลงนามในงานของตนเองไม่ได้" in page
+    assert f"/tasks/{task}/claim" not in page
+    assert hers.post(f"/tasks/{task}/claim").status_code == 403
+    with pytest.raises(OwnWork):
+        product.engine.complete(task, {"outcome": "approve"}, Actor(planner, acting.capacity), outcome="approve")
+    assert product.engine.claim(task, had_it or "").assignee == had_it
