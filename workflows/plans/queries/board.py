@@ -4,30 +4,23 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
 from enum import StrEnum
-from functools import cached_property
 from typing import Final
 
-from sqlalchemy import case, exists, func, literal, null, or_, select, union_all
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from workflows.calendar import came_late, late_from
 from workflows.plans.cycles import get_cycle
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.progress import WorkingDays
-from workflows.plans.queries.left_out import (
-    CONSULTATION,
-    LeftOutView,
-    consultations_without_tasks,
-    instead_of_body,
-    left_out_by_stage,
-    left_out_under,
-)
-from workflows.plans.standing import REFUSED, Pending, pending_of, standings_of
-from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState, Subject
-from workflows.plans.steps import ANSWERS_REJECTION, BOARD_STAGES, Stage, stages_of
+from workflows.plans.queries.board_facts import Facts, Finished, read_facts
+from workflows.plans.queries.left_out import LeftOutView, instead_of_body
+from workflows.plans.standing import REFUSED, Pending
+from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome
+from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
 
 DUE_SOON = 3
@@ -139,7 +132,7 @@ def board(
     if cluster is not None:
         wanted = wanted.where((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
     units = session.scalars(wanted.order_by(CycleUnit.unit)).all()
-    facts = _facts(session, cycle, now, working_days, [unit.unit for unit in units])
+    facts = read_facts(session, cycle, now, working_days, [unit.unit for unit in units])
     rows = [_row(facts, unit) for unit in units]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, BOARD_STAGES, tuple(rows))
@@ -147,7 +140,7 @@ def board(
 
 def row_of(session: Session, cycle: Cycle, unit: CycleUnit, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
     """Return what the board says of one unit; the page of its plan says the same."""
-    return _row(_facts(session, cycle, now, working_days, [unit.unit]), unit)
+    return _row(read_facts(session, cycle, now, working_days, [unit.unit]), unit)
 
 
 def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
@@ -156,132 +149,7 @@ def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
     return {standing: counted[standing] for standing in Standing}
 
 
-@dataclass(frozen=True, slots=True)
-class _Finished:
-    """What the finished tasks of a stage come to: the last name, and how late the latest was."""
-
-    name: str
-    working_days_late: int  # of those that came in time
-    left_out: bool
-    missed: bool  # one was done after its date, if only on the days off that follow it
-    took: int | None  # working days of the longest that came after its date; None where none did
-
-
-@dataclass(frozen=True)
-class _Facts:
-    """All that the cells are made of, read at once."""
-
-    session: Session
-    cycle: Cycle
-    now: dt.datetime
-    working_days: WorkingDays
-    documents: Mapping[str, Document]
-    standings: Mapping[int, str]
-    pending: Mapping[int, Sequence[Pending]]
-    finished: Mapping[tuple[int, str], _Finished]  # by document and stage
-    dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
-    reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
-    rejected: Mapping[int, tuple[str, str]]  # who did not approve last, and why, by document
-    closed: frozenset[str]  # the clusters that have closed their inputs
-    kept: frozenset[int]  # the documents that are not to be revised
-    clusters: Mapping[str | None, CycleUnit]
-    counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
-
-    @cached_property
-    def left_out(self) -> tuple[LeftOutView, ...]:
-        """What the plans and their cycle have gone on without; read only where a cell says so."""
-        return left_out_under(self.session, {self.cycle.code, *(one.plan_key for one in self.documents.values())})
-
-    @cached_property
-    def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
-        return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
-
-    def due(self, step: str, unit: str) -> dt.datetime | None:
-        return self.dues.get((step, unit)) or self.dues.get((step, ""))
-
-    def days(self, start: dt.datetime, end: dt.datetime, unit: str) -> int:
-        """Count once what stages of a unit share."""
-        key = (start, end, unit)
-        if key not in self.counted:
-            self.counted[key] = self.working_days(self.session, start, end, unit)
-        return self.counted[key]
-
-
-def _facts(session: Session, cycle: Cycle, now: dt.datetime, working_days: WorkingDays, units: Sequence[str]) -> _Facts:
-    documents = session.scalars(select(Document).where(Document.cycle_id == cycle.id, Document.unit.in_(units))).all()
-    ids = [document.id for document in documents]
-    dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
-    whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
-    rejects = Decision.outcome == Outcome.REJECT
-    decided = session.execute(
-        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
-        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
-        .order_by(Decision.id)  # the latest counts
-    ).all()
-    revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
-    clusters = session.execute(
-        select(CycleUnit, Document.inputs_closed_at)
-        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
-        .where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
-    ).all()
-    return _Facts(
-        session=session,
-        cycle=cycle,
-        now=now,
-        working_days=working_days,
-        documents={document.unit: document for document in documents},
-        standings=standings_of(session, documents),
-        pending=pending_of(session, documents, now),
-        finished=_finished(session, cycle, ids),
-        dues={(step, unit): due for step, unit, due in session.execute(dues)},
-        reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
-        rejected={one.document_id: (one.body, one.comment) for one in decided if one.outcome == Outcome.REJECT},
-        closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
-        kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
-        clusters={cluster.unit: cluster for cluster, _closed_at in clusters},
-    )
-
-
-def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], _Finished]:
-    """Return what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
-    of_plans = (Step.cycle_id == cycle.id, Step.document_id.in_(documents))
-    done_too = aliased(Step)
-    made_up = exists().where(  # it was done after all, or others have done the same
-        done_too.document_id == Step.document_id,
-        done_too.element_id == Step.element_id,
-        done_too.state == StepState.DONE,
-        or_(done_too.id > Step.id, done_too.done_at > Step.opened_at),
-    )
-    missing = case((Step.outcome == Outcome.SKIPPED, case((made_up, 0), else_=1)), else_=0)
-    after_its_date = Step.opened_at > Step.due
-    finished = (
-        select(
-            Step.document_id,
-            Step.stage,
-            func.max(case((after_its_date, 0), else_=Step.working_days_late)).label("late"),
-            func.max(case((after_its_date, func.coalesce(Step.working_days_late, 0)))).label("took"),
-            func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
-            func.max(Step.id).label("last"),
-            func.max(missing).label("missing"),
-        )
-        .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
-        .where(Step.element_id != ANSWERS_REJECTION)  # it is no drafting
-        .group_by(Step.document_id, Step.stage)
-        .subquery()
-    )
-    done = select(
-        *finished.c["document_id", "stage", "late", "missed"], Step.name, finished.c.missing, finished.c.took
-    ).join(Step, Step.id == finished.c.last)
-    idle = consultations_without_tasks(documents).subquery()
-    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null())
-    found = sorted(session.execute(union_all(done, skipped)), key=lambda row: row.missing)  # the last one counts
-    return {
-        (document_id, stage): _Finished(name, late or 0, bool(is_missing), bool(missed), took)
-        for document_id, stage, late, missed, name, is_missing, took in found
-    }
-
-
-def _row(facts: _Facts, unit: CycleUnit) -> BoardRow:
+def _row(facts: Facts, unit: CycleUnit) -> BoardRow:
     document = facts.documents.get(unit.unit)
     own = {
         stage.code: stage
@@ -328,7 +196,7 @@ def _with_closed_inputs(cell: BoardCell) -> BoardCell:
     return replace(cell, state=CellState.CLOSED, working_days=0) if has_days_left else cell
 
 
-def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
+def _cell(facts: Facts, unit: str, document: Document | None, stage: Stage, pending: Pending | None) -> BoardCell:
     if pending is not None:
         cell = _active(facts, unit, stage, pending)
         if document is not None and stage.code == "review" and facts.standings[document.id] == REFUSED:
@@ -348,13 +216,13 @@ def _cell(facts: _Facts, unit: str, document: Document | None, stage: Stage, pen
     return _over(stage, due, done) if done is not None else BoardCell(stage.code, CellState.UPCOMING, due, 0, None, "")
 
 
-def _over(stage: Stage, due: dt.datetime | None, done: _Finished) -> BoardCell:
+def _over(stage: Stage, due: dt.datetime | None, done: Finished) -> BoardCell:
     if done.working_days_late or done.missed:
         return BoardCell(stage.code, CellState.DONE_LATE, due, done.working_days_late, None, done.name)
     return BoardCell(stage.code, CellState.DONE, due, done.took or 0, None, done.name, done.took is not None)
 
 
-def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
+def _active(facts: Facts, unit: str, stage: Stage, pending: Pending) -> BoardCell:
     due, since, task = pending.due, pending.counted_from, (pending.task_id, pending.name or stage.name)
     if due is None or since is None:
         return BoardCell(stage.code, CellState.ON_TIME, None, 0, *task)
@@ -365,7 +233,7 @@ def _active(facts: _Facts, unit: str, stage: Stage, pending: Pending) -> BoardCe
     return BoardCell(stage.code, CellState.DUE_SOON if left <= DUE_SOON else CellState.ON_TIME, due, left, *task)
 
 
-def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
+def _review(facts: Facts, document: Document, stage: Stage, due: dt.datetime | None) -> BoardCell:
     """Return the cell of the national review while no body has the plan: before it, after it, or sent back."""
     if document.state == DocumentState.REJECTED or facts.standings[document.id] == REFUSED:
         state = CellState.REJECTED if document.state == DocumentState.REJECTED else CellState.REFUSED
@@ -384,7 +252,7 @@ def _review(facts: _Facts, document: Document, stage: Stage, due: dt.datetime | 
 
 
 def _done(
-    facts: _Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
+    facts: Facts, unit: str, stage: Stage, due: dt.datetime | None, *, came: dt.datetime | None, at: dt.datetime
 ) -> BoardCell:
     late = facts.days(late_from(due, came), at, unit) if due is not None and due < at else 0
     if came_late(due, came):

@@ -1,0 +1,154 @@
+"""What the board of a cycle is made of: plans, dates, finished tasks and decisions, read at once for all units."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cached_property
+
+from sqlalchemy import case, exists, func, literal, null, or_, select, union_all
+from sqlalchemy.orm import Session, aliased
+
+from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.progress import WorkingDays
+from workflows.plans.queries.left_out import (
+    CONSULTATION,
+    LeftOutView,
+    consultations_without_tasks,
+    left_out_by_stage,
+    left_out_under,
+)
+from workflows.plans.standing import Pending, pending_of, standings_of
+from workflows.plans.states import Body, Level, Outcome, StepState, Subject
+from workflows.plans.steps import ANSWERS_REJECTION
+
+
+@dataclass(frozen=True, slots=True)
+class Finished:
+    """What the finished tasks of a stage come to: the last name, and how late the latest was."""
+
+    name: str
+    working_days_late: int  # of those that came in time
+    left_out: bool
+    missed: bool  # one was done after its date, if only on the days off that follow it
+    took: int | None  # working days of the longest that came after its date; None where none did
+
+
+@dataclass(frozen=True)
+class Facts:
+    """All that the cells are made of, read at once."""
+
+    session: Session
+    cycle: Cycle
+    now: dt.datetime
+    working_days: WorkingDays
+    documents: Mapping[str, Document]
+    standings: Mapping[int, str]
+    pending: Mapping[int, Sequence[Pending]]
+    finished: Mapping[tuple[int, str], Finished]  # by document and stage
+    dues: Mapping[tuple[str, str], dt.datetime]  # by step and unit, "" for all
+    reviewed: Mapping[int, tuple[dt.datetime, str]]  # when and what cabinet decided, by document
+    rejected: Mapping[int, tuple[str, str]]  # who did not approve last, and why, by document
+    closed: frozenset[str]  # the clusters that have closed their inputs
+    kept: frozenset[int]  # the documents that are not to be revised
+    clusters: Mapping[str | None, CycleUnit]
+    counted: dict[tuple[dt.datetime, dt.datetime, str], int] = field(default_factory=dict)
+
+    @cached_property
+    def left_out(self) -> tuple[LeftOutView, ...]:
+        """What the plans and their cycle have gone on without; read only where a cell says so."""
+        return left_out_under(self.session, {self.cycle.code, *(one.plan_key for one in self.documents.values())})
+
+    @cached_property
+    def left_out_by_stage(self) -> Mapping[tuple[int, str], LeftOutView]:
+        """The same, by document and stage."""
+        return left_out_by_stage(self.session, list(self.documents.values()), self.left_out)
+
+    def due(self, step: str, unit: str) -> dt.datetime | None:
+        """Return the date of a step for a unit: its own, else that of all."""
+        return self.dues.get((step, unit)) or self.dues.get((step, ""))
+
+    def days(self, start: dt.datetime, end: dt.datetime, unit: str) -> int:
+        """Count once what stages of a unit share."""
+        key = (start, end, unit)
+        if key not in self.counted:
+            self.counted[key] = self.working_days(self.session, start, end, unit)
+        return self.counted[key]
+
+
+def read_facts(
+    session: Session, cycle: Cycle, now: dt.datetime, working_days: WorkingDays, units: Sequence[str]
+) -> Facts:
+    """Read what the board says of these units, in the same few questions however many they are."""
+    documents = session.scalars(select(Document).where(Document.cycle_id == cycle.id, Document.unit.in_(units))).all()
+    ids = [document.id for document in documents]
+    dues = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == cycle.id)
+    whether = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
+    rejects = Decision.outcome == Outcome.REJECT
+    decided = session.execute(
+        select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
+        .where(Decision.document_id.in_(ids), or_(Decision.body == Body.CABINET, whether, rejects))
+        .order_by(Decision.id)  # the latest counts
+    ).all()
+    revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
+    clusters = session.execute(
+        select(CycleUnit, Document.inputs_closed_at)
+        .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
+        .where(CycleUnit.cycle_id == cycle.id, CycleUnit.level == Level.CLUSTER)
+    ).all()
+    return Facts(
+        session=session,
+        cycle=cycle,
+        now=now,
+        working_days=working_days,
+        documents={document.unit: document for document in documents},
+        standings=standings_of(session, documents),
+        pending=pending_of(session, documents, now),
+        finished=_finished(session, cycle, ids),
+        dues={(step, unit): due for step, unit, due in session.execute(dues)},
+        reviewed={one.document_id: (one.at, one.outcome) for one in decided if one.body == Body.CABINET},
+        rejected={one.document_id: (one.body, one.comment) for one in decided if one.outcome == Outcome.REJECT},
+        closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
+        kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
+        clusters={cluster.unit: cluster for cluster, _closed_at in clusters},
+    )
+
+
+def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], Finished]:
+    """Return what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
+    of_plans = (Step.cycle_id == cycle.id, Step.document_id.in_(documents))
+    done_too = aliased(Step)
+    made_up = exists().where(  # it was done after all, or others have done the same
+        done_too.document_id == Step.document_id,
+        done_too.element_id == Step.element_id,
+        done_too.state == StepState.DONE,
+        or_(done_too.id > Step.id, done_too.done_at > Step.opened_at),
+    )
+    missing = case((Step.outcome == Outcome.SKIPPED, case((made_up, 0), else_=1)), else_=0)
+    after_its_date = Step.opened_at > Step.due
+    finished = (
+        select(
+            Step.document_id,
+            Step.stage,
+            func.max(case((after_its_date, 0), else_=Step.working_days_late)).label("late"),
+            func.max(case((after_its_date, func.coalesce(Step.working_days_late, 0)))).label("took"),
+            func.max(case(((Step.done_at > Step.due) & (Step.opened_at <= Step.due), 1), else_=0)).label("missed"),
+            func.max(Step.id).label("last"),
+            func.max(missing).label("missing"),
+        )
+        .where(*of_plans, or_(Step.state == StepState.DONE, Step.outcome == Outcome.SKIPPED))
+        .where(Step.element_id != ANSWERS_REJECTION)  # it is no drafting
+        .group_by(Step.document_id, Step.stage)
+        .subquery()
+    )
+    done = select(
+        *finished.c["document_id", "stage", "late", "missed"], Step.name, finished.c.missing, finished.c.took
+    ).join(Step, Step.id == finished.c.last)
+    idle = consultations_without_tasks(documents).subquery()
+    skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null())
+    found = sorted(session.execute(union_all(done, skipped)), key=lambda row: row.missing)  # the last one counts
+    return {
+        (document_id, stage): Finished(name, late or 0, bool(is_missing), bool(missed), took)
+        for document_id, stage, late, missed, name, is_missing, took in found
+    }
