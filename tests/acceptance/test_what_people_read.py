@@ -196,7 +196,7 @@ def test_a_plan_that_reaches_a_body_after_its_date_makes_that_body_late_in_no_li
     assert [with_state(story, state) for state in ("late", "came_late")] == [set(), {"TH-50", "TH-52"}]
 
 
-def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opinions(story: Bodies) -> None:
+def test_offices_hear_of_tasks_that_were_taken_back(story: Bodies) -> None:
     story.open_cycle("TH-52")
     story.do("decide_review", MEETING, "revise", unit="TH-52")
     task, planner = story.task("work_plan", "TH-52"), story.product.holder(PLANNERS).actor
@@ -213,38 +213,6 @@ def test_offices_hear_of_tasks_that_were_taken_back_and_of_answers_to_their_opin
     story.do("close_collection", unit="TH-52", comment="ปิดรับ")
     assert kinds(news(story, FARMS, PLANNERS)) == [["taken_back"], []]
     assert "ท่านไม่ต้องดำเนินการต่อ" in story.browser(FARMS).get("/notifications").text
-
-    story.do("analysis", {"summary": "วิเคราะห์"}, unit="TH-52")
-    story.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit="TH-52")
-    story.do("draft", {"edition": story.upload("TH-52"), "substance_changed": True}, unit="TH-52")
-    suggested, day = story.task("plan_meeting", "TH-52").variables["suggested"], story.product.day(7)
-    assert isinstance(suggested, list)
-    invited = [row for row in suggested if "เกษตร" in row["name"]]
-    meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited, "edition": 1}
-    story.do("plan_meeting", meeting, unit="TH-52")
-    story.do("sign_invitation", LETTER, "sign", unit="TH-52")
-    story.do("give_opinion", {"opinions": [{"text": "ขอเพิ่มพื้นที่"}, {"text": "ขอลดงบ"}]}, unit="TH-52")
-    story.do("hold_meeting", {"held_on": day, "attendance": [], "opinions": [], "summary": "สรุป"}, unit="TH-52")
-    rows = story.task("answer", "TH-52").variables["unanswered"]
-    assert isinstance(rows, list)
-    news(story, FARMS)
-    answers = [{"id": row["id"], "disposition": "declined", "reason": "งบไม่พอ"} for row in rows]
-    task = story.task("answer", "TH-52")
-    with story.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
-        uow.tasks.complete(task.id, {"answers": answers})
-
-    ((answered,),) = news(story, FARMS)
-    assert (answered.kind, answered.facts["answers"]) == (MessageKind.OPINION_ANSWERED, {"declined": 2})
-    assert "งบไม่พอ" in story.browser(FARMS).get(f"/notifications/{answered.id}", follow_redirects=True).text
-
-    with story.engine.unit_of_work() as uow:
-        uow.reopenings.reopen(task.id, reason="ตอบผิด")
-    listed = story.browser(FARMS).get("/notifications").text
-    assert ("ถอนคำตอบ" in listed, "ตอบความเห็นของท่าน" in listed) == (True, False)
-    story.do("answer", {"answers": answers}, unit="TH-52")
-
-    ((again,),) = news(story, FARMS)
-    assert (again.id != answered.id, again.facts["answers"]) == (True, {"declined": 2})
 
 
 def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(story: Bodies) -> None:

@@ -6,22 +6,20 @@ import base64
 import hashlib
 import hmac
 import json
-import os
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
 import pytest
-from cryptography.hazmat.primitives import hashes, serialization
+from cryptography.hazmat.primitives import hashes
 from cryptography.hazmat.primitives.asymmetric import ec
 from cryptography.hazmat.primitives.asymmetric.utils import encode_dss_signature
-from cryptography.hazmat.primitives.ciphers.aead import AESGCM
-from cryptography.hazmat.primitives.kdf.hkdf import HKDF
 
 from engine import SYSTEM, SystemClock
 from tests.support.hosts import nobody
 from tests.support.receiving import Receiver, receiver
 from tests.support.sending import SITE, Sending
+from tests.support.web_push import Subscriber, write_push_key
 from web.core import http_client
 from web.core.encryption import sealer_of
 from web.notifications.http_transports import new_webhook_secret
@@ -171,22 +169,20 @@ def test_each_answer_of_line_is_understood(
 
 def test_web_push_is_encrypted_for_the_browser_and_signed(sqlite_url: str, other: Receiver, tmp_path: Path) -> None:
     key = tmp_path / "push.pem"
-    key.write_bytes(_pem(ec.generate_private_key(ec.SECP256R1())))
-    browser, auth = ec.generate_private_key(ec.SECP256R1()), os.urandom(16)
-    point = browser.public_key().public_bytes(serialization.Encoding.X962, serialization.PublicFormat.UncompressedPoint)
+    write_push_key(key)
+    browser = Subscriber()
     reaching = Reaching(sqlite_url, Channel.PUSH, push_key=key, push_hosts=LOOPBACK)
-    keys = json.dumps({"p256dh": _text(point), "auth": _text(auth)})
-    reaching.connect(f"{other.url}/410", keys)
-    reaching.connect(f"{other.url}/browser", keys)
+    reaching.connect(f"{other.url}/410", browser.keys)
+    reaching.connect(f"{other.url}/browser", browser.keys)
 
     assert (reaching.deliver("ยกร่างแผน"), reaching.deliver("ก" * 3_000)) == (1, 1)
     reaching.office.close()
 
     _gone, request, long = other.requests()
     assert len(long.body) <= 4_096, "more is taken by no push service"
-    assert json.loads(_decrypted(long.body, browser, auth))["title"].endswith("ก…")
+    assert browser.read(long.body)["title"].endswith("ก…")
     headers = {name.lower(): value for name, value in request.headers.items()}
-    notice = json.loads(_decrypted(request.body, browser, auth))
+    notice = browser.read(request.body)
     assert notice["title"].startswith("“ยกร่างแผน” เกินกำหนด 1 วันทำการ")
     assert notice["url"] == f"{SITE}/notifications/1"
     assert (headers["urgency"], headers["content-encoding"], len(headers["topic"])) == ("high", "aes128gcm", 32)
@@ -209,9 +205,9 @@ def test_each_refusal_of_a_push_service_leaves_its_reason(
     sqlite_url: str, other: Receiver, tmp_path: Path, place: str, log: tuple[str, str, int]
 ) -> None:
     key = tmp_path / "push.pem"
-    key.write_bytes(_pem(ec.generate_private_key(ec.SECP256R1())))
+    write_push_key(key)
     reaching = Reaching(sqlite_url, Channel.PUSH, push_key=key, push_hosts=LOOPBACK)
-    reaching.connect(f"{other.url}/{place}", _browser_keys())
+    reaching.connect(f"{other.url}/{place}", Subscriber().keys)
 
     reaching.deliver("a")
     found = reaching.log()
@@ -225,11 +221,11 @@ def test_whatever_goes_wrong_while_sending_leaves_a_reason(
 ) -> None:
     key = tmp_path / "push.pem"
     reaching = Reaching(sqlite_url, Channel.PUSH, push_key=key, push_hosts=LOOPBACK)
-    reaching.connect(f"{other.url}/browser", _browser_keys())
+    reaching.connect(f"{other.url}/browser", Subscriber().keys)
 
     reaching.deliver("a")  # there is no key yet
     no_key = reaching.log()
-    key.write_bytes(_pem(ec.generate_private_key(ec.SECP256R1())))
+    write_push_key(key)
     reaching.clock.advance(minutes=1)
     with monkeypatch.context() as patch:
         patch.setattr(reaching.courier._transports[Channel.PUSH], "_contact", "nobody")  # as the library refuses it
@@ -245,29 +241,6 @@ def test_whatever_goes_wrong_while_sending_leaves_a_reason(
         [("waiting", "not_sent", 1)],
         [("sent", "", 2)],
     )
-
-
-def _browser_keys() -> str:
-    browser = ec.generate_private_key(ec.SECP256R1()).public_key()
-    point = browser.public_bytes(serialization.Encoding.X962, serialization.PublicFormat.UncompressedPoint)
-    return json.dumps({"p256dh": _text(point), "auth": _text(os.urandom(16))})
-
-
-def _decrypted(body: bytes, browser: ec.EllipticCurvePrivateKey, auth: bytes) -> bytes:
-    """Read a notice as a browser does: RFC 8188 (one record of aes128gcm) with the keys of RFC 8291, section 3.4."""
-    salt, length, sender = body[:16], body[20], body[21 : 21 + body[20]]
-    point = browser.public_key().public_bytes(serialization.Encoding.X962, serialization.PublicFormat.UncompressedPoint)
-    shared = browser.exchange(ec.ECDH(), ec.EllipticCurvePublicKey.from_encoded_point(ec.SECP256R1(), sender))
-    secret = _derived(shared, auth, b"WebPush: info\0" + point + sender, 32)
-    key = _derived(secret, salt, b"Content-Encoding: aes128gcm\0", 16)
-    nonce = _derived(secret, salt, b"Content-Encoding: nonce\0", 12)
-    padded = AESGCM(key).decrypt(nonce, body[21 + length :], None).rstrip(b"\0")
-    assert padded[-1:] == b"\2", "the mark of the last record"
-    return padded[:-1]
-
-
-def _derived(secret: bytes, salt: bytes, info: bytes, length: int) -> bytes:
-    return HKDF(hashes.SHA256(), length, salt, info).derive(secret)
 
 
 def _claims(authorization: str, key: str) -> dict[str, Any]:
@@ -287,13 +260,3 @@ def _claims(authorization: str, key: str) -> dict[str, Any]:
 
 def _bytes(text: str) -> bytes:
     return base64.urlsafe_b64decode(text + "=" * (-len(text) % 4))
-
-
-def _pem(key: ec.EllipticCurvePrivateKey) -> bytes:
-    return key.private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()
-    )
-
-
-def _text(content: bytes) -> str:
-    return base64.urlsafe_b64encode(content).rstrip(b"=").decode()

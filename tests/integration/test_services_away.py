@@ -2,21 +2,17 @@
 
 from __future__ import annotations
 
-import base64
-import json
-import os
 import socket
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cryptography.hazmat.primitives import serialization
-from cryptography.hazmat.primitives.asymmetric import ec
 
 from engine import SYSTEM
 from tests.support.hosts import looked_up, nobody
 from tests.support.receiving import Receiver, receiver
 from tests.support.sending import Sending
+from tests.support.web_push import Subscriber, write_push_key
 from web.core.encryption import sealer_of
 from web.core.http_client import AddressForbidden, NotReached, post
 from web.notifications.http_transports import new_webhook_secret
@@ -49,8 +45,7 @@ class Reaching(Sending):
     """An office of which people are told by one channel, all by the one host of the test."""
 
     def __init__(self, url: str, channel: Channel, folder: Path) -> None:
-        key = folder / "push.pem"
-        key.write_bytes(_pem())
+        key = write_push_key(folder / "push.pem")
         of_channel = {
             Channel.WEBHOOK: {"webhook_hosts": frozenset({HOST})},
             Channel.LINE: {"line_token": "t", "line_secret": "s", "line_api": f"http://{HOST}"},
@@ -62,7 +57,7 @@ class Reaching(Sending):
     def connect(self, person: str, *places: str) -> None:
         """Let a person be told at these places of the host."""
         self.employ(person, choices={"*": (self.channel,)}, quiet=None)
-        secret = _browser() if self.channel is Channel.PUSH else new_webhook_secret()
+        secret = Subscriber().keys if self.channel is Channel.PUSH else new_webhook_secret()
         sealed = sealer_of(self.settings).seal(secret, purpose=str(self.channel))
         with self.office.engine.unit_of_work(SYSTEM) as uow:
             for place in places:
@@ -178,20 +173,3 @@ def test_one_address_in_our_own_network_is_enough_to_ask_none(
 
 def _port(service: Receiver) -> int:
     return int(service.url.rpartition(":")[2])
-
-
-def _browser() -> str:
-    """Return the keys of a browser, as its person's page sends them (RFC 8291, 3.2)."""
-    point = ec.generate_private_key(ec.SECP256R1()).public_key()
-    raw = point.public_bytes(serialization.Encoding.X962, serialization.PublicFormat.UncompressedPoint)
-    return json.dumps({"p256dh": _text(raw), "auth": _text(os.urandom(16))})
-
-
-def _pem() -> bytes:
-    return ec.generate_private_key(ec.SECP256R1()).private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.TraditionalOpenSSL, serialization.NoEncryption()
-    )
-
-
-def _text(content: bytes) -> str:
-    return base64.urlsafe_b64encode(content).rstrip(b"=").decode()

@@ -20,6 +20,7 @@ from web.core.config.settings import Settings
 from web.core.encryption import SealBroken, sealer_of
 from web.notifications.http_delivery import LONGEST, Asker, expect_taken, tell_each
 from web.notifications.mail_rendering import Letter
+from web.notifications.new_task_texts import reason_of
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
 from workflows.notifications import Channel
 
@@ -130,6 +131,7 @@ def as_data(letter: Letter) -> dict[str, Any]:
                 "kind": str(item.message.kind),
                 "at": item.message.created_at.isoformat(),
                 "text": item.said.text,
+                "reason": reason_of(item.message.facts) or None,
                 "about": item.said.about or None,
                 "business_key": item.message.facts.get("business_key"),
                 "unit": item.message.facts.get("unit"),
@@ -143,9 +145,8 @@ def as_data(letter: Letter) -> dict[str, Any]:
 
 
 def short_text(letter: Letter, longest: int) -> str:
-    """Return a letter in few lines: what there is, and where it leads."""
-    lines = [f"• {line.text}" for line in letter.lines]
+    """Return a letter in few lines: what there is, why, and where it leads."""
     end = f"\n{letter.url}" if letter.url else ""
-    text = "\n".join([letter.subject, *lines])
+    text = "\n".join([letter.subject, *letter.details])
     room = longest - len(end)
     return (text if len(text) <= room else f"{text[: room - 1]}…") + end

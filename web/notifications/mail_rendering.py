@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from flask import render_template, url_for
@@ -41,6 +41,14 @@ class Letter:
     items: Sequence[Item]
     version: str  # of the text
     lines: Sequence[Line] = ()  # the items as a list; none where the letter is about one thing
+
+    @property
+    def details(self) -> list[str]:
+        """What a channel without room for the body says below the subject: the list, or the rest of the one thing."""
+        if self.lines:
+            return list(write_plain([replace(line, url="") for line in self.lines]))
+        parts = (part for item in self.items for part in (item.said.note, item.said.text))
+        return [part.removeprefix(self.subject).strip() for part in parts if part not in self.subject]
 
 
 def write_letter(read: Reading, parcel: Parcel) -> Letter:

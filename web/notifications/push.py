@@ -65,9 +65,8 @@ class Push:
     def _tell(self, ask: Asker, sign: Sign, letter: Letter, target: Target) -> None:
         from pywebpush import WebPusher, WebPushException
 
-        title = letter.subject  # a push service takes four kilobytes
-        title = title if len(title) <= LONGEST_TEXT else f"{title[: LONGEST_TEXT - 1]}…"
-        notice = {"title": title, "url": letter.url, "tag": letter.parcel.key.hex}
+        title, body = _short(letter.subject), _short("\n".join(letter.details))
+        notice = {"title": title, "body": body, "url": letter.url, "tag": letter.parcel.key.hex}
         try:
             keys = json.loads(self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.PUSH]))
             pusher = WebPusher({"endpoint": target.address, "keys": keys})
@@ -96,6 +95,11 @@ class Push:
         if answer.status in _REASONS:
             raise Refused(_REASONS[answer.status])
         expect_taken(answer, target)
+
+
+def _short(text: str) -> str:
+    """Cut a text so that two of them fit into the four kilobytes that a push service takes."""
+    return text if len(text) <= LONGEST_TEXT else f"{text[: LONGEST_TEXT - 1]}…"
 
 
 def signer(key: Path) -> Sign:
