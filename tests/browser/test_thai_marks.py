@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from engine import SYSTEM
-from tests.support.browser import open_editor, served, sign_in
-from tests.support.drafting import CYCLE, open_drafting, prepare_drafting
+from tests.support.browser import ARGUMENTS, CHROMIUM, open_editor, served, sign_in
+from tests.support.drafting import CYCLE, LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
-from tests.support.thai_marks import ZOOMS, lost_rows
+from tests.support.thai_marks import lost_rows
 from workflows.definitions import bundle
 
 pytestmark = pytest.mark.browser
@@ -29,6 +30,10 @@ MENU = """() => {
   const { modeler } = window.saanphaenEditor;
   modeler.get("popupMenu").open(modeler.get("selection").get()[0], "bpmn-replace", { x: 400, y: 300 }, { search: true });
 }"""
+HAIRLINE = """() => {
+  document.body.style.border = "1px solid";
+  return getComputedStyle(document.body).borderTopWidth;
+}"""
 KINDS = (
     "input.form-control", "select.form-select", "textarea.form-control", "> h1", "> h2", "span.chip", "> th", "td",
     "button.btn", "div.capacity > strong", "small.month-off", "text.djs-label > tspan", "tspan beside a shape",
@@ -43,35 +48,50 @@ def product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory, tmp
     product.close()
 
 
-def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page) -> None:
+@pytest.fixture
+def scaled_desk(chromium: Browser) -> Iterator[Page]:
+    """A page on a screen of 125 %, as Windows has it: laid out in the screen's pixels, not enlarged afterwards."""
+    arguments = [*ARGUMENTS, "--force-device-scale-factor=1.25", "--window-size=1280,1300"]
+    with closing(chromium.browser_type.launch(executable_path=CHROMIUM, args=arguments)) as browser:
+        yield browser.new_page(no_viewport=True, locale="th-TH", reduced_motion="reduce")
+
+
+def measure(desk: Page, site: str, task: str, draft: int) -> list[dict[str, int]]:
+    """Return the lost rows of a form, the board, the calendar and the editor."""
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/tasks/{task}")
+    expect(desk.locator("textarea.form-control").first).to_be_editable()
+    measured = [lost_rows(desk)]
+    for path in (f"/cycles/{CYCLE}", "/deadlines/calendar"):
+        desk.goto(f"{site}{path}")
+        measured.append(lost_rows(desk, "main"))
+
+    desk.context.clear_cookies()
+    sign_in(desk, site, "ผู้ดูแลระบบ")
+    open_editor(desk, site, draft)
+    desk.evaluate(SELECT, arg=False)  # with a step chosen, the drawing moves to keep it in view
+    measured.append(lost_rows(desk, "[data-canvas]"))
+    desk.evaluate(SELECT, arg=True)
+    expect(desk.get_by_label("ชื่อ", exact=True)).to_be_visible()
+    measured.append(lost_rows(desk, "[data-editor]"))
+    desk.evaluate(MENU)
+    expect(desk.locator(".djs-popup-search input")).to_be_visible()
+    measured.append(lost_rows(desk, ".djs-popup"))
+    return measured
+
+
+def test_no_kind_of_element_cuts_marks_off(product: Product, desk: Page, scaled_desk: Page) -> None:
     with product.engine.unit_of_work(SYSTEM) as uow:
         draft = uow.drafts.create(bundle("provincial-plan")).id
+    task = product.task(LAMPANG, "draft")
+    product.engine.claim(task.id, product.holder(task.candidate_groups[0]).actor)
     desk.set_viewport_size({"width": 1280, "height": 1200})
 
     with served(product.app) as site:
-        sign_in(desk, site, PLANNER)
-        desk.goto(f"{site}/tasks")
-        desk.get_by_role("link", name="ยกร่างแผน").first.click()
-        desk.get_by_role("button", name="รับงานนี้").click()
-        expect(desk.locator("textarea.form-control").first).to_be_editable()
-        measured = [lost_rows(desk)]
-        for path in (f"/cycles/{CYCLE}", "/deadlines/calendar"):
-            desk.goto(f"{site}{path}")
-            measured.append(lost_rows(desk, "main"))
+        for page, hairline in ((desk, "1px"), (scaled_desk, "0.8px")):
+            measured = measure(page, site, task.id, draft)
 
-        desk.context.clear_cookies()
-        sign_in(desk, site, "ผู้ดูแลระบบ")
-        open_editor(desk, site, draft)
-        desk.evaluate(SELECT, arg=False)  # with a step chosen, the drawing moves to keep it in view
-        measured.append(lost_rows(desk, "[data-canvas]"))
-        desk.evaluate(SELECT, arg=True)
-        expect(desk.get_by_label("ชื่อ", exact=True)).to_be_visible()
-        measured.append(lost_rows(desk, "[data-editor]"))
-        desk.evaluate(MENU)
-        expect(desk.locator(".djs-popup-search input")).to_be_visible()
-        measured.append(lost_rows(desk, ".djs-popup"))
-
-    assert [(kind, rows) for lost in measured for kind, rows in lost.items() if rows] == []
-    for zoom in ZOOMS:
-        seen = [kind for lost in measured for kind, at in lost if at == zoom]
-        assert [kind for kind in KINDS if not any(kind in one for one in seen)] == [], f"not measured at {zoom}"
+            assert page.evaluate(HAIRLINE) == hairline, "a line is one pixel of the screen"
+            assert [(kind, rows) for lost in measured for kind, rows in lost.items() if rows] == [], hairline
+            seen = [kind for lost in measured for kind in lost]
+            assert [kind for kind in KINDS if not any(kind in one for one in seen)] == [], hairline

@@ -76,8 +76,7 @@ window.thaiMarks = (() => {
 
   return {
     /** Write the text everywhere; returns how many pictures it takes so that no two samples of one lie close together. */
-    async begin(text, zoom, within) {
-      styled(document.documentElement, `zoom: ${zoom}`);
+    async begin(text, within) {
       const kinds = new Map();
       for (const element of document.querySelectorAll(`:is(${within}) *`)) {
         if (element.matches("option, select:not(:has(:checked))") || !(element.matches(FIELDS) || texts(element).length)) continue;
@@ -96,13 +95,13 @@ window.thaiMarks = (() => {
       for (const [kind, element] of kinds) {
         if (!isSeen(element)) continue;
         const { fontStyle, fontWeight, fontSize, fontFamily } = getComputedStyle(element);
-        const size = parseFloat(fontSize) * zoom;
+        const size = parseFloat(fontSize);
         const { left, right, top, bottom } = boxOf(element);
         const box = { left, right, top: Math.max(0, top - size / 2), bottom: bottom + size / 2 };
         const near = samples.filter(({ box: other }) => other.left < right && left < other.right && other.top < box.bottom && box.top < other.bottom);
         let picture = 0;
         while (near.some((other) => other.picture === picture)) picture++;
-        samples.push({ kind, element, box, size, picture, font: `${fontStyle} ${fontWeight} ${size}px ${fontFamily}` });
+        samples.push({ kind, element, box, size: size * devicePixelRatio, picture, font: `${fontStyle} ${fontWeight} ${size * devicePixelRatio}px ${fontFamily}` });
       }
       return Math.max(-1, ...samples.map(({ picture }) => picture)) + 1;
     },
@@ -116,10 +115,11 @@ window.thaiMarks = (() => {
     /** Return for each sample of a picture how many rows it has less than the same letters with room around them. */
     async read(picture, png, text) {
       const image = await createImageBitmap(new Blob([Uint8Array.from(atob(png), (sign) => sign.charCodeAt(0))]));
+      if (Math.abs(image.width - innerWidth * devicePixelRatio) > 2) throw new Error(`Expected a picture in pixels of the screen, but it is ${image.width} wide.`);
       const pen = paper(image.width, image.height);
       pen.drawImage(image, 0, 0);
       return samples.filter((sample) => sample.picture === picture).map((sample) => {
-        const { left, right, top, bottom } = sample.box;
+        const [left, right, top, bottom] = ["left", "right", "top", "bottom"].map((side) => sample.box[side] * devicePixelRatio);
         const seen = pen.getImageData(left, top, Math.min(right, image.width) - left, Math.min(bottom, image.height) - top);
         return [sample.kind, Math.max(0, wholeRows(sample, text) - inkedRows(seen, FAINT))];
       });
