@@ -3,20 +3,27 @@
 from __future__ import annotations
 
 import re
+from contextlib import closing
+from pathlib import Path
 
 import pytest
 from sqlalchemy import delete, select, update
 
 from engine import SYSTEM
+from tests.acceptance.test_nobody_is_stranded import OVER_AT_ONCE
+from tests.support.bodies import Bodies
 from tests.support.bpmn import process
+from tests.support.by_forms import Clerks, words
 from tests.support.product import NESDC, Product
 from web.accounts.models import Account
 from web.cli.doctor.database import _stuck
 from web.core.config.settings import Settings
 from web.task_forms import TaskForm, parse_form
 from workflows.definitions import bundle
+from workflows.install import deploy_definitions
 from workflows.organization.appointments import end_holding
 from workflows.organization.models import Holding
+from workflows.organization.roles import ADMIN
 from workflows.plans.models import Document
 
 OFFICE, GOVERNOR = "province_strategy@TH-52", "governor@TH-50"
@@ -71,7 +78,7 @@ def test_tasks_that_reach_nobody_are_listed_while_their_plan_goes_on(sqlite_url:
     page = admin.get("/operations").text
 
     assert "งานที่ไม่ถึงผู้ใด 3 งาน" in page
-    assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == page.count("ยังเข้าระบบไม่ได้") == 1
+    assert page.count("ตำแหน่งนี้ว่างอยู่") == page.count("ผู้ดำรงตำแหน่งยังไม่มีบัญชี") == page.count("ยังเข้าสู่ระบบไม่ได้") == 1
     with product.engine.reading() as read:
         told = _stuck(read, Settings(demo=True))
     assert (told.status, told.facts["unattended"]) == ("warning", 3)
@@ -132,3 +139,25 @@ def test_only_the_body_that_may_end_a_plan_is_offered_it_and_is_asked_once(produ
 
     assert error.asked is ends
     assert ("จะยุติ แผน ก ในรอบนี้" in error.message) is ends
+
+
+def test_a_plan_that_no_body_has_is_listed_with_its_reason_and_healed_by_its_button(
+    sqlite_url: str, tmp_path: Path
+) -> None:
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        story, clerks = Bodies(product, tmp_path / "files"), Clerks(product)
+        product.engine.deploy({"national-review.bpmn": OVER_AT_ONCE})
+        story.open_cycle("TH-50", "TH-52")
+        story.to_review("TH-50")
+        deploy_definitions(product.engine)
+
+        page = clerks.read(ADMIN, "/operations")
+        (line,) = page.xpath("//section[@class='panel'][.//form[contains(@action, '/intake')]]")
+        assert all(
+            part in words(line, ".") for part in ("เชียงใหม่", "แผนนี้ส่งแล้ว แต่ยังไม่มีองค์กรใดได้รับไปพิจารณา", "เปิดรับแผน")
+        ), words(line, ".")
+        clerks.send(ADMIN, page, "/intake")
+        product.engine.run_due()
+
+        assert story.open() == ["close_intake", "screen"]
+        assert "ไม่มีสิ่งใดติดขัด" in words(clerks.read(ADMIN, "/operations"))

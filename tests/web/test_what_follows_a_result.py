@@ -118,6 +118,8 @@ def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_h
 
     objects("TH-52", "เป็นคนละพื้นที่")
     assert bodies.task("cabinet_resolution").name.endswith(" (หน่วยงานขอให้ทบทวนมติ)")
+    bodies.engine.run_due()
+    assert "(หน่วยงานขอให้ทบทวนมติ)" in bodies.browser("cabinet@TH").get("/notifications").text
     assert "เหตุผล: ขัดกับแผนชาติ" not in desk.get(cycle).text
     for office in ("governor@TH-52", NESDC, "cluster_office@NU1"):
         assert "เหตุผล: เป็นคนละพื้นที่" in bodies.browser(office).get("/notifications").text
