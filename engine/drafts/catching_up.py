@@ -41,14 +41,17 @@ class CatchingUp:
     def overtaken(self, draft_id: int) -> Overtaken | None:
         """Return what has overtaken a draft that is not in force yet; going back to a version is never overtaken."""
         draft = self._drafts.get(draft_id)
-        base = self._base_of(draft) if draft.state in _OPEN else None
-        if base is None or (newer := self._deployments.latest(base.key)).bundle_hash == base.bundle_hash:
+        if draft.state not in _OPEN:
+            return None
+        if (base := self._base_of(draft)) is None:
+            return self._of_new_process(draft)
+        if (newer := self._deployments.latest(base.key)).bundle_hash == base.bundle_hash:
             return None
         own = self._rows.files(draft_id)
         is_sent = draft.state is not DraftState.EDITING and draft.base_id is not None
         if is_sent and self._rows.editors(draft_id) and own == self._deployments.files(base.id):
             return None
-        file = next((one.file for one in self._drafts.bundles(draft_id) if one.process.id == base.key), None)
+        file = self._diagram_of(draft_id, base.key)
         if file is None:  # it has become another process
             return None
         before, theirs = self._files_of(base, file), self._files_of(newer, file)
@@ -79,6 +82,19 @@ class CatchingUp:
             self._rows.tell(draft_id, "withdrawn", row.revision + 1)
         self._rows.tell(draft_id, "undoes_newer" if undoes else "merged", row.revision + 1, note)
         return view(self._rows.read(draft_id))
+
+    def _of_new_process(self, draft: Draft) -> Overtaken | None:
+        """Return that a process has come from elsewhere which a draft was to bring: the two have no past in common."""
+        versions = self._deployments.find(process_id=draft.process_id, limit=1) if draft.process_id else []
+        file = self._diagram_of(draft.id, draft.process_id) if versions else None
+        if file is None:
+            return None
+        own, theirs = self._rows.files(draft.id), self._files_of(versions[0], file)
+        merged, own_first = (_together({}, own, theirs, own_wins=wins) for wins in (False, True))
+        return Overtaken(versions[0], versions[0], (), merged.whole_files, merged.files, own_first.files)
+
+    def _diagram_of(self, draft_id: int, process_id: str | None) -> str | None:
+        return next((one.file for one in self._drafts.bundles(draft_id) if one.process.id == process_id), None)
 
     def _base_of(self, draft: Draft) -> ProcessDefinition | None:
         """Return the version on which a draft stands: for files from elsewhere the one in force when they came."""

@@ -19,6 +19,7 @@ from engine.problems import Problem, Severity
 from engine.services.authority import approves_alone, check
 from engine.services.deployments import Deployments
 from engine.services.idempotency import Commands
+from engine.services.version_lock import hold_versions
 from engine.states import DraftState
 from engine.store import DraftRow
 from engine.views import Draft, Overtaken, ProcessDefinition
@@ -210,6 +211,7 @@ class Proposals:
         check(tx, "deploy")
         row = self._rows.claim(draft_id, revision, DraftState.PROPOSED)
         alone = approves_alone(tx, *self._rows.authors(row), single=single)
+        hold_versions(tx)
         if self.overtaken(draft_id) is not None:
             raise DraftOvertaken(draft_id=draft_id)
         kind = "approved_alone" if alone else "approved"
@@ -240,6 +242,7 @@ class Proposals:
         row = tx.connection.execute(statement).first()
         if row is None:
             return 0
+        hold_versions(tx)
         if self.overtaken(row.id) is not None:
             self._rows.change(row, state=str(DraftState.EDITING))
             self._rows.tell(row.id, "refused", row.revision)

@@ -26,6 +26,7 @@ from engine.services.authority import check
 from engine.services.bundles import Bundle, BundleFile, Files, bundle_of
 from engine.services.decision_versions import define_decisions, deployed_decisions, keep_content
 from engine.services.pagination import bounded
+from engine.services.version_lock import hold_versions
 from engine.services.version_rules import of_change
 from engine.store import BundleFileRow, DefinitionRow, DeploymentRow, ResourceRow, TaskNameRow
 from engine.store.prepared import Prepared
@@ -131,6 +132,7 @@ class Deployments:
         """
         tx = self._tx
         check(tx, "deploy")
+        hold_versions(tx)
         result = self._validate(files)
         if not result.deployable:
             raise DeploymentRejected(result.problems)
@@ -338,7 +340,6 @@ class Deployments:
         row: dict[str, Any] = {
             "deployment_id": act.deployment_id,
             "key": process.id,
-            # Two at once would choose the same number: one of them is refused by the database and tries again.
             "version": (newest.version if newest is not None else 0) + 1,
             "version_tag": act.version_tag or process.version_tag,
             "name": process.name,

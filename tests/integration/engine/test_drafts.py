@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
+from concurrent.futures import ThreadPoolExecutor
+from threading import Event
 
 import pytest
-from sqlalchemy import select
+from sqlalchemy import select, text
 
 from engine import (
     Actor,
@@ -15,12 +17,14 @@ from engine import (
     DraftChanged,
     DraftNotEditable,
     DraftNotFound,
+    DraftOvertaken,
     DraftState,
     InvalidArgument,
     LimitExceeded,
     NotAuthorized,
     StateConflict,
 )
+from engine.drafts.proposals import Proposals
 from engine.drafts.undo import MOST_CHANGES
 from engine.store import DraftPastRow
 from tests.support.bpmn import Builder, bundle, process
@@ -146,6 +150,57 @@ def test_a_second_person_deploys_what_the_first_proposed(driver: Driver) -> None
     assert told == [("created", "anong"), ("proposed", "anong"), ("approved", "boon"), ("deployed", "boon")]
     driver.start("approval")
     assert driver.open() == ["step_0"]
+
+
+def test_a_new_process_that_another_draft_has_brought_meanwhile_is_not_overwritten(memory_driver: Driver) -> None:
+    first, second = (_propose(memory_driver, _begin(memory_driver, _approval(steps=steps))) for steps in (1, 2))
+    memory_driver.clock.advance(minutes=1)
+    _approve(memory_driver, first)
+
+    with pytest.raises(DraftOvertaken):
+        _approve(memory_driver, second)
+    with memory_driver.engine.unit_of_work(ANONG) as uow:
+        found = uow.proposals.overtaken(second.id)
+        assert found is not None
+        assert found.whole_files == tuple(_approval().file())
+        second = uow.proposals.catch_up(
+            second.id, revision=second.revision, newer_id=found.newer.id, keep="own", note="n"
+        )
+    assert _approve(memory_driver, _propose(memory_driver, second)).state is DraftState.DEPLOYED
+
+
+def _approve(driver: Driver, draft: Draft) -> Draft:
+    with driver.engine.unit_of_work(BOON) as uow:
+        return uow.proposals.approve(draft.id, revision=draft.revision)
+
+
+def test_of_two_approvals_at_one_instant_the_second_is_overtaken(postgres_url: str, monkeypatch) -> None:
+    driver, has_looked, first_is_done = Driver(postgres_url), Event(), Event()
+    driver.deploy(_approval())
+    first, second = (_propose(driver, _begin(driver, _approval(steps=steps))) for steps in (2, 3))
+    driver.clock.advance(minutes=1)
+    look, waits = Proposals.overtaken, text("SELECT 1 FROM pg_locks JOIN pg_database ON oid = database WHERE NOT granted AND datname = current_database()")  # fmt: skip
+
+    def look_and_linger(proposals: Proposals, draft_id: int) -> object:
+        found = look(proposals, draft_id)
+        has_looked.set()
+        first_is_done.wait(60)
+        return found
+
+    with ThreadPoolExecutor(1) as beside:
+        with driver.engine.unit_of_work(BOON) as uow:
+            uow.proposals.approve(first.id, revision=first.revision)
+            monkeypatch.setattr(Proposals, "overtaken", look_and_linger)
+            later = beside.submit(_approve, driver, second)
+            while not (has_looked.wait(0.01) or later.done() or uow.session.scalar(waits)):
+                pass
+        first_is_done.set()
+    with driver.engine.reading() as read:
+        in_force = read.deployments.latest("approval").version, read.drafts.get(second.id).state
+    driver.close()
+
+    assert isinstance(later.exception(), DraftOvertaken)
+    assert in_force == (2, DraftState.PROPOSED)
 
 
 def test_one_administrator_may_approve_alone_where_the_installation_says_so_and_it_is_told(driver: Driver) -> None:
