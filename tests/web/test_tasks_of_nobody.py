@@ -9,7 +9,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import Task
+from engine import SYSTEM, Task
 from tests.support.bpmn import Builder, process
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, Browser
@@ -18,6 +18,8 @@ from web.accounts.models import Account
 from web.accounts.owners import set_closed
 from workflows.matters import Matter, start_matter
 from workflows.notifications import MessageKind, page
+from workflows.organization.appointments import appoint, end_holding
+from workflows.organization.models import Holding
 
 ADMIN, DESK, WHY = "system_admin@TH", "province_strategy@TH-52", "ผู้รับผิดชอบย้ายไปแล้ว"
 
@@ -27,7 +29,7 @@ def product(shared_product: Product) -> Product:
     return shared_product
 
 
-@pytest.fixture(scope="module")
+@pytest.fixture
 def admin(product: Product) -> Browser:
     return product.browser(FIRST, ADMIN)
 
@@ -119,13 +121,38 @@ def test_who_can_appoint_is_told_at_once_when_a_closed_account_leaves_tasks_to_n
 
     def told(person: str) -> set[str]:
         bell = product.browser(person).get("/notifications").text
-        return set(re.findall("“ตรวจ (offered|his|shared)” ไม่ถึงผู้ใด[^<]*ถูกปิด", bell))
+        return set(re.findall("“ตรวจ (offered|his|shared|later|named_later)” ไม่ถึงผู้ใด[^<]*ถูกปิด", bell))
 
     with product.engine.unit_of_work() as uow:
         account = uow.session.scalars(select(Account).where(Account.person_id == head)).one()
         set_closed(uow, account, closed=True, by=FIRST, reason=WHY, demo=True)
 
     assert (told(FIRST), told(governor), told(clerk)) == ({"his", "offered"}, {"offered"}, set())
+
+    product.clock.advance(days=1)  # of one position it is told once a day
+    _waiting(product, "later", position, groups="=who")
+    _waiting(product, "named_later", head, assignee="=who")
+    _waiting(product, "shared", head, users="=who", groups=DESK)
+
+    assert (told(FIRST), told(governor)) == ({"his", "offered", "later", "named_later"}, {"offered", "later"})
+
+
+def test_it_is_told_when_the_last_holder_leaves_whose_account_is_open(product: Product) -> None:
+    position, other = "province_strategy@TH-50", product.holder("deputy_governor@TH-50").actor.id
+    with product.engine.unit_of_work() as uow:
+        appoint(uow.session, other, position, start=uow.now, actor=SYSTEM, now=uow.now)
+        uow.session.execute(update(Account).where(Account.person_id == other).values(disabled_at=uow.now))
+    _waiting(product, "stayed", position, groups="=who")
+    assert "“ตรวจ stayed”" not in product.browser(FIRST).get("/notifications").text
+    product.clock.advance(minutes=1)
+
+    with product.engine.unit_of_work() as uow:
+        leaving = select(Holding.id).where(Holding.position == position, Holding.person_id != other)
+        for held in uow.session.scalars(leaving).all():
+            end_holding(uow.session, held, end=uow.now, reason="ย้าย", actor=SYSTEM)
+    product.engine.run_due()
+
+    assert re.search("“ตรวจ stayed” ไม่ถึงผู้ใด[^<]*ถูกปิด", product.browser(FIRST).get("/notifications").text)
 
 
 def test_no_administrator_says_who_does_a_step_of_the_law(product: Product, admin: Browser) -> None:

@@ -19,7 +19,7 @@ from web.accounts.first_day import coming_of
 from web.accounts.forgotten import blueprint as forgotten
 from web.accounts.identities import may_use_password
 from web.accounts.invite import blueprint as inviting
-from web.accounts.models import who_signs_in
+from web.accounts.models import who_signs_in, whose_is_closed
 from web.accounts.own_factor import blueprint as own_factor
 from web.accounts.own_identities import blueprint as own_identities
 from web.accounts.own_password import blueprint as own_password
@@ -37,6 +37,7 @@ from web.core.identity import Capacity, SignedIn
 from web.core.route_guards import is_background
 from web.text.ladders import note_role_names
 from workflows.notifications import ask_unread_ahead, unread_count
+from workflows.organization.closed_accounts import know_closed
 from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.successions import has_moved, written_since
 
@@ -65,6 +66,7 @@ def install_accounts(app: Flask) -> None:
     parts.name_followers.append(follow_names)
     parts.owner_finders.append(owners_among)
     keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))
+    know_closed(parts.engine, whose_is_closed())
     app.after_request(_work_on)
 
 

@@ -88,6 +88,11 @@ def who_signs_in(*, demo: bool) -> Select[str]:
     return usable if demo else usable.where(Account.has_begun)
 
 
+def whose_is_closed() -> Select[str]:
+    """Return the question whose account is closed."""
+    return select(Account.person_id).where(Account.disabled_at.is_not(None))
+
+
 class WebSession(Base):
     """One signed-in browser; the cookie holds a token of which only the hash stands here.
 

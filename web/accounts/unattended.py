@@ -73,7 +73,7 @@ def tell_of_left_tasks(uow: UnitOfWork, person: str, *, demo: bool) -> None:
         wanted.append(TaskFilter(candidate_groups=unreached, unassigned=True))
     for tasks in (page for some in wanted for page in _waiting(uow, some)):
         left = {one.task_id for one in _among(uow, tasks, demo=demo)}
-        tell_of_shut_out(uow.session, [task for task in tasks if task.id in left], person, uow.now)
+        tell_of_shut_out(uow.session, [task for task in tasks if task.id in left], [person], uow.now)
 
 
 def _who_can_come(read: UnitOfWork, persons: Collection[str], *, demo: bool) -> set[str]:

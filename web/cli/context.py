@@ -122,8 +122,9 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     Raises:
         DatabaseUnavailable: It does not answer, is of another version, or there is none.
     """
-    from web.accounts.models import who_signs_in
+    from web.accounts.models import who_signs_in, whose_is_closed
     from workflows.install import open_engine
+    from workflows.organization.closed_accounts import know_closed
     from workflows.organization.last_administrator import keep_administrator
 
     settings = read_settings()
@@ -133,6 +134,7 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     engine = open_engine(url, duties=duties)
     try:
         keep_administrator(engine, who_signs_in(demo=settings.demo))
+        know_closed(engine, whose_is_closed())
         yield engine
     finally:
         engine.close()

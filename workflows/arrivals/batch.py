@@ -16,7 +16,7 @@ from workflows.arrivals.facts import key_of, notice
 from workflows.arrivals.incidents import notices_of_incidents
 from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
-from workflows.arrivals.nobodys import persons_of, tell_of_nobodys
+from workflows.arrivals.nobodys import persons_of, tell_of_closed, tell_of_nobodys
 from workflows.arrivals.starters import is_back, notices_of_matters
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
@@ -99,6 +99,8 @@ class Batch:
         stuck = notices_of_incidents(self._uow, self._all)
         tell(self._uow.session, [*notices, *losses, *of_matters, *stuck], now=self._uow.now)
         tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(whose)), self._uow.now)
+        waiting = [(tasks[str(number)], people) for number, people in whose.items() if people]
+        tell_of_closed(self._uow.session, waiting, self._uow.now)
 
     def _perhaps_unheard(self, whose: Mapping[int, Mapping[str, str]]) -> Iterator[Task]:
         """Yield the open tasks that have no people, or persons whom a diagram has named and who may not be there."""

@@ -1,9 +1,9 @@
-"""Tasks that name no position, a vacant one, or only persons who are not there: who can mend that is told at once."""
+"""Tasks that name no position, a vacant one, or only people who cannot come: who can mend that is told at once."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
@@ -13,7 +13,9 @@ from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import appointing
 from workflows.organization.capacities import active_among, filled, holders_of_any
+from workflows.organization.closed_accounts import closed_among
 from workflows.organization.geography import province_of
+from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import ADMIN, split_group
 from workflows.organization.titles import position_title
 from workflows.organization.vacancies import existing
@@ -48,21 +50,38 @@ def tell_of_nobodys(session: Session, tasks: Collection[Task], now: dt.datetime)
 
 
 def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
-    """Tell of those among some positions that the last one has left while tasks wait for them."""
+    """Tell of those among some positions that the last one who can come has left while tasks wait for them."""
     from engine import TaskFilter
 
-    for position in sorted(set(positions) - filled(uow.session, positions, uow.now)):
+    session, now = uow.session, uow.now
+    holders = holders_of_any(session, set(positions), now)
+    closed = closed_among(session, {one.person for one in holders})
+    doubtful = {one.position for one in holders if one.person in closed}
+    for position in sorted(doubtful | (set(positions) - {one.position for one in holders})):
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
-        tell_of_nobodys(uow.session, waiting, uow.now)
+        tell_of_nobodys(session, waiting, now)
+        tell_of_closed(session, [(task, _people_of(session, task, now)) for task in waiting if closed], now)
 
 
-def tell_of_shut_out(session: Session, tasks: Collection[Task], person: str, now: dt.datetime) -> None:
-    """Tell of open tasks that reach nobody because this person can no longer sign in."""
+def tell_of_closed(session: Session, whose: Sequence[tuple[Task, Collection[str]]], now: dt.datetime) -> None:
+    """Tell of those among some open tasks, each with its people, that closed accounts leave to nobody."""
+    closed = closed_among(session, {person for _task, people in whose for person in people})
+    if doubtful := [(task, people) for task, people in whose if not closed.isdisjoint(people)]:
+        come = can_sign_in(session, {person for _task, people in doubtful for person in people})
+        tell_of_shut_out(session, [task for task, people in doubtful if come.isdisjoint(people)], closed, now)
+
+
+def _people_of(session: Session, task: Task, now: dt.datetime) -> set[str]:
+    return {*task.candidate_users, *(one.person for one in holders_of_any(session, set(task.candidate_groups), now))}
+
+
+def tell_of_shut_out(session: Session, tasks: Collection[Task], closed: Collection[str], now: dt.datetime) -> None:
+    """Tell of open tasks that reach nobody because the accounts of these people are closed."""
     unnamed = [task for task in tasks if task.assignee or not task.candidate_groups]
     offered = (task for task in tasks if task.candidate_groups and not task.assignee and not is_before_any_plan(task))
     waiting = {task.candidate_groups[0]: task for task in offered}
     notices = [*_notices_of_unnamed(session, unnamed, now), *_notices(session, waiting, now)]
-    others = (one for one in notices if one.person_id != person)
+    others = (one for one in notices if one.person_id not in closed)
     notify(session, [replace(one, facts={**one.facts, "shut_out": True}) for one in others], now=now)
 
 
