@@ -12,12 +12,14 @@ import pytest
 from engine import DiagramSteps
 from tests.support.bodies import Bodies
 from tests.support.product import Product
-from tests.web.test_what_is_signed import LAMPANG, add, decided, opened, refusal
+from tests.support.web import Browser
+from tests.web.test_what_is_signed import LAMPANG, PLANNER, add, decided, opened, refusal
 from workflows.definitions import bundle
 from workflows.organization.offices import add_office
 from workflows.organization.people_search import SHOWN
 from workflows.organization.roles import UnitKind
 from workflows.plans.errors import ReasonRequired
+from workflows.replay.cast import district_of
 
 ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
 CHECK = (
@@ -114,14 +116,32 @@ def at_the_check(product: Product, folder: Path, back: str, position: str) -> Bo
     return story
 
 
-def test_the_task_reaches_the_office_and_its_return_counts(product: Product, tmp_path: Path) -> None:
-    position = f"agency@{LAMPANG}-AGRI"
+def _link(page: str, besides: str = "") -> str:
+    return next(one for one in re.findall(r'href="(/plans/[^"]+/files/\d+)"', page) if one != besides)
+
+
+def _answer(browser: Browser, address: str) -> int:
+    with browser.get(address) as answer:
+        return answer.status_code
+
+
+@pytest.mark.parametrize("position", [f"agency@{LAMPANG}-AGRI", "agency@TH-50-AGRI"])
+def test_the_office_reads_the_edition_while_it_has_the_task_and_its_return_counts(
+    product: Product, tmp_path: Path, position: str
+) -> None:
     story = at_the_check(product, tmp_path, "return", position)
     task = story.task("check", LAMPANG)
 
     assert task.candidate_groups == (position,)
     assert f"/tasks/{task.id}" in story.browser(position).get("/", follow_redirects=True).text
+    office, other = story.browser(position), story.browser(district_of(LAMPANG))
+    sent = _link(story.page(task).text)
+    add(story, "ฉบับร่าง.pdf")
+    copy = _link(story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents").text, besides=sent)
+    assert [_answer(who, file) for who, file in ((office, sent), (office, copy), (other, sent))] == [200, 404, 404]
+    assert "ฉบับร่าง.pdf" not in story.page(task).text
     story.do("check", outcome="return", unit=LAMPANG, comment="แก้บทที่ 3")
+    assert _answer(office, sent) == 404
     with pytest.raises(ReasonRequired) as refused:
         story.do("amend", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
     assert refused.value.facts["why"] == "returned"

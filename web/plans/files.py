@@ -23,7 +23,7 @@ from web.core.errors import RETRY_AFTER, ErrorText, error_page
 from web.core.preferences import local_address
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
-from web.plans.page import build_view, may_draft, render_page, visible_document
+from web.plans.page import build_view, in_hand, may_draft, render_page, visible_document
 from web.plans.uploads import (
     UploadProblem,
     Wanted,
@@ -45,7 +45,7 @@ from workflows.plans.files import get_file
 from workflows.plans.heard_again import is_answering
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
-from workflows.plans.reach import reader_of, reads_files
+from workflows.plans.reach import readable, reader_of
 from workflows.plans.reading import ReadingWay, keep_reading
 from workflows.plans.showing import offered_of, write_shown
 
@@ -147,7 +147,9 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
         if file.document_id != document.id:
             raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
         reader = reader_of(current_user.actor.capacity, document)
-        if not reads_files(read.session, document, file.edition_id, reader):
+        if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(
+            file.edition_id
+        ):
             raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
     return answer_file(file)
 

@@ -32,6 +32,7 @@ from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import is_head_of
 from workflows.organization.geography import areas_or_nation
 from workflows.plans.answerers import answerers_in
+from workflows.plans.concerning import editions_before
 from workflows.plans.copies import edition_in_force
 from workflows.plans.documents import drafts_for, get_document
 from workflows.plans.enclosures import DECIDING
@@ -160,15 +161,23 @@ class PlanView:
 
 
 def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
-    """Return a plan that this person may see in the present capacity.
+    """Return a plan that this person may see in the present capacity, or that was sent to an open task of theirs.
 
     Raises:
         PlanNotFound: There is none, or it belongs to others; both are told alike.
     """
     document = get_document(read.session, plan_key)
-    if not sees_plan(read.session, sight_of(user), document.cycle_id, document.unit):
+    if not (sees_plan(read.session, sight_of(user), document.cycle_id, document.unit) or in_hand(read, user, document)):
         raise PlanNotFound(f"Expected a plan {plan_key!r} that this person sees, but it is another's.", plan=plan_key)
     return document
+
+
+def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
+    """Return the numbers of the editions that lie before this person's open tasks of a plan."""
+    tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
+    own = (read.tasks.get(task.id) for task in tasks if task.is_offered_to(user.person_id, user.actor.groups))
+    named = (editions_before(read.session, task).get(document.plan_key) for task in own)
+    return frozenset(number for number in named if number is not None)
 
 
 def may_draft(user: SignedIn, document: Document) -> bool:
@@ -186,7 +195,8 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     """Return what the page of a plan shows to somebody who may see it."""
     session, people = read.session, directory()
     whole = plan_page(session, document.plan_key, now=read.now, working_days=people.working_days)
-    page = read_by(session, document, whole, reader_of(user.actor.capacity, document))
+    reader = reader_of(user.actor.capacity, document)
+    page = read_by(session, document, whole, reader, lambda: in_hand(read, user, document))
 
     def days(start: dt.datetime, end: dt.datetime) -> int:
         return people.working_days(session, start, end, document.unit)

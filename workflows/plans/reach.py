@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING, Final
@@ -89,15 +90,25 @@ def reached(session: Session, document: Document) -> Reached:
     return Reached(session.scalar(consulted), document.submitted_at)
 
 
-def reads_files(session: Session, document: Document, edition_id: int | None, reader: Reader) -> bool:
-    """Tell whether somebody reads the files of an edition, or (without edition) of the plan as a whole."""
-    far = reached(session, document)
-    edition = session.get(Edition, edition_id) if edition_id is not None else None
-    return reader in READS[far.stage_of_plan() if edition is None else far.stage_of(edition)]
+@dataclass(frozen=True, slots=True)
+class Readable:
+    """What somebody reads of a plan: editions, their numbers by id, and the files of the plan as a whole."""
+
+    editions: dict[int, int]
+    whole: bool
+
+    def has(self, edition_id: int | None) -> bool:
+        """Tell whether the files of an edition are read, or (without edition) those of the plan as a whole."""
+        return self.whole if edition_id is None else edition_id in self.editions
 
 
-def read_editions(session: Session, document: Document, reader: Reader) -> frozenset[int]:
-    """Return the numbers of the editions whose files somebody reads."""
+def readable(session: Session, document: Document, reader: Reader, in_hand: Callable[[], Collection[int]]) -> Readable:
+    """Return what somebody reads; `in_hand` answers the editions before their open tasks, read once sent on."""
     far = reached(session, document)
-    found = session.scalars(select(Edition).where(Edition.document_id == document.id))
-    return frozenset(edition.number for edition in found if reader in READS[far.stage_of(edition)])
+    found = session.scalars(select(Edition).where(Edition.document_id == document.id)).all()
+    editions = {one.id: one.number for one in found if reader in READS[far.stage_of(one)]}
+    whole = reader in READS[far.stage_of_plan()]
+    more = [one for one in found if far.stage_of(one) is not Stage.WORKING and not (whole and one.id in editions)]
+    numbers = in_hand() if more else ()
+    given = {one.id: one.number for one in more if one.number in numbers}
+    return Readable(editions | given, whole or bool(given))
