@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from enum import Enum, StrEnum
@@ -58,7 +59,7 @@ def _flows(old: Process, new: Process) -> Iterator[Change]:
     before, after = _by_ends(old), _by_ends(new)
     both = old.elements.keys() & new.elements.keys()
     for ends, flow in after.items():
-        if not both.issuperset(ends):
+        if not both.issuperset(ends[:2]):
             continue
         earlier = before.get(ends)
         if earlier is None:
@@ -67,7 +68,7 @@ def _flows(old: Process, new: Process) -> Iterator[Change]:
         for change in _changed_facts("sequenceFlow", flow.id, _facts(earlier), _facts(flow)):
             yield dataclasses.replace(change, source=flow.source, target=flow.target)
     for ends, flow in before.items():
-        if ends not in after and both.issuperset(ends):
+        if ends not in after and both.issuperset(ends[:2]):
             yield _of_flow(ChangeKind.REMOVED, flow)
 
 
@@ -75,8 +76,14 @@ def _of_flow(kind: ChangeKind, flow: SequenceFlow) -> Change:
     return Change(kind, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
 
 
-def _by_ends(process: Process) -> dict[tuple[str, str], SequenceFlow]:
-    return {(flow.source, flow.target): flow for flow in process.flows.values()}
+def _by_ends(process: Process) -> dict[tuple[str, str, int], SequenceFlow]:
+    """Return the ways by their ends; several between the same two steps are counted."""
+    found: dict[tuple[str, str, int], SequenceFlow] = {}
+    met = Counter[tuple[str, str]]()
+    for flow in process.flows.values():
+        found[flow.source, flow.target, met[flow.source, flow.target]] = flow
+        met[flow.source, flow.target] += 1
+    return found
 
 
 def _changed_facts(kind: str, element_id: str, before: Mapping[str, str], after: Mapping[str, str]) -> Iterator[Change]:

@@ -6,7 +6,7 @@ import json
 import re
 from html import unescape
 
-from tests.support.bpmn import process
+from tests.support.bpmn import Builder, process
 from tests.support.web import DECIDE_FORM, GOVERNOR, PLANNERS, Browser, Office
 from tests.unit.decisions.models import decision, dmn
 
@@ -71,6 +71,28 @@ def test_a_new_step_is_told_with_who_does_it_until_when_and_what_leads_over_it(o
     assert "จาก “พิจารณาร่าง” ไป “เลือกทางเดียว" in way
     assert "ต้องผ่าน “งานของคน" in way
     assert "เลิกเส้นทาง" not in way
+
+
+def test_ways_back_from_new_steps_are_told_with_when_they_are_taken(office: Office, admin: Browser) -> None:
+    def drafted() -> Builder:
+        return process("hearing", "รับฟัง").start().user_task("draft", name="ยกร่าง", groups=PLANNERS)
+
+    office.engine.deploy(drafted().user_task("sign", name="ลงนาม", groups=GOVERNOR).end("done").file())
+    drawn = drafted().user_task("check", name="ตรวจ", groups=GOVERNOR, form="decide").exclusive("passed")
+    drawn.flow_if('=outcome = "return"').to("draft")
+    drawn.at("passed").flow_if("=comment != null").user_task("note", name="ชี้แจง", groups=PLANNERS).to("draft")
+    drawn.at("passed").otherwise().user_task("sign", name="ลงนาม", groups=GOVERNOR).end("done")
+    version = office.engine.deploy(drawn.file() | {"decide.form": json.dumps(DECIDE_FORM).encode()}).definitions[0].id
+
+    ways = [one for one in _sentences(admin, version) if "เพิ่มเส้นทาง" in one]
+
+    assert len(ways) == 4, ways
+    for told in (
+        "จาก “เลือกทางเดียว.*ไป “ยกร่าง” · เงื่อนไข: ผลการพิจารณา .ตรวจ. คือ “ส่งกลับแก้ไข”",
+        "จาก “เลือกทางเดียว.*ไป “ชี้แจง” · เงื่อนไข: .*มีค่า",
+        "จาก “ชี้แจง” ไป “ยกร่าง” [^·]*$",
+    ):
+        assert any(re.search(told, one) for one in ways), ways
 
 
 def test_a_way_for_the_rest_that_only_has_another_id_is_no_difference(office: Office, admin: Browser) -> None:

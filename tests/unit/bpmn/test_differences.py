@@ -65,3 +65,12 @@ def test_a_condition_is_seen_on_its_way() -> None:
 
     assert (change.fact, change.before, change.after) == ("condition", "=amount > 10", "=amount > 20")
     assert (change.source, change.target) == ("big", "yes")
+
+
+def test_a_second_way_between_the_same_steps_is_seen() -> None:
+    def built() -> Builder:
+        return process("p").start().exclusive("big").flow_if("= amount > 10").end("yes")
+
+    (change,) = differences(_read(built()), _read(built().at("big").flow_if("= urgent").to("yes")))
+
+    assert (str(change.kind), change.source, change.target) == ("added", "big", "yes")

@@ -47,7 +47,9 @@ class Sentence:
 
 def sentences(changes: Sequence[Change], before: VersionWords, after: VersionWords) -> list[Sentence]:
     """Return what changes, one sentence each, in the words of the version that each part is about."""
-    told = (change for change in changes if not _is_same_way(change, before, after))
+    told = (
+        change for change in (*changes, *after.ways_of_new_steps(before)) if not _is_same_way(change, before, after)
+    )
     return [_sentence(change, before, after) for change in told if not _is_told_elsewhere(change, before, after)]
 
 
@@ -123,8 +125,10 @@ def _told(change: Change, before: VersionWords, after: VersionWords) -> str:
         if facts["before"] == facts["after"]:  # two of one name, or written otherwise: the difference is in the diagram
             facts |= {"before": f"“{change.before}”", "after": f"“{change.after}”"}
     told = str(_WORDS[change.kind, bool(change.target)]) % facts
-    task = words.task(place) if change.kind is ChangeKind.ADDED and not change.target else ""
-    return f"{told} · {task}" if task else told
+    if change.kind is not ChangeKind.ADDED:
+        return told
+    more = words.when(change.element_id) if change.target else words.task(place)
+    return f"{told} · {more}" if more else told
 
 
 def _term(text: str) -> tuple[int, str, str] | None:

@@ -10,7 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from engine import Bundle, form_ids, walk_from
+from engine import Bundle, Change, ChangeKind, form_ids, walk_from
 from web.core.composition import Reading
 from web.processes.text.choices import KEYS, WORK
 from web.processes.text.condition_form import condition_words, quoted_expression
@@ -126,8 +126,35 @@ class VersionWords:
                 return first
         return ""
 
+    def ways_of_new_steps(self, other: VersionWords) -> list[Change]:
+        """Return the ways at steps that another version lacks, but for those that only put a step into a way."""
+        old = other._process.elements
+        return [
+            Change(ChangeKind.ADDED, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
+            for flow in self._process.flows.values()
+            if not (flow.source in old and flow.target in old)
+            if len(self._after(flow.source)) > 1
+            or (flow.target in old and not self._goes_on(flow.target, flow.source, other))
+        ]
+
+    def _goes_on(self, target: str, new: str, other: VersionWords) -> bool:
+        """Tell whether a new step leads to where the way led into which it was put."""
+        source = self.near(new, other)
+        return target in other._after(source) and target not in self._after(source)
+
+    def when(self, flow_id: str) -> str:
+        """Return when a way is taken; empty where it always is."""
+        flow = self._process.flows[flow_id]
+        if self._process.elements[flow.source].default_flow == flow_id:
+            return fact_words("default_flow")
+        if flow.condition is None:
+            return ""
+        said = f"={flow.condition.text}" if flow.condition.is_feel else flow.condition.text
+        return f"{fact_words('condition')}: {self.value('condition', said, flow.source)}"
+
     def _after(self, step: str) -> list[str]:
-        return [flow.target for flow in self._process.flows.values() if flow.source == step]
+        element = self._process.elements.get(step)
+        return [self.target(flow) for flow in element.outgoing] if element is not None else []
 
     def looked_at(self, decision_id: str) -> Known:
         """Return the values that a decision can look at, by name."""
