@@ -78,10 +78,23 @@ def _the_canvas(desk: Page) -> None:
     assert desk.locator(".djs-popup").evaluate(ON_TOP)
     desk.keyboard.press("Escape")
 
-    desk.keyboard.press("Control+f")
-    desk.keyboard.insert_text("สำรวจ")
-    desk.keyboard.press("Enter")
-    expect(desk.locator('.selected[data-element-id="survey"]')).to_be_in_viewport()
+    for ask, typed, step in (
+        (desk.locator("[data-editor]").get_by_role("button", name="ค้นหา").click, "ประกาศแผน", "announce"),
+        (lambda: _control_f_in_thai(desk), "ยกร่างแผน", "draft"),
+        (lambda: desk.keyboard.press("Control+f"), "สำรวจ", "survey"),
+    ):
+        desk.evaluate("() => window.saanphaenEditor.modeler.get('selection').select([])")
+        ask()
+        expect(desk.locator(".djs-search-container input")).to_be_focused()
+        desk.keyboard.insert_text(typed)
+        desk.keyboard.press("Enter")
+        expect(desk.locator(f'.selected[data-element-id="{step}"]')).to_be_in_viewport()
+
+
+def _control_f_in_thai(desk: Page) -> None:
+    session = desk.context.new_cdp_session(desk)
+    for kind in ("rawKeyDown", "keyUp"):
+        session.send("Input.dispatchKeyEvent", {"type": kind, "key": "ด", "code": "KeyF", "modifiers": 2})
 
 
 def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, address: str, office: Office) -> None:

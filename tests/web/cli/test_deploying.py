@@ -43,6 +43,21 @@ def test_files_and_folders_are_deployed_with_note_and_tag(prepared: Command, tmp
     assert (found.note, found.version_tag) == ("ทดลอง", "t1")
 
 
+def test_a_way_that_stops_is_warned_of_by_validate_and_deploy_and_is_deployed(
+    prepared: Command, tmp_path: Path
+) -> None:
+    (tmp_path / "work.bpmn").write_bytes(process("work").start().user_task("do", groups="nesdc@TH", form="do").xml())
+    (tmp_path / "do.form").write_text('{"id": "do", "components": []}', "utf-8")
+    files = [str(tmp_path / name) for name in ("work.bpmn", "do.form")]
+
+    checked, deployed = prepared("validate", *files), prepared("deploy", *files)
+
+    for answer in (checked, deployed):
+        assert answer.exit_code == 0
+        assert re.search(r"work\.bpmn:\S+ .*warning.*way_stops", answer.output), answer.output
+    assert "work version 1: deployed" in deployed.stdout
+
+
 def test_problems_are_written_one_a_line_and_nothing_is_deployed(prepared: Command, tmp_path: Path) -> None:
     path = tmp_path / "work.bpmn"
     path.write_bytes(process("work").start().user_task("do", groups="king@TH", form="none").exclusive("x").end().xml())
