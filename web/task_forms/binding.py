@@ -18,8 +18,9 @@ from web.task_forms.date_limits import Days
 from web.task_forms.decisions import asked_by, needed_for, needs_reason
 from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
+from web.task_forms.reader import read_option
 from web.task_forms.records import Lookup, Records, look_up
-from web.task_forms.schema import Field, FieldType, FormSchema, Option, read_option
+from web.task_forms.schema import Field, FieldType, FormSchema, Option
 from web.task_forms.several import answer_several
 from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
 from web.task_forms.values import Raw, Wrong, clean_text, read_value

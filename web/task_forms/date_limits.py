@@ -32,6 +32,9 @@ class Limit:
     say: str = ""  # the rule in the form's own words
 
 
+NOT_PAST: Final = (Limit(EARLIEST, TODAY),)
+
+
 @dataclass(frozen=True, slots=True)
 class KnownDay:
     """A day from which limits count, with what it is in words; `refusal` is all that is said where it is passed."""

@@ -8,7 +8,8 @@ from functools import lru_cache
 from typing import Final
 
 from web.task_forms import FieldType, parse_form
-from web.task_forms.schema import NOT_PAST, Field, FormSchema
+from web.task_forms.date_limits import NOT_PAST
+from web.task_forms.schema import Field, FormSchema
 from workflows import definitions
 from workflows.plans.known_days import PLAN_DAY, PlanDay
 

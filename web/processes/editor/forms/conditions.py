@@ -10,7 +10,7 @@ from web.processes.editor.forms.document import GROUP, LIST, FormDocument, Part
 from web.processes.editor.forms.kinds import kind_of, label_of, name_of
 from web.processes.editor.forms.names import literal, spelled
 from web.processes.text.choices import Choice
-from web.task_forms.schema import read_option
+from web.task_forms.reader import read_option
 
 
 def conditions_for(document: FormDocument, part: Part, present: str) -> list[Choice]:

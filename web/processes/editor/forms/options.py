@@ -11,7 +11,7 @@ from web.core.page_forms import text_field
 from web.processes.editor.forms.document import LIST, Component, own_part
 from web.processes.editor.forms.kinds import OUTCOME, kind_of
 from web.processes.editor.forms.names import made_name
-from web.task_forms.schema import read_option
+from web.task_forms.reader import read_option
 from web.text.labels import OUTCOMES
 
 Row = Mapping[str, Any]
