@@ -139,7 +139,7 @@ def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:
 
 
 @pytest.mark.usefixtures("english")
-def test_the_form_of_a_run_from_before_the_limits_asks_about_them() -> None:
+def test_the_form_of_a_run_from_before_the_limits_refuses_what_today_s_refuses() -> None:
     stored = next(Path(__file__).parents[1].glob("fixtures/releases/1a77777/files/*/plan-committee.form")).read_bytes()
 
     def said(form_id: str, content: bytes, day: dt.date) -> list[bool]:
@@ -149,16 +149,17 @@ def test_the_form_of_a_run_from_before_the_limits_asks_about_them() -> None:
 
     tomorrow = TODAY + dt.timedelta(days=1)
     assert said("plan-committee", stored, TODAY) == said("an-own-form", stored, tomorrow) == []
-    assert said("plan-committee", stored, tomorrow) == said("plan-committee", stored, TODAY.replace(2016)) == [True]
+    assert said("plan-committee", stored, tomorrow) == said("plan-committee", stored, TODAY.replace(2016)) == [False]
+    assert said("plan-committee", stored, TODAY.replace(2024)) == [True], "what may be right is asked about"
     assert said("plan-committee", definitions.form("plan-committee") or b"", tomorrow) == [False]
 
 
 @pytest.mark.usefixtures("english")
 @pytest.mark.parametrize("release", ["0.1.0", "1a77777"])
-def test_no_impossible_day_passes_unnoticed_in_any_form_of_a_release(release: str) -> None:
+def test_an_impossible_day_is_refused_in_every_form_of_a_release(release: str) -> None:
     stored = {path.stem: path for path in Path(__file__).parents[1].glob(f"fixtures/releases/{release}/files/*/*.form")}
     ahead = {"consultation-meeting": 365, "review-screening": 365}  # days to come: a year ago is impossible
-    tried, unnoticed = set(), []
+    tried, taken = set(), []
     for name, path in stored.items():
         schema = schema_of(name, path.read_bytes())
         doubter = Doubter(schema, evaluate, lambda text, _scope: text, TODAY, Days())
@@ -168,11 +169,11 @@ def test_no_impossible_day_passes_unnoticed_in_any_form_of_a_release(release: st
             near = TODAY - dt.timedelta(days=ahead.get(name, -1))  # else what has happened: tomorrow is
             days = [TODAY.replace(2016), TODAY.replace(2132)] + [TODAY.replace(2032), near] * (name != "cycle-criteria")
             node: Any = SimpleNamespace(id=field.key, field=field)
-            unnoticed += [(name, day) for day in days if doubter.about(node, day, {}) is None]
+            taken += [(name, day) for day in days if not ((told := doubter.about(node, day, {})) and told.refuses)]
             assert doubter.about(node, TODAY, {}) is None
             tried.add(name)
 
-    assert (unnoticed, len(tried)) == ([], 17)
+    assert (taken, len(tried)) == ([], 17)
 
 
 def test_limits_are_said_in_the_editor_and_follow_a_new_name(office: Office) -> None:

@@ -1,26 +1,22 @@
-"""A run keeps the forms with which it began; where those knew no limits of dates yet, today's are asked about."""
+"""A run keeps the forms with which it began; where those knew no limits of dates yet, today's hold."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import lru_cache
-from typing import Final
 
 from web.task_forms import FieldType, parse_form
 from web.task_forms.date_limits import NOT_PAST
 from web.task_forms.schema import Field, FormSchema
 from workflows import definitions
-from workflows.plans.known_days import PLAN_DAY, PlanDay
-
-_REFUSED_ANYWAY: Final = f"{PLAN_DAY}{PlanDay.NOTICE}"  # by the domain, in every version
 
 
 @lru_cache(maxsize=256)  # a form never changes within its version
 def schema_of(form_id: str, content: bytes) -> FormSchema:
     """Return a stored form; one with no limits of dates but form-js's own gets those of the shipped one of its name.
 
-    They only ask, and name no variable of the run: whatever could be answered before still can.
+    Those that name a variable are left out: an older run may mean something else by it.
 
     Raises:
         FormSchemaError: The stored form cannot be shown.
@@ -32,7 +28,7 @@ def schema_of(form_id: str, content: bytes) -> FormSchema:
     if shipped is None:
         return stored
     today = {field.key: field for field in _dates(parse_form(shipped))}
-    return replace(stored, fields=tuple(_asking(field, today) for field in stored.fields))
+    return replace(stored, fields=tuple(_limited(field, today) for field in stored.fields))
 
 
 def _dates(schema: FormSchema) -> list[Field]:
@@ -40,9 +36,8 @@ def _dates(schema: FormSchema) -> list[Field]:
     return [one for field in schema.walk() for one in (field, *field.children) if one.type is FieldType.DATETIME]
 
 
-def _asking(field: Field, today: Mapping[str, Field]) -> Field:
+def _limited(field: Field, today: Mapping[str, Field]) -> Field:
     if field.type is not FieldType.DATETIME or field.key not in today:
-        return replace(field, children=tuple(_asking(child, today) for child in field.children))
-    lent = (one for one in today[field.key].limits if not one.day.startswith("=") and one.day != _REFUSED_ANYWAY)
-    limits = field.limits + tuple(replace(one, asks=True, say="") for one in lent)
+        return replace(field, children=tuple(_limited(child, today) for child in field.children))
+    limits = field.limits + tuple(one for one in today[field.key].limits if not one.day.startswith("="))
     return replace(field, limits=limits, tells_day_off=today[field.key].tells_day_off)
