@@ -6,7 +6,7 @@ from collections.abc import Mapping
 
 import pytest
 
-from tests.support.task_forms import TODAY, typed
+from tests.support.task_forms import TEXT, TODAY, form, typed
 from web.task_forms import BoundForm, TaskForm, parse_form
 from workflows.definitions import bundle
 
@@ -114,6 +114,31 @@ def test_pasting_writes_over_nothing_and_tells_what_has_no_place() -> None:
 
     assert table(bound, "opinions") == [["", "", "", "พิมพ์ไว้"], ["", "กลุ่ม", "น้ำ", "ขอฝาย"]]
     assert remarks(bound) == ["Row 2: “ชาวนา” does not fit “ภาคส่วน”.", "Row 2: there is no column for “ด่วน”."]
+
+
+def test_what_is_pasted_twice_is_there_once_and_told() -> None:
+    lines = "ประชาชน\t\tน้ำ\tขอฝาย\n" * 2 + "ชาวนา\tกลุ่ม\tถนน\tขอถนน\n"
+    once = minutes({"opinions:pasted": lines})
+
+    def then(pasted: str, **more: str) -> tuple[list[list[str]], str]:
+        bound = shipped("record").submit(KNOWN, {**once.typed, **typed(**{"opinions:pasted": pasted}, **more)})
+        return table(bound, "opinions")[3:], next(one.filled.message for one in bound.controls if one.filled)
+
+    assert len(table(once, "opinions")) == 3, "two people may say the same"
+    assert then(lines) == ([], "3 pasted lines stand in the list already, and were not added again.")
+    added, told = then(f"{lines}เอกชน\t\tน้ำ\tขอฝาย\nประชาชน\t\tถนน\tขอถนน")
+    assert added == [["business", "", "น้ำ", "ขอฝาย"], ["citizen", "", "ถนน", "ขอถนน"]]
+    assert told.startswith("2 lines were put into their rows. Please look them over. 3 pasted lines stand")
+    column = {"opinions:pasted-at": "v:opinions:n0:text"}
+    assert then("ขอฝาย\nขอถนน", **column)[0] == []
+    assert [row[-1] for row in then("ขอฝาย\nขอไฟ", **column)[0]] == ["ขอฝาย", "ขอไฟ"], "a column keeps its order"
+
+
+def test_a_list_that_is_no_table_takes_a_line_once_too() -> None:
+    rows = form({"type": "dynamiclist", "path": "rows", "components": [TEXT], "saanphaen": {"paste": True}})
+    once = rows.submit({}, typed(**{"rows:pasted": "ก\nข"}))
+
+    assert table(rows.submit({}, {**once.typed, **typed(**{"rows:pasted": "ข\nค"})}), "rows") == [["ก"], ["ข"], ["ค"]]
 
 
 def test_a_column_goes_down_from_the_cell_in_which_it_is_pasted() -> None:

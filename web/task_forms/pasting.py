@@ -10,6 +10,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from web.task_forms.repeated_lines import repeated_among, told_repeated
 from web.task_forms.schema import Field, FieldType, Option
 from web.task_forms.table_pasting import put_cells, takes_cells
 from web.task_forms.tree import MAX_ROWS, Node, Tree
@@ -72,8 +73,9 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
         told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
         if put.strangers and not put.count:
             return Filled(_("No pasted line names a row of this list."), told)
-        return Filled(_message(put.count, len(put.left)), told)
+        return Filled(_message(put.count, len(put.left), put.repeated), told)
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]
+    again: set[int] = set()
     if node.field.fixed_rows:
         names = [_name_of(row) for row in node.children]
         placed = place(lines, names)
@@ -83,7 +85,9 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
         left = list(placed.left)
         passed_over = [name for row, name in enumerate(names) if row not in placed.rows]
     else:
-        made, left = _new_rows(node.field, lines, now)
+        said = [_entries(node.field.children, line.cells, options, month_first=month_first) or {} for line in lines]
+        again = repeated_among(node.field, said, now)
+        made, left = _new_rows(node.field, [line for at, line in enumerate(lines) if at not in again], now)
         found = [(fields, line, line.cells) for fields, line in made]
         passed_over = []
     count = 0
@@ -101,7 +105,7 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
     told = _told(left)
     if len(passed_over) <= count:  # else only some rows were meant
         told += tuple(str(_("No line for “%(name)s”: what stood there stays.", name=name)) for name in passed_over)
-    return Filled(_message(count, len(left)), told)
+    return Filled(_message(count, len(left), len(again)), told)
 
 
 def _stranger(line: Line, entry: Field, tree: Tree) -> str:
@@ -180,8 +184,8 @@ def _name_of(row: Node) -> str:
     return " ".join(filter(None, shown))
 
 
-def _message(count: int, left: int) -> str:
-    if not count:
+def _message(count: int, left: int, repeated: int) -> str:
+    if not count and not repeated:
         return str(_("None of the pasted lines could be read. What was there stays."))
     told = ngettext(
         "%(num)d line was put into its row. Please look it over.",
@@ -189,7 +193,7 @@ def _message(count: int, left: int) -> str:
         count,
     )
     more = ngettext("%(num)d line could not be read.", "%(num)d lines could not be read.", left) if left else ""
-    return f"{told} {more}".strip()
+    return " ".join(filter(None, [told if count else "", told_repeated(repeated) if repeated else "", more]))
 
 
 def _told(lines: Sequence[Line]) -> tuple[str, ...]:

@@ -10,6 +10,7 @@ from flask_babel import gettext as _
 
 from web.task_forms.headings import columns_of, is_heading
 from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
+from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import MAX_ROWS, Node
 from workflows.lists.pasted import Line, row_named
@@ -27,6 +28,7 @@ class Put:
     """How many lines went into rows, which into none, and what is to be looked at."""
 
     count: int = 0
+    repeated: int = 0  # stood in a row already
     left: list[Line] = field(default_factory=list)
     strangers: list[Line] = field(default_factory=list)  # were read, and name nobody of a list with fixed rows
     remarks: list[str] = field(default_factory=list)
@@ -179,11 +181,12 @@ def _add(
     free = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
     names, filled = Names(parent, rows, now), list[str]()
-    for line in lines:
+    again = _repeated(parent, lines, columns, now, written, free=free)
+    for at, line in enumerate(lines):
         joined = _joined(line.written, columns)
-        if (same := names.row_of(joined, columns)) is not None:
-            put.count += 1
-            put.remarks.append(same)
+        if (same := names.row_of(joined, columns)) is not None or at in again:
+            put.repeated += 1
+            put.remarks += filter(None, [same])
             continue
         if not free and len(rows) >= MAX_ROWS:
             put.left.append(line)
@@ -212,6 +215,28 @@ def _add(
         put.remarks.append(_not_taken(cells, columns[place] if place < len(columns) else None, heading))
     now[f"{parent.name}:row"] = rows
     return put
+
+
+def _repeated(
+    parent: Field,
+    lines: Sequence[Line],
+    columns: Sequence[Field | None],
+    now: Typed,
+    written: Written,
+    *,
+    free: Sequence[str],
+) -> set[int]:
+    """Return the places of the lines that stand in a row already; a column beside others must keep its order."""
+    if not all(_is_free(parent, row, _asked(parent), now) for row in free[: len(lines)]):
+        return set()
+    said = []
+    for line in lines:
+        inputs: Typed = {column.name: () for column in columns[: len(line.cells)] if column and column.type in TEXTS}
+        for column, cell in zip(columns, _joined(line.written, columns), strict=False):
+            inputs.update(written(column, cell) if column and cell else {})
+        said.append(inputs)
+    again = repeated_among(parent, said, now)
+    return again if len(again) == len(lines) or any(len(inputs) > 1 for inputs in said) else set()
 
 
 def _take_over(known: Known, parent: Field, rows: Sequence[str], now: Typed, written: Written) -> str:
