@@ -80,6 +80,9 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
     assert search(auditor, unit="TH-50", act="edition_decided") == []
     decided = [len(search(auditor, unit=LAMPANG, act="edition_decided", **days(*two))) for two in ((2, 2), (3, 3))]
     assert decided == [1, 2]
+    for two, told in (((4, 9), "วันสุดท้ายที่ระบุได้คือ วันอังคารที่ 3 มีนาคม"), ((3, 2), "วันแรกที่ระบุได้คือ วันอังคารที่ 3 มีนาคม")):
+        asked = {f"v:{name.replace('_', ':')}": text for name, text in days(*two).items()}
+        assert told in words(auditor.get("/audit", query_string=asked), '//*[@class="field-error"]')
     hashes = html.fromstring(auditor.get("/audit?v:act=edition_decided").text).xpath('//text()[contains(., "SHA-256")]')
     assert any("แผน.pdf" in one for one in hashes)
     assert {one.getparent().xpath("string(ancestor::details[not(@open)]/summary/text())") for one in hashes} == {

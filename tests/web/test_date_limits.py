@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+import re
 from collections.abc import Iterator, Mapping
 from functools import cache
 from pathlib import Path
@@ -14,12 +15,13 @@ import pytest
 from lxml import html
 from werkzeug.test import TestResponse
 
+import web
 from engine import compile_expression
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.support.task_forms import DATE, NOON, TODAY, form, typed
 from tests.support.web import Office
-from web.core.variables import feel_text, read_value
+from web.core.variables import UnreadableValue, feel_text, read_value
 from web.processes.editor.forms.document import FormDocument
 from web.processes.editor.forms.names import rename
 from web.processes.editor.forms.settings import change_part, open_settings, submit_settings
@@ -123,6 +125,23 @@ def test_a_moment_keeps_the_name_of_its_zone(text: str) -> None:
 @pytest.mark.parametrize("text", ["69-11-25", "25-11-69", "25-11-26", "2569-11-25", "2026-11-25"])
 def test_an_administrator_types_a_date_in_either_era(text: str) -> None:
     assert read_value("date", text, str) == dt.date(2026, 11, 25)
+
+
+@pytest.mark.usefixtures("english")
+@pytest.mark.parametrize("text", ["25/11/1569", "25/11/3569"])
+def test_a_value_that_is_typed_by_name_is_no_day_of_another_millennium(text: str) -> None:
+    with pytest.raises(UnreadableValue, match="year of the Buddhist era"):
+        read_value("date", text, str)
+
+
+def test_no_page_makes_a_date_field_without_limits() -> None:
+    made = re.compile(r'"subtype": "date(time)?"|subtype="date')
+    texts = {path: path.read_text() for path in Path(web.__file__).parent.rglob("*.py")}
+    free = [
+        path.name for path, text in texts.items() if made.search(text) and not re.search('"earliest"|limits=', text)
+    ]
+
+    assert free == ["kinds.py"], "the editor's new field, which its author gives limits"
 
 
 def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:

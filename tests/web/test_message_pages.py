@@ -120,6 +120,7 @@ def test_the_log_is_searched_by_day(product: Product, admin: Browser, dead: str)
     assert lines(day=(today - dt.timedelta(days=1)).isoformat()) == 0
     assert "วัน" in admin.get("/deliveries?v:day:day=31&v:day:month=2&v:day:year=2569").text
     assert lines(day="x") > 0
+    assert "หลังวันนี้ วันสุดท้าย" in admin.get("/deliveries", query_string=asked | {"v:day:year": today.year + 544}).text
 
 
 @pytest.mark.parametrize("query", ["state=x&channel=y&before=z", "before=99999999999999999999", "person=%00"])

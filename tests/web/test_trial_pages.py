@@ -65,6 +65,7 @@ def test_a_draft_is_played_through_and_nothing_else_happens(admin: Browser, offi
     before = counted(office.engine)
     assert "ทดลองกระบวนการ" in trial.page()
 
+    assert "วันแรกที่ระบุได้คือ" in admin.post(trial.address, BEGINNING | {"v:day:year": "2549"}).text
     begun = admin.post(trial.address, BEGINNING, follow_redirects=True).text
     assert "ยกร่างแผน" in begun
     assert "กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง" in begun
@@ -109,7 +110,9 @@ def test_time_goes_on_and_steps_are_taken_back(admin: Browser, office: Office) -
     assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in due
     assert "เกินกำหนด 2 วันทำการ" in late
     assert "ก่อนครบกำหนด 1 วันทำการ" in late, "the reminder that would have been sent"
-    assert "เลื่อนวันย้อนหลังไม่ได้" in past
+    far = trial.act("/wait", v__day__day="1", v__day__month="4", v__day__year="2596").text
+    assert "เกิน 10 ปี" in far
+    assert "วันแรกที่ระบุได้คือ วันศุกร์ที่ 24 เมษายน 2569" in past
     assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in back
 
 

@@ -11,7 +11,16 @@ from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import QueryableAttribute
 
 from web.core.composition import Reading
-from web.core.page_forms import add_error, choice_field, choices, date_field, page_form, person_field, schema
+from web.core.page_forms import (
+    UNTIL_TODAY,
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    person_field,
+    schema,
+    years_away,
+)
 from web.core.people_picker import whole_register
 from web.task_forms import BoundForm
 from web.text.template_texts import language
@@ -54,17 +63,19 @@ def search_form(
     read: Reading, typed: Mapping[str, Sequence[str]], acts: Sequence[tuple[str, str]], *, of_plans: bool
 ) -> tuple[BoundForm, Asked]:
     """Return the form as it was sent, and what it asks for where it has no errors."""
+    until = {
+        "earliest": ["=first", years_away(-60)],
+        "latest": years_away(1),
+    }  # the end of this fiscal year may be meant
     fields = [
         *(_plan_fields(read) if of_plans else ()),
         person_field("person", _("Person"), required=False),
         choice_field("act", _("Kind of act"), required=False, values=choices(acts)),
-        date_field("first", _("From the day"), required=False),
-        date_field("last", _("Up to the day"), required=False),
+        date_field("first", _("From the day"), required=False, within=UNTIL_TODAY),
+        date_field("last", _("Up to the day"), required=False, within=until),
     ]
     bound = page_form(read, schema("audit", *fields), people=whole_register(read)).submit({}, typed)
     first, last = day(bound.values, "first"), day(bound.values, "last")
-    if first is not None and last is not None and last < first:
-        add_error(bound, "last", _("The last day lies before the first. Choose a later one."))
     return bound, Asked(
         unit=text(bound.values, "unit"),
         cycle=text(bound.values, "cycle"),

@@ -16,7 +16,7 @@ from web.clocks.due_sums import sum_facts
 from web.clocks.words import ORDERS, STATES, say_history
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.page_forms import (
-    A_LIFETIME,
+    A_DUE_DATE,
     ON_A_PAPER,
     add_error,
     choice_field,
@@ -155,7 +155,7 @@ def _order(_locale: str) -> FormSchema:
             _("New due date"),
             hint=_("Only where it is extended."),
             required=False,
-            within={**A_LIFETIME, "dayOff": True},
+            within={**A_DUE_DATE, "dayOff": True},
         ),
         text_field("number", _("Number of the order"), hint=_("For example: ที่ นร 1100/ว 9")),
         date_field("dated", _("Date of the order"), within=ON_A_PAPER),

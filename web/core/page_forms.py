@@ -33,6 +33,13 @@ A_LIFETIME: Final[Within] = {"earliest": years_away(-60), "latest": years_away(6
 """Of a day that may be long ago or far ahead."""
 ON_A_PAPER: Final[Within] = {"earliest": [years_away(-60), years_away(-5, ask=True)], "latest": TODAY}
 """Of the date of an order or announcement that somebody has in hand."""
+UNTIL_TODAY: Final[Within] = {"earliest": years_away(-60), "latest": TODAY}
+"""Of a day on which something is sought that has happened."""
+A_DUE_DATE: Final[Within] = {
+    "earliest": [years_away(-5), years_away(-1, ask=True)],
+    "latest": [years_away(10), years_away(2, ask=True)],
+}
+"""Of a due date that is given anew, maybe afterwards."""
 
 
 def schema(name: str, *components: Mapping[str, object]) -> FormSchema:

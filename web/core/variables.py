@@ -16,6 +16,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.task_forms.values import EARLIEST, LATEST
 from web.text.formatting import date_time, long_date
 from workflows.lists.dates import read_date
 from workflows.thai import BUDDHIST_ERA
@@ -99,7 +100,8 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
             raise UnreadableValue(_("Write yes or no."))
         return _ANSWERS[stripped.lower()]
     if kind == ValueKind.DATE:
-        if (day := read_date(_SHORT_YEAR_FIRST.sub("25", stripped))) is None:
+        day = read_date(_SHORT_YEAR_FIRST.sub("25", stripped))
+        if day is None or not EARLIEST <= day.year + BUDDHIST_ERA <= LATEST:
             raise UnreadableValue(_("Write the date with day, month and year of the Buddhist era: 25/11/2569."))
         return day
     return evaluate(stripped)

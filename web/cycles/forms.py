@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.page_forms import (
+    A_DUE_DATE,
     choice_field,
     choices,
     date_field,
@@ -144,15 +145,11 @@ def _withdrawal(_locale: str) -> FormSchema:
 
 @cache
 def _reissue(_locale: str) -> FormSchema:
-    within = {
-        "earliest": [years_away(-5), years_away(-1, ask=True)],
-        "latest": [years_away(10), years_away(2, ask=True)],
-    }
     return schema(
         "cycle-reissue",
         {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},
         {"type": "select", "key": "unit", "label": _("For whom"), "valuesKey": "units", "validate": {"required": True}},
-        date_field("due", _("New date"), within=within),
+        date_field("due", _("New date"), within=A_DUE_DATE),
         {
             "type": "textfield",
             "key": "order_ref",

@@ -15,7 +15,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact
-from web.core.page_forms import date_field, page_form, schema
+from web.core.page_forms import UNTIL_TODAY, date_field, page_form, schema
 from web.core.panels import Subject
 from web.core.people_picker import whole_register
 from web.core.preferences import select_locale
@@ -176,7 +176,7 @@ def _day(read: Reading) -> tuple[dt.date | None, BoundForm]:
 
 @cache
 def _day_field(_locale: str) -> FormSchema:
-    return schema("day-of-log", date_field("day", _("Sent on this day"), required=False))
+    return schema("day-of-log", date_field("day", _("Sent on this day"), required=False, within=UNTIL_TODAY))
 
 
 def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:

@@ -12,10 +12,12 @@ from flask_babel import gettext as _
 
 from engine import Instance, Process
 from web.core.composition import Reading, evaluate
+from web.core.page_forms import A_LIFETIME
 from web.core.repair_fields import EntryError, TypedRepair
 from web.processes.text.known_values import KnownValue, is_of_cycles
 from web.processes.text.run_data import in_words, words_in
 from web.task_forms import Control, Field, FieldType, Option, TaskForm
+from web.task_forms.date_limits import read_limits
 from web.task_forms.schema import FormSchema
 from web.text.formatting import bangkok_date
 from workflows.matters import is_matter, offices_for
@@ -161,6 +163,7 @@ class RunValues:
                     label=known.label,
                     required=True,
                     subtype="datetime" if kind == "datetime" else "date",
+                    limits=read_limits(A_LIFETIME) if _TYPES[kind] is FieldType.DATETIME else (),
                     options=_options(kind, known.choices),
                 )
                 yield (

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Step, Way
 from web.core.composition import Reading
-from web.core.page_forms import add_error, choice_field, page_form, schema, text_field
+from web.core.page_forms import add_error, choice_field, date_field, page_form, schema, text_field
 from web.processes.text.choices import Choice
 from web.processes.text.conditions import (
     AND,
@@ -208,7 +208,7 @@ def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, ob
     if value.kind == "yes-no":
         return choice_field(key, label, required=False, values=_options({_YES: _("yes"), "false": _("no")}))
     if value.kind == "date":
-        return {"type": "datetime", "subtype": "date", "key": key, "dateLabel": label}
+        return date_field(key, label, required=False)
     if value.kind == "number":
         return {"type": "number", "key": key, "label": label, "appearance": {"suffixAdorner": value.unit}}
     return text_field(key, label, required=False)

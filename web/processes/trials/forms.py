@@ -12,12 +12,13 @@ from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, evaluate, typed_feel
-from web.core.page_forms import add_error, choice_field, choices, date_field, page_form, schema, text_field
+from web.core.page_forms import add_error, choice_field, choices, date_field, page_form, schema, text_field, years_away
 from web.core.preferences import select_locale
 from web.core.variables import KIND_NAMES, UnreadableValue, described, read_value
 from web.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
 from web.task_forms.binding import BLANK
 from web.task_forms.checks import SURE
+from web.task_forms.date_limits import TODAY
 from web.task_forms.schema import FormSchema
 from web.task_forms.values import show_value
 from web.text.areas import area_choices
@@ -72,7 +73,7 @@ def _first_province() -> str:
 def _beginning(_locale: str) -> FormSchema:
     return schema(
         "trial",
-        date_field("day", _("The process begins on")),
+        date_field("day", _("The process begins on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
         choice_field("unit", _("Province or cluster"), valuesKey="units"),
         choice_field(
             "cycle",
@@ -150,7 +151,8 @@ def day_form(trial: Trial, typed: Typed | None = None) -> BoundForm:
 
 @cache
 def _day(_locale: str) -> FormSchema:
-    return schema("trial-day", date_field("day", _("Go on to this day")))
+    within = {"earliest": TODAY, "latest": years_away(10)}  # today is that of the trial
+    return schema("trial-day", date_field("day", _("Go on to this day"), within=within))
 
 
 # -- tasks ------------------------------------------------------------------------------------------------------------
