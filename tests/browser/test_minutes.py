@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, flaws, served, sign_in
+from tests.support.browser import Complaints, flaws, look, served, sign_in
 from tests.support.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
@@ -65,7 +65,10 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(said.first.locator("textarea")).to_have_value(f"1. {SAID}\n2. ข้อ ๒")
         expect(page.locator("[data-filled]")).to_contain_text("ความเห็นช่วงเช้า")
         expect(said).to_have_count(8)
-        paste(page, from_excel([[*row[:3], lines], row]))
+        for _twice in range(2):
+            paste(page, from_excel([[*row[:3], lines], [*row[:3], "ขอให้ขุดลอกคลอง"]]))
+        expect(page.locator("[data-filled]")).to_contain_text("มี 2 บรรทัดที่อยู่ในรายการแล้ว")
+        expect(said).to_have_count(10)
         expect(said.nth(8).locator("textarea")).to_have_value(lines)
         said.nth(9).locator("textarea").focus()
         for _more in range(2):
@@ -79,6 +82,14 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(summary).to_have_value("เรื่อง\tมติ\nแหล่งน้ำ\tเห็นพ้อง ให้เร่งรัด")
         assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 60, "one line for a row"
         assert flaws(page) == []
+        page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
+        sign_in(page, address, person=product.holder(PLANNER).actor.id)
+        with page.expect_navigation():
+            page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
+        expect(page.locator("[data-refused]")).to_contain_text("เข้าสู่ระบบใหม่ในอีกหน้าต่าง")
+        expect(said.nth(11).locator("textarea")).to_have_value(SAID)
+        expect(page.locator("#refused-typed")).to_have_count(0)
+        look(page, "stale")
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
 

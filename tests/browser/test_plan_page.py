@@ -209,7 +209,8 @@ def test_a_browser_without_the_check_still_gets_the_page_with_the_limit(
 
     choose(page, ("ใหญ่.pdf", A_PDF + b"0" * 8_000_000))
 
-    expect(page.get_by_role("heading", name="ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")).to_be_visible()
+    expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")
+    expect(page.locator("form[data-upload]").first).to_be_visible()
     context.close()
 
 

@@ -71,6 +71,20 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         assert len(title.input_value()) == 1_200
         look(page, "too-long")
 
+        page.goto(f"{address}/holidays/import")
+        area, much = page.locator("#holidays-area"), {"name": "a.csv", "mimeType": "text/csv", "buffer": b"x" * 60_000}
+        area.focus()
+        page.keyboard.press("End")
+        chosen = area.input_value()
+        product.app.config["MAX_CONTENT_LENGTH"] = 50_000  # the open page does not know that, the next one does
+        for told in ("[data-refused]", "[data-too-large]"):
+            page.locator("#holidays-file").set_input_files(much)
+            page.locator("form.panel [type=submit]:visible").first.click()
+            expect(page.locator(told)).to_contain_text("ส่งได้ครั้งละไม่เกิน 49 kB")
+            expect(area).to_have_value(chosen)
+        assert chosen != area.locator("option").first.get_attribute("value")
+        look(page, "too-large")
+
 
 def test_a_screener_reads_whose_plan_each_line_is_about(product: Product, phone: Page) -> None:
     names = {"TH-50": "เชียงใหม่", "TH-51": "ลำพูน", "TH-52": "ลำปาง"}

@@ -14,8 +14,10 @@ from lxml.html import HtmlElement
 
 import web
 from tests.support.product import Product
+from tests.support.web import Office, token_of
 from tests.web.test_date_limits import parts
 from tests.web.test_shown_editions import PLANNER
+from web.core import request_limits
 from web.core.refusal_words import Refusal
 from web.core.sent_forms import SentForm
 from web.refused.refilling import refilled
@@ -116,3 +118,54 @@ def test_a_form_of_the_position_before_comes_back_with_its_text_and_the_way_on(p
     assert (answer.status_code, page.get_element_by_id("refused-typed").text) == (403, "สำนักงานคลัง")
     going = admin.post(way_on.get("action"), dict(way_on.form_values()) | {"capacity": button.get("value")})
     assert (going.location, admin.get(going.location).status_code) == (address, 200)
+
+
+def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_it(office: Office) -> None:
+    task, browser = office.taken(), office.browser("somchai")
+    page, action = f"/tasks/{task.id}", f"/tasks/{task.id}/complete"
+    stale = {"csrf_token": token_of(office.browser("somchai").client), "proof_from": page, "v:title": "พิมพ์ไว้"}
+    ours = {"Referer": f"http://localhost{page}"}
+
+    for foreign in (
+        {},
+        {"Referer": "http://elsewhere.example/"},
+        {"Referer": "http://localhost.elsewhere.example/"},
+        {"Origin": "http://localhost:8080"},
+        {"Origin": "null", "Sec-Fetch-Site": "same-site"},
+    ):
+        for client in (browser.client, office.app.test_client()):
+            answer = client.post(action, data=stale, headers=foreign)
+            assert (answer.status_code, "พิมพ์ไว้" in answer.text, action in answer.text) == (400, False, False)
+    signed_out = office.app.test_client().post(action, data=stale, headers=ours)
+    assert signed_out.status_code == 401
+    assert html.fromstring(signed_out.text).xpath("//*[@data-session-ended]//*[@name='v:title']/@value") == ["พิมพ์ไว้"]
+    signing_in = {"login": "somchai", "password": "ความลับ"}
+    answer = office.app.test_client().post("/sign-in", data=signing_in, headers={"Referer": "http://localhost/sign-in"})
+    assert (answer.status_code, "data-refused" in answer.text, "ความลับ" in answer.text) == (400, True, False)
+
+    answer = browser.client.post(action, data=stale, headers=ours)
+    (form,) = html.fromstring(answer.text).xpath("//form[*[@data-refused]]")
+    assert (answer.status_code, form.action, form.fields["v:title"]) == (400, action, "พิมพ์ไว้")
+    assert "เข้าสู่ระบบใหม่ในอีกหน้าต่าง" in form.text_content()
+    assert office.engine.task(task.id).ended_at is None
+    assert browser.client.post(action, data=dict(form.form_values())).status_code == 303
+
+
+def test_a_form_that_is_too_large_to_be_read_comes_back_with_its_draft(
+    office: Office, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    task, browser = office.taken(), office.browser("somchai")
+    page, action, much = f"/tasks/{task.id}", f"/tasks/{task.id}/complete", {"v:title": "x" * 3_000}
+    browser.post(f"{page}/draft", {"v:title": "ร่างที่บันทึกไว้"})
+    for limit in ("LONG_FORM", "ORDINARY"):
+        monkeypatch.setattr(request_limits, limit, 2_000)
+
+    for ours in ({"Referer": f"http://localhost{page}"}, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}):
+        answer = browser.post(action, much, headers=ours)
+        (form,) = html.fromstring(answer.text).xpath("//form[*[@data-refused][@data-unread]]")
+        assert (answer.status_code, form.action, form.fields["v:title"]) == (413, action, "ร่างที่บันทึกไว้")
+        assert "ข้อความยาวเกิน" in form.text_content()
+        ended = office.app.test_client().post(action, data=much, headers=ours)
+        assert (ended.status_code, "data-unread" in ended.text) == (401, True), "the session is the cause, not the size"
+    foreign = browser.post(action, much, headers={"Referer": "http://elsewhere.example/"})
+    assert (foreign.status_code, action in foreign.text) == (413, False)

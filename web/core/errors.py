@@ -30,7 +30,8 @@ from engine import (
 )
 from web.core.composition import has_saved
 from web.core.config.settings import MOST_DISCARDED
-from web.core.sent_forms import find_sent_form, page_of_forms
+from web.core.form_tokens import is_stale
+from web.core.sent_forms import find_sent_form, is_unread, leave_unread, page_of_forms
 from web.text.formatting import file_size
 from web.text.typed_text import TooMuchText
 from workflows.errors import DomainError
@@ -249,7 +250,7 @@ def _without_such_a_number() -> Response:
 
 def _on_csrf(error: CSRFError) -> Response:
     log.info("csrf_rejected", reason=error.description)
-    answer = error_page(400, CSRF_TEXT)
+    answer = (_page_of_form(error, 400) if is_stale() else None) or error_page(400, CSRF_TEXT)
     answer.headers[PROBLEM] = "session"
     return answer
 
@@ -264,29 +265,39 @@ def _on_http(error: HTTPException) -> Response:
         answer = error_page(401, current_app.extensions[WHY_SIGNED_OUT]())
         answer.headers[PROBLEM] = "session"
         return answer
+    if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
+        _discard_the_rest()
+        return _page_of_form(error, error.code) or error_page(error.code, too_large())
     if error.code in _REFUSED | _DENIED and request.endpoint is not None and (page := _page_of_form(error, error.code)):
         return page
-    return error_page(error.code, _too_large() if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE else None)
+    return error_page(error.code)
 
 
-def _too_large() -> ErrorText:
-    """Return the words with the limit, after the rest of the request was read.
-
-    A browser that is still sending would show a broken line instead of the page.
-    """
+def too_large() -> ErrorText:
+    """Return the words about a request that is too large: of its text, or of its files with their limit."""
     words, limit = TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], request.max_content_length
     if request.mimetype == "application/x-www-form-urlencoded":
-        words = ErrorText(TOO_MUCH_TEXT.happened, words.safe, _l("Go back, shorten the text, and send it again."))
-    if limit is None or (request.content_length or 0) <= limit:
-        return words  # something else was too large, and all of it was read
-    left = min(request.content_length or 0, MOST_DISCARDED)
+        return ErrorText(TOO_MUCH_TEXT.happened, words.safe, TOO_MUCH_TEXT.todo)
+    return too_large_files(limit) if limit is not None and _is_over_the_limit() else words
+
+
+def too_large_files(limit: int) -> ErrorText:
+    """Return the words about files that are together more than so many bytes."""
+    told = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
+    return replace(TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE], happened=told)
+
+
+def _is_over_the_limit() -> bool:
+    return request.max_content_length is not None and (request.content_length or 0) > request.max_content_length
+
+
+def _discard_the_rest() -> None:
+    """Take what is left of a request: a browser that is still sending would show a broken line instead of the page."""
+    leave_unread()
+    left = min(request.content_length or 0, MOST_DISCARDED) if _is_over_the_limit() else 0
     stream = request.environ["wsgi.input"]
     while left > 0 and (chunk := stream.read(min(left, 1024 * 1024))):
         left -= len(chunk)
-    if words.happened is TOO_MUCH_TEXT.happened:
-        return words
-    told = _l("What you sent is larger than allowed: at most %(size)s at once.", size=file_size(limit))
-    return ErrorText(told, words.safe, words.todo)
 
 
 def _on_accident(error: Exception) -> Response:
@@ -328,6 +339,7 @@ def error_page(
             too_long=too_long,
             to_shorten=sent.place_of(too_long.text) if sent and too_long else None,
             may_be_saved=may_be_saved,
+            is_unread=is_unread(),
         )
         answer = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:

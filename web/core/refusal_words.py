@@ -8,9 +8,11 @@ from http import HTTPStatus
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_wtf.csrf import CSRFError
+from werkzeug.exceptions import RequestEntityTooLarge
 
 from engine import EngineError
-from web.core.errors import TEXTS
+from web.core.errors import CSRF_TEXT, TEXTS, too_large
 from web.core.form_days import told_notice
 from web.core.page_forms import last_administrator_words
 from web.core.refusal_rules import RULES
@@ -82,6 +84,15 @@ def own_words(refused: DomainError | EngineError) -> str:
 
 def refusal_of(error: Exception, status: int) -> Refusal:
     """Return what is told of any refusal."""
+    if isinstance(error, CSRFError):
+        return Refusal(f"{CSRF_TEXT.happened} {_('Look this page over, and send it again.')}")
+    if isinstance(error, RequestEntityTooLarge):
+        told = too_large()
+        return Refusal(f"{told.happened} {told.safe} {told.todo}")
+    return _of_a_command(error, status)
+
+
+def _of_a_command(error: Exception, status: int) -> Refusal:
     words = own_words(error) if isinstance(error, DomainError | EngineError) else ""
     fields = fields_of(error) if isinstance(error, DomainError) else ()
     is_outdated = status == HTTPStatus.CONFLICT or getattr(error, "code", "") in _CHANGED

@@ -56,6 +56,11 @@ def most_taken(app: Flask, cookies: str) -> int:
     return ORDINARY
 
 
+def ordinary_limit() -> int:
+    """Return the bytes that a page takes to which neither files nor the form of a task are sent."""
+    return min(ORDINARY, int(current_app.config["MAX_CONTENT_LENGTH"]))
+
+
 def _limit() -> None:
     if "\0" in request.path:
         abort(404)  # nothing is called so, and databases do not like to be asked
@@ -64,7 +69,7 @@ def _limit() -> None:
         request.max_content_length = request.max_form_memory_size = LONG_FORM
         request.max_form_parts = _MOST_ENTRIES
     elif not getattr(view, _TAKES_FILES, False) or not current_user.is_authenticated:
-        request.max_content_length = min(ORDINARY, current_app.config["MAX_CONTENT_LENGTH"])
+        request.max_content_length = ordinary_limit()
 
 
 class Entries(ImmutableMultiDict[str, Any]):

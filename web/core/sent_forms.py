@@ -7,11 +7,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from flask import request, session
+from flask import g, request, session
 from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
+from web.core.form_tokens import is_stale
 from web.core.preferences import local_address
 from workflows.thai import tidy
 
@@ -63,9 +64,33 @@ def is_written(value: str) -> bool:
 def sent_from() -> str:
     """Return the address within this site at which the form of this request stood; nothing where none is known.
 
-    The form says it itself. Only for one that does not, of a page from before an upgrade, the browser is asked.
+    The form says it itself. Only for one that does not, or is too large to be read, the browser is asked.
     """
-    return _local(request.form.get(SENT_FROM) or request.referrer)
+    return _local((None if is_unread() else request.form.get(SENT_FROM)) or request.referrer)
+
+
+def is_unread() -> bool:
+    """Tell whether the form of this request is too large to be read."""
+    return bool(g.get("form_is_unread"))
+
+
+def leave_unread() -> None:
+    """Note that the form of this request was turned away for its size, unless it was read before."""
+    g.form_is_unread = "form" not in request.__dict__
+
+
+def bring_back(sent: SentForm) -> None:
+    """Offer a refused form to the page that is rendered for it, which alone can make the rows that were added."""
+    typed: dict[str, list[str]] = {}
+    for name, value in sent.entries:
+        typed.setdefault(name, []).append(value)
+    g.brought_back = {request.script_root + request.path: typed}
+
+
+def brought_back(action: str) -> Mapping[str, Sequence[str]] | None:
+    """Return what was sent to an address, where the present page answers its refusal."""
+    typed: Mapping[str, Sequence[str]] | None = g.get("brought_back", {}).get(action)
+    return typed or None
 
 
 def page_of_forms() -> str:
@@ -94,16 +119,20 @@ def find_sent_form() -> SentForm | None:
     """
     if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _NOT_KEPT:
         return None
-    if "csrf_token" not in session:  # nothing is read of somebody who never had a page of ours
-        return None
-    try:
-        validate_csrf(request.form.get("csrf_token"))
-    except (ValidationError, HTTPException):
-        return None
-    if not _PASSWORDS.isdisjoint(request.form):
+    if is_unread() or not (is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
     return SentForm(
         [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
         {name: names for name, names in files.items() if names},
     )
+
+
+def _has_token() -> bool:
+    if "csrf_token" not in session:  # nothing is read of somebody who never had a page of ours
+        return False
+    try:
+        validate_csrf(request.form.get("csrf_token"))
+    except (ValidationError, HTTPException):
+        return False
+    return True

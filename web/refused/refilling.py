@@ -13,9 +13,10 @@ from flask import get_template_attribute
 from lxml import html
 from lxml.html import HtmlElement
 
+from web.core.form_tokens import is_stale
 from web.core.identity import Capacity
 from web.core.refusal_words import Refusal
-from web.core.sent_forms import CARRIED, SentForm, is_written
+from web.core.sent_forms import CARRIED, SentForm, is_unread, is_written
 from web.text.typed_text import with_plain_lines
 
 _PARTS: Final = "refused.html"
@@ -55,6 +56,10 @@ def refilled(
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
     summary = _part("summary", refusal.words, field, list(_told(root, controls, entries, left)), files, way_on)
+    if is_stale():  # drafts.js saves what could not be saved
+        summary.set("data-stale", "")
+    if is_unread():  # unsent.js puts back what the browser has kept
+        summary.set("data-unread", "")
     if form is not None and any(_is_typed(one) for same in controls.values() for one in same) and _reveal(form):
         form.insert(0, summary)
     else:

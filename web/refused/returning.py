@@ -9,43 +9,72 @@ from urllib.parse import quote
 
 import structlog
 from flask import Flask, Response, current_app, make_response, request, url_for
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
 from werkzeug.exceptions import HTTPException
 
 from engine import NotAuthorized, NotFound
-from web.core.errors import COMES_BACK
+from web.core.errors import COMES_BACK, PROBLEM, TEXTS, WHY_SIGNED_OUT, ErrorText, error_page
+from web.core.form_tokens import is_from_here, is_stale
 from web.core.inner_requests import inner_request
 from web.core.other_positions import fitting_positions, refused_page
 from web.core.refusal_words import refusal_of
-from web.core.sent_forms import SentForm, find_sent_form, sent_from
+from web.core.route_guards import Kind, access_of
+from web.core.sent_forms import SentForm, bring_back, find_sent_form, is_unread, sent_from
+from web.refused.most_sent import most_sent
 from web.refused.refilling import WayOn, refilled
 from web.rights.table import routes_by_key
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")
+_ENDED_UNREAD = ErrorText(
+    TEXTS[HTTPStatus.UNAUTHORIZED].happened,
+    TEXTS[HTTPStatus.REQUEST_ENTITY_TOO_LARGE].safe,
+    _l("Sign in again in another window, then send it once more from its page."),
+)
 
 
 def register(app: Flask) -> None:
-    """Let the room of errors ask here first."""
+    """Let the room of errors ask here first, and pages know what would be too large."""
     app.extensions[COMES_BACK] = _come_back
+    app.jinja_env.globals["most_sent"] = most_sent
 
 
 def _come_back(error: Exception, status: int) -> Response | None:
     """Return the page of a refused form; None where no page of ours has sent it, or its script shows the answer."""
-    came_from = sent_from()
-    if not came_from or request.headers.get("HX-Request"):
+    came_from = sent_from() or (request.script_root + quote(request.path) if is_unread() and is_from_here() else "")
+    if not came_from:
         return None
     try:
-        refusal = refusal_of(error, status)
+        if (is_stale() or is_unread()) and _is_signed_out():
+            return _session_ended()
+        if request.headers.get("HX-Request"):
+            return None
+        refusal, sent = refusal_of(error, status), find_sent_form() or SentForm((), {})
+        if is_stale():
+            bring_back(sent)
         positions = fitting_positions() if status in {HTTPStatus.FORBIDDEN, HTTPStatus.NOT_FOUND} else ()
         way_on = WayOn(positions, refused_page()) if positions else None
         for address in dict.fromkeys(_pages(came_from)):
             if page := _opened(address):
-                sent = find_sent_form() or SentForm((), {})
                 action = request.script_root + request.full_path.rstrip("?")
                 return make_response(refilled(page, address, action, sent, refusal, way_on=way_on), status)
     except Exception:  # the page of errors needs no database, and shows what was typed too
         log.exception("error_page_failed")
     return None
+
+
+def _is_signed_out() -> bool:
+    """Tell whether the form needs a session, and its sender has none: that is its cause, whatever was noticed first."""
+    is_public = request.endpoint is None or access_of(current_app, request.endpoint).kind is Kind.PUBLIC
+    return not is_public and not current_user.is_authenticated
+
+
+def _session_ended() -> Response:
+    """Return the page that holds a form until its sender has signed in again; its own page opens for nobody now."""
+    answer = error_page(401, _ENDED_UNREAD if is_unread() else current_app.extensions[WHY_SIGNED_OUT]())
+    answer.headers[PROBLEM] = "session"
+    return answer
 
 
 def _pages(came_from: str) -> Iterator[str]:

@@ -21,6 +21,7 @@ from web.core.diagrams import Step, standing_of, steps_of
 from web.core.form_days import days_of_task
 from web.core.identity import Capacity, SignedIn
 from web.core.panels import Panel, Subject
+from web.core.sent_forms import brought_back
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.answers import Answers, answers_of
@@ -285,7 +286,9 @@ def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[s
     proposed = composition().panels.proposed(read, task)
     known = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
     known = without_words_of_others(read, task, form.written_keys(), known)
-    return form.open(known, draft.typed if draft else None, chosen=chosen, proposed=proposed)
+    refused = brought_back(url_for("tasks.complete", task_id=task.id))
+    typed = form.keep_declared(refused) if refused else draft.typed if draft else None
+    return form.open(known, typed, chosen=chosen, proposed=proposed)
 
 
 def _empty_form() -> BoundForm:

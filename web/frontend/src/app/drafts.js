@@ -109,9 +109,9 @@ export function startDrafts() {
     }
   });
 
-  // What was pasted stands in the rows now, and is no less typed than the rest.
+  // What was pasted, or came back for its stale token, is no less typed than the rest.
   document.addEventListener("htmx:load", (event) => {
-    for (const filled of event.target.querySelectorAll("form[data-draft] [data-filled]")) {
+    for (const filled of event.target.querySelectorAll("form[data-draft] :is([data-filled], [data-stale])")) {
       filled.dispatchEvent(new Event("input", { bubbles: true }));
     }
   });

@@ -22,6 +22,7 @@ import { startPasswords } from "./passwords.js";
 import { startProgress } from "./progress.js";
 import { startPush } from "./push.js";
 import { startSameChoice } from "./same-choice.js";
+import { startSizes } from "./sizes.js";
 import { startUnits } from "./units.js";
 import { startTabs } from "./tabs.js";
 import { startUnsent } from "./unsent.js";
@@ -60,6 +61,7 @@ startUnsent();
 startLine(); // before all that send forms
 startChosenFiles();
 startLengths();
+startSizes();
 startPasswords();
 startProgress();
 startBegin();

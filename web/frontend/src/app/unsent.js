@@ -9,6 +9,7 @@ const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [
 
 const person = document.documentElement.dataset.person;
 const here = () => location.pathname + location.search;
+const isUnread = document.querySelector("[data-unread]") !== null; // the server was there, but took nothing of a form so large
 const typed = new Map(); // by form: the names of the fields that the server may not have
 let returned = null; // what is on its way back into the page of its task
 
@@ -18,7 +19,7 @@ export function startUnsent() {
   const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
   const askedAt = Date.now() - performance.now();
   const wasSentAgain = person && type === "reload" && redirectCount > 0;
-  const isAnswered = (one) => askedAt < one.at + CLOCKS_DIFFER || wasSentAgain;
+  const isAnswered = (one) => !isUnread && (askedAt < one.at + CLOCKS_DIFFER || wasSentAgain);
   const all = read().filter((one) => Date.now() - one.at < KEPT_FOR && (!person || one.person === person));
   write(all.filter((one) => !isAnswered(one)));
   if (person && all.some((one) => one.returned && isAnswered(one))) tell([]);
@@ -70,9 +71,10 @@ function describe(form) {
 
 function bringBack() {
   for (const one of read()) {
-    const forms = [...document.querySelectorAll("form[method=post]")].filter((form) => form.getAttribute("action") === one.to);
-    const isTask = forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
-    if (returned || (!isTask && one.page !== here())) continue;
+    const goesThere = (form) => [one.to, one.to ?? one.page].includes(form.getAttribute("action"));
+    const forms = [...document.querySelectorAll("form[method=post]")].filter(goesThere);
+    const isTask = !isUnread && forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
+    if (returned || (!isTask && !isUnread && one.page !== here())) continue;
     write(read().filter(({ at, to }) => at !== one.at || to !== one.to));
     if (isTask) {
       showInTask(one);
