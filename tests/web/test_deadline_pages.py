@@ -201,6 +201,9 @@ def test_a_date_some_days_before_one_of_the_cycle_tells_both_and_how_it_is_count
 
     assert "วันครบกำหนดนี้จะเลื่อนตาม" in said
     assert re.search("5 วันทำการ ก่อนวัน.*ไม่นับวันนั้น", said)
+    order = {"v:act": "extend", "v:due:day": "1", "v:due:month": "6", "v:due:year": "2596"}
+    answer = browser(product, NESDC).post(f"/clocks/{product.task(f'{CYCLE}/TH-52', 'remind').id}", order)
+    assert "เกิน 10 ปี" in words(answer.text), "an order that extends it knows how far is too far"
     assert "ลำดับที่ 1" in said
 
 

@@ -57,6 +57,8 @@ def test_a_stuck_case_takes_a_date_of_the_buddhist_era_by_name(
 
     for name, kind, value in (("day", "date", "๒๕ พ.ย. ๒๕๖๙"), ("sure", "yes_no", "ไม่ใช่")):
         admin.post(f"/operations/{case}/repair", {"name": name, "kind": kind, "value": value, "reason": WHY})
+    far = {"entry": "day", "v:new%3Aday:day": "25", "v:new%3Aday:month": "11", "v:new%3Aday:year": "2659"}
+    assert "วันสุดท้ายที่ระบุได้คือ" in admin.post(f"/operations/{case}/repair", far | {"reason": WHY}).text
     admin.post(f"/operations/{case}/repair", {"entry": "sure", "v:new%3Asure": "true", "reason": WHY})
 
     now = office.engine.instance(run).variables

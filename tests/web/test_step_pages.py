@@ -272,6 +272,8 @@ def test_a_condition_is_clicked_together_with_the_control_that_fits_each_value(
     assert "ส่งกลับแก้ไข</option>" in page  # the choices of the form that the decision is made with
     assert _steps(office)[choice].ways[1].condition == '=outcome = "return" or meeting < date("2027-01-31")'
     assert "ระบุค่าที่ใช้เทียบ" in without.text
+    far = {**clause, **day, "v:comparison2": "<", "v:joint": "or", "v:value2:year": "2670"}
+    assert "วันสุดท้ายที่ระบุได้คือ" in _send(admin, office, address, **asked, **far).text
     listed = admin.get(f"{draft}/steps").text
     assert "แก้ไข (ผลการพิจารณา (พิจารณาแผน) คือ “ส่งกลับแก้ไข” หรือ วันประชุม (ยกร่างแผน) น้อยกว่า" in listed
     assert "(เมื่อไม่เข้าเงื่อนไขอื่น)" in listed
