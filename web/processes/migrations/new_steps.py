@@ -25,8 +25,8 @@ class NewSteps:
         if not (self._new and verdict.moves):
             return list(verdict.passed_over)
         places = {scope for _step, place in verdict.steps for scope in self._with_scopes(place)}
-        behind = set(walk_from(places, lambda step: self._before.get(step, ())))
-        behind.difference_update(walk_from(places, lambda step: self._after.get(step, ())))
+        ahead = set(walk_from(places, lambda step: self._after.get(step, ())))
+        behind = {step for step in walk_from(places, lambda step: self._before.get(step, ())) if step not in ahead}
         passed = (step for step in self._new if not behind.isdisjoint(self._with_scopes(step)))
         return list(dict.fromkeys((*verdict.passed_over, *passed)))
 
