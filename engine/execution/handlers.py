@@ -15,6 +15,7 @@ from sqlalchemy.exc import DBAPIError
 from engine import codec
 from engine.bpmn.model import Process
 from engine.errors import InvalidVariables
+from engine.execution.signal_exits import comes_of_signal
 from engine.execution.transaction import Transaction
 from engine.interpreter.contract import StepFailed, Variables
 from engine.logs import EventLog
@@ -99,7 +100,9 @@ class HandlerCalls:
             if error.connection_invalidated:
                 raise
             raise _failed(element_id, work_type, error) from error
-        except (Exception, CancelledError) as error:  # the host's code may fail in any way, in `asyncio.run` too
+        except (Exception, CancelledError, SystemExit) as error:  # the host's code may fail in any way
+            if isinstance(error, SystemExit) and comes_of_signal(error):
+                raise
             raise _failed(element_id, work_type, error) from error
         answer = _answer(element_id, work_type, result)
         self._called.append((work_type, replace(context, variables={**variables, **answer})))

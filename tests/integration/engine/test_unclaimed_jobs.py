@@ -4,6 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import datetime as dt
+import signal
+import sys
+from collections.abc import Callable
+from functools import partial
 
 import pytest
 from sqlalchemy import text
@@ -174,6 +178,7 @@ def raises_odd_words(_work: object) -> None:
         (throws_an_object, "invalid_variables", "why is a object"),
         (lambda _work: 1 / 0, "handler_error", "ZeroDivisionError"),
         (is_cancelled, "handler_error", "CancelledError"),
+        (lambda _work: sys.exit(3), "handler_error", "SystemExit: 3"),
         (raises_odd_words, "handler_error", "no ? nor ?"),
         (lambda work: work.session.rollback(), "handler_error", "rolls back"),
     ],
@@ -189,6 +194,38 @@ def test_a_handler_that_cannot_answer_is_an_incident_of_its_step_and_the_act_sta
 
     assert (told(driver), driver.variables(run)) == ([("mail", code)], {"signed": True})
     assert words in driver.engine.incidents()[0].message
+
+
+def forgets_its_arguments(number: int, frame: object) -> None:
+    del number, frame
+    sys.exit(143)
+
+
+@pytest.mark.parametrize(
+    ("on_signal", "stop"),
+    [
+        (signal.default_int_handler, KeyboardInterrupt),
+        (forgets_its_arguments, SystemExit),
+        (partial(lambda status, *_: sys.exit(status), 143), SystemExit),
+        (partial(lambda _number, _frame: sys.exit(143)), SystemExit),
+    ],
+    ids=["interrupt", "installed", "any arguments", "wrapped"],
+)
+def test_a_signal_in_the_midst_of_a_handler_stops_the_program_and_blames_no_step(
+    memory_driver: Driver, on_signal: Callable[..., None], stop: type[BaseException]
+) -> None:
+    driver = memory_driver.plug(handlers={"send-mail": lambda _work: signal.raise_signal(signal.SIGUSR2)})
+    driver.deploy(process("p").start().user_task("sign").service_task("mail", "send-mail", retries="1").end())
+    driver.start("p")
+
+    before = signal.signal(signal.SIGUSR2, on_signal)
+    try:
+        with pytest.raises(stop):
+            driver.complete("sign")
+    finally:
+        signal.signal(signal.SIGUSR2, before)
+
+    assert (told(driver), driver.open()) == ([], ["sign"])
 
 
 def test_work_whose_worker_dies_each_time_is_an_incident_that_says_so(driver: Driver) -> None:
