@@ -55,7 +55,12 @@ def _facts(job_id: int, uow: UnitOfWork | None, error: Exception | None = None) 
     if error is None:
         return found
     failure = Failure.of(error)
-    return {**found, "code": failure.code, "element_id": failure.element_id}
+    element_id = failure.element_id
+    if uow is not None and (job := uow.jobs.in_hand) is not None:
+        element_id = element_id or job["element_id"]
+        if job["instance_id"] is not None:  # a call is begun without a lock on its caller
+            found["instances"] = list(dict.fromkeys((job["instance_id"], *uow.locked)))
+    return {**found, "code": failure.code, "element_id": element_id}
 
 
 def _unexpected(error: Exception) -> Exception | None:

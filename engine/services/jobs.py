@@ -46,6 +46,8 @@ class Outcome(StrEnum):
 class Jobs(JobLeases):
     """Verbs and reads of jobs."""
 
+    in_hand: Columns | None = None  # the job that `run` was last given
+
     def get(self, job_id: int) -> Job:
         """Return a job.
 
@@ -99,7 +101,7 @@ class Jobs(JobLeases):
             StepFailed: It failed; roll back, then `record_failure` in another unit of work.
         """
         tx = self._tx
-        job = JOB_BY_ID.row(tx.connection, {"key": job_id})
+        job = self.in_hand = JOB_BY_ID.row(tx.connection, {"key": job_id})
         if job is None or job["state"] != JobState.WAITING or job["held"]:
             return Outcome.GONE
         if job["instance_id"] is not None and job["kind"] != JobKind.START_CHILD:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import pytest
+
 from tests.support.bpmn import process
 from tests.support.driver import Driver
 
@@ -102,7 +104,9 @@ def test_many_children_run_at_once_and_their_results_keep_the_order_of_the_items
     assert driver.variables(parent)["answers"] == ["th-50", "th-52", "th-51"]
 
 
-def test_a_call_of_a_process_that_is_gone_or_endless_is_an_incident(driver: Driver) -> None:
+def test_a_call_of_a_process_that_is_gone_or_endless_is_an_incident(
+    driver: Driver, caplog: pytest.LogCaptureFixture
+) -> None:
     driver.configure(max_call_depth=5)
     driver.deploy(process("again").start().user_task("go").call("self", "= target").end())
     run = driver.start("again", {"target": "nothing"})
@@ -111,6 +115,8 @@ def test_a_call_of_a_process_that_is_gone_or_endless_is_an_incident(driver: Driv
 
     (incident,) = driver.engine.incidents(instance_id=run.id)
     assert (incident.code, incident.element_id) == ("process_not_found", "self")
+    (failed,) = (record for record in caplog.records if vars(record).get("event") == "job_failed")
+    assert failed.getMessage().endswith(f" instances=[{run.id}] code=process_not_found element_id=self")
     assert driver.state(run) == "active"
 
 
