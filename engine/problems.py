@@ -46,6 +46,7 @@ class Rule:
     remedy: str
     severity: Severity = Severity.ERROR
     clause: str = ""
+    only_warns: str = ""  # where a rule that refuses is a warning, in words
 
     def problem(
         self,

@@ -228,9 +228,9 @@ def _events(parts: _Parts, own_code: str) -> Iterator[EventDefinition]:
 
 
 def _interrupts(attributes: Attributes, name: str, parts: _Parts, context: ParseContext) -> bool:
-    """Tell whether an event interrupts; one that catches an error alone does so however it is drawn."""
+    """Tell whether an event interrupts; one that catches only errors or a cancellation does so however it is drawn."""
     said = attributes.flag(name, default=True)
-    if said or not parts.events or any(event.kind is not EventKind.ERROR for event in parts.events):
+    if said or not parts.events or any(event.kind not in (EventKind.ERROR, EventKind.CANCEL) for event in parts.events):
         return said
     context.report(rules.ERROR_NON_INTERRUPTING, attributes.xml, attributes.element_id)
     return True

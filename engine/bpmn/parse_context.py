@@ -40,6 +40,13 @@ class ParseContext:
         self.of_camunda_8 = False  # the file is in that dialect alone, which asks for more than others do
         self.for_camunda_8 = False  # it says so itself
         self.has_own_settings = False  # it has settings of this engine (zeebe:), maybe beside those of another
+        self._ids: frozenset[str | None] | None = None
+
+    def ids_around(self, xml: etree._Element) -> frozenset[str | None]:
+        """Return all ids of the file that an element stands in."""
+        if self._ids is None:
+            self._ids = frozenset(each.get("id") for each in xml.getroottree().iter("*"))
+        return self._ids
 
     def report(self, rule: Rule, xml: etree._Element, element_id: str | None, **facts: object) -> None:
         """Note a contradiction at an XML element."""

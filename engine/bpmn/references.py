@@ -32,7 +32,7 @@ def check_references(root: etree._Element, context: ParseContext) -> None:
     found = list(root.iter(*_REFERENCES))
     if not found and not items:
         return
-    ids = {xml.get("id") for xml in root.iter("*")}
+    ids = context.ids_around(root)
     target = root.get("targetNamespace")
     silent = without_message(root)
     for xml in found:

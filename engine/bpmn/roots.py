@@ -146,12 +146,22 @@ def _read_link_ends(
     sources: list[str] = []
     for child in xml.iterchildren("*"):
         if child.tag == v.LINK_TARGET:
-            target = v.reference(context.text_in(child, element_id)) or None
+            target = _link_end(child, context, element_id) or None
         elif child.tag == v.LINK_SOURCE:
-            sources.append(v.reference(context.text_in(child, element_id)))
+            sources.append(_link_end(child, context, element_id))
         elif child.tag != v.DOCUMENTATION:
             context.leave(child, element_id)
     return target, tuple(filter(None, sources))
+
+
+def _link_end(xml: etree._Element, context: ParseContext, element_id: str | None) -> str:
+    """Return the other half of a link; an id that the file does not have says nothing, so that the name counts."""
+    named = v.reference(context.text_in(xml, element_id))
+    if not named or named in context.ids_around(xml):
+        return named
+    with context.describing():
+        context.dangling(xml, element_id, v.local(str(xml.tag)), named)
+    return ""
 
 
 def _read_timer(xml: etree._Element, context: ParseContext, element_id: str | None) -> Timer | None:

@@ -14,6 +14,8 @@ class UnreadableXml(DeploymentRejected):
     code = "unreadable_xml"
 
 
+_DESCRIBING = "in what only describes"
+
 TOO_LARGE = Rule(
     "file_too_large",
     "Expected at most {limit} bytes, but the file has {size}.",
@@ -69,30 +71,35 @@ DUPLICATE_ID = Rule(
     "Expected every id once in a file, but `{id}` stands {count} times.",
     "Give each element an id of its own.",
     clause="8.3.1",
+    only_warns=_DESCRIBING,
 )
 MISSING_ID = Rule(
     "missing_id",
     "Expected an id, but this `{tag}` has none.",
     "Give the element an id; running instances and history name it by that.",
     clause="8.3.1",
+    only_warns=_DESCRIBING,
 )
 BAD_ATTRIBUTE = Rule(
     "bad_attribute",
     "Expected {expected} in `{attribute}`, but it holds `{value}`.",
     "Write {expected}.",
     clause="15.3",
+    only_warns=_DESCRIBING,
 )
 DANGLING_REFERENCE = Rule(
     "dangling_reference",
     "Expected `{reference}` in `{attribute}` to be in the file, but nothing there has this id.",
     "Draw the connection again, or remove the reference.",
     clause="8.3.1",
+    only_warns=_DESCRIBING,
 )
 EMPTY_REFERENCE = Rule(
     "empty_reference",
     "Expected `{attribute}` to name something of the file, but it is empty.",
     "Draw the connection again, or remove the reference.",
     clause="8.3.1",
+    only_warns=_DESCRIBING,
 )
 FLOW_BETWEEN_POOLS = Rule(
     "flow_between_pools",
@@ -118,6 +125,7 @@ DOUBLED_SETTING = Rule(
     "doubled_setting",
     "Expected `{setting}` once, but the element has it more than once.",
     "Keep one of them.",
+    only_warns=_DESCRIBING,
 )
 LANE_TWICE = Rule(
     "lane_twice",
@@ -180,7 +188,7 @@ NOT_DRAWN = Rule(
 )
 ERROR_NON_INTERRUPTING = Rule(
     "error_non_interrupting",
-    "An error always interrupts, though this event is drawn as non-interrupting.",
+    "An error or a cancellation always interrupts, though this event is drawn as non-interrupting.",
     "Make it interrupting, or use an escalation.",
     Severity.WARNING,
     clause="10.5.4",
@@ -191,11 +199,6 @@ ASSUMED_EXECUTABLE = Rule(
     "Write isExecutable: true, or false if it is a drawing.",
     Severity.WARNING,
     clause="10.2",
-)
-
-_OF_FORM = frozenset(
-    rule.code
-    for rule in (DUPLICATE_ID, MISSING_ID, BAD_ATTRIBUTE, DANGLING_REFERENCE, EMPTY_REFERENCE, DOUBLED_SETTING)
 )
 
 
@@ -236,3 +239,4 @@ READER_RULES = (
     ERROR_NON_INTERRUPTING,
     NOT_DRAWN,
 )
+_OF_FORM = frozenset(rule.code for rule in READER_RULES if rule.only_warns == _DESCRIBING)

@@ -100,6 +100,7 @@ DECISION_IMPORT_KIND = Rule(
     "decision_import_kind",
     "Expected an import of decisions (DMN), but this one imports `{kind}`.",
     "Remove the import; define the types as item definitions.",
+    Severity.WARNING,
 )
 DECISION_EXTERNAL = Rule(
     "decision_external",

@@ -10,6 +10,7 @@ from engine.validation.catalogue import scopes as c
 from engine.validation.report import Report
 
 _THROWING = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
+_NOTHING_UNDOES = "has no compensation boundary event"
 
 
 def check_compensation(process: Process, report: Report) -> None:
@@ -66,7 +67,8 @@ def _check_compensate(element: Element, definition: EventDefinition, process: Pr
     elif element.kind in _THROWING and definition.reference is not None:
         what = _why_not(process.elements.get(definition.reference), element, process)
         if what is not None:
-            report(c.COMPENSATION_TARGET, element, activity=definition.reference, what=what)
+            tell = report.warn if what == _NOTHING_UNDOES else report
+            tell(c.COMPENSATION_TARGET, element, activity=definition.reference, what=what)
 
 
 def _why_not(target: Element | None, thrower: Element, process: Process) -> str | None:
@@ -77,7 +79,7 @@ def _why_not(target: Element | None, thrower: Element, process: Process) -> str 
         return "stands in another scope"
     boundaries = (process.elements[boundary] for boundary in target.boundary)
     if target.kind not in CONTAINERS and not any(_has(event, EventKind.COMPENSATE) for event in boundaries):
-        return "has no compensation boundary event"
+        return _NOTHING_UNDOES
     return None
 
 

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from engine.bpmn.model import Element, Process, SequenceFlow
-from engine.problems import Problem, Rule
+from engine.problems import Problem, Rule, Severity
 
 
 class Report:
@@ -17,3 +19,7 @@ class Report:
         """Note a problem at an element, flow or process."""
         problem = rule.problem(element_id=at.id or None, file=self.file, line=at.line, **facts)
         self.problems.append(problem)
+
+    def warn(self, rule: Rule, at: Element, **facts: object) -> None:
+        """Note a problem where its rule says that it `only_warns`."""
+        self(replace(rule, severity=Severity.WARNING), at, **facts)

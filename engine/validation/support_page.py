@@ -37,7 +37,7 @@ RULE: Final = (
     (
         "it only describes",
         "keeps it and passes over it; warns of broken ids in it",
-        "operations, categories, interfaces, correlation in words, choreographies, drawings, performers of no userTask",
+        "operations, categories, interfaces, correlation in words, choreographies, drawings, performers given no task",
     ),
 )
 """What the gate does with what a file says; each of its rules is held against this."""

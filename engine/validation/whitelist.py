@@ -67,7 +67,7 @@ _ROWS: Final[Mapping[EventKind, tuple[Rule | None, ...]]] = {
     EventKind.CONDITIONAL: (_YES, _SUB,     _YES,     _YES,    _YES, _NOT, _NOT, _YES, _YES),
     EventKind.LINK:        (_NOT, _NOT,     _NOT,     _NOT,    _YES, _YES, _NOT, _NOT, _NOT),
     EventKind.COMPENSATE:  (_NOT, _NOT,     _YES,     _YES,    _NOT, _YES, _YES, _YES, _YES),
-    EventKind.CANCEL:      (_NOT, _NOT,     _NOT,     _NOT,    _NOT, _NOT, _YES, _YES, _NOT),
+    EventKind.CANCEL:      (_NOT, _NOT,     _NOT,     _NOT,    _NOT, _NOT, _YES, _YES, _YES),
 }
 # fmt: on
 

@@ -193,7 +193,7 @@ CASES: list[tuple[str, str | None, bytes]] = [
     ("multiple_event", "b", mid('<bpmn:task id="x"/>' + boundary("<bpmn:errorEventDefinition/>" + SIGNALS, "b", 'parallelMultiple="true"', host="x") + line("b", "e"))),
     ("link_name_missing", "x", node("intermediateThrowEvent", "<bpmn:linkEventDefinition/>")),
     ("link_dangling", "x", links(throw="x")),
-    ("link_dangling", "x", links(throw="x", catch="y", target="z")),
+    ("link_dangling", "x", links(throw="x", catch="y", target="e")),
     ("link_doubled", "z", links(throw="x", catch="y", more=f'<bpmn:intermediateCatchEvent id="z">{LINK}</bpmn:intermediateCatchEvent>' + flow("z", "e"))),
     ("link_flow", "x", links(throw="x", catch="y", more=flow("x", "e"))),
     ("event_condition_missing", "x", catch("<bpmn:conditionalEventDefinition/>")),

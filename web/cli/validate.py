@@ -46,7 +46,8 @@ def _list_rules(ctx: click.Context, _option: click.Parameter, asked: bool) -> No
 
     for rule in GATE_RULES.values():
         clause = f" (BPMN {rule.clause})" if rule.clause else ""
-        say(f"{rule.code}: {rule.severity.value}{clause}: {rule.message} · {rule.remedy}")
+        milder = f", but warning {rule.only_warns}" if rule.only_warns else ""
+        say(f"{rule.code}: {rule.severity.value}{milder}{clause}: {rule.message} · {rule.remedy}")
     ctx.exit()
 
 

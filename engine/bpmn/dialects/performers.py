@@ -10,11 +10,12 @@ from lxml import etree
 
 from engine.bpmn.dialects.editing import Foreign, drop, is_formal, only_expression, parts_of_role
 from engine.bpmn.parse_context import is_marked, text_of
-from engine.bpmn.vocabulary import bpmn, local, reference
+from engine.bpmn.vocabulary import EXTENSION_ELEMENTS, bpmn, local, reference, zeebe
 
 _PART: Final = re.compile(r"\s*(?:(user|group)\s*\(\s*([^()]*?)\s*\)|([^(),]+?))\s*(?:,|$)")
 _ONE_USER: Final = re.compile(r"\Auser\s*\(\s*([^()\s]+)\s*\)\Z")
 _PERFORMERS: Final = (bpmn("humanPerformer"), bpmn("performer"))
+_DESCRIBING: Final = (bpmn("performer"), bpmn("resourceRole"))
 
 
 def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
@@ -44,18 +45,36 @@ def take_people(foreign: Foreign, resources: Mapping[str, str]) -> None:
         groups += found[1]
         drop(xml)
     for xml in list(foreign.xml.iterchildren(*_PERFORMERS, bpmn("potentialOwner"), bpmn("resourceRole"))):
-        if _only_describes(xml):
-            foreign.without_effect(local(str(xml.tag)))
-            drop(xml)
+        if _only_describes(xml, foreign):
+            _pass_over(xml, foreign, resources)
     for setting, names in (("candidateUsers", users), ("candidateGroups", groups)):
         if names:
             _add(foreign, setting, names)
 
 
-def _only_describes(role: etree._Element) -> bool:
-    """Tell whether a role says nothing that could be worked out: nothing at all, or words for people."""
+def _only_describes(role: etree._Element, foreign: Foreign) -> bool:
+    """Tell whether a role says nothing that could be worked out, and leaves nothing open of who may do the task.
+
+    The resource of a human performer or potential owner is meant to keep others out, unless our own setting does that.
+    """
     expressions = [xml for xml in role.iterdescendants(bpmn("expression"), bpmn("formalExpression")) if text_of(xml)]
-    return role.find(bpmn("resourceRef")) is None and not any(map(is_formal, expressions))
+    if any(map(is_formal, expressions)):
+        return False
+    if role.find(bpmn("resourceRef")) is None or role.tag in _DESCRIBING:
+        return True
+    own = foreign.xml.find(f"{EXTENSION_ELEMENTS}/{zeebe('assignmentDefinition')}")
+    return own is not None and own not in foreign.context.made and any(own.attrib.values())
+
+
+def _pass_over(role: etree._Element, foreign: Foreign, resources: Mapping[str, str]) -> None:
+    """Take out a role that only describes; tell of its broken id, else that it changes nothing."""
+    named = role.find(bpmn("resourceRef"))
+    if named is None or reference(text_of(named)) in resources:
+        foreign.without_effect(local(str(role.tag)))
+    else:
+        with foreign.context.describing():
+            foreign.context.dangling(named, foreign.element_id, "resourceRef", reference(text_of(named)))
+    drop(role)
 
 
 def _add(foreign: Foreign, setting: str, names: list[str]) -> None:

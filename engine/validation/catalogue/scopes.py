@@ -74,6 +74,7 @@ COMPENSATION_TARGET = Rule(
     "What is to be undone is an activity of the same scope that can be undone, but `{activity}` {what}.",
     "Name an activity beside the event that has a compensation boundary event, or name none to undo all.",
     clause="10.7.2",
+    only_warns="where the activity has nothing that undoes it",
 )
 COMPENSATION_SCOPE = Rule(
     "compensation_scope",

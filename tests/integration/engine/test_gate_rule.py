@@ -67,6 +67,22 @@ POOLS = """<bpmn:collaboration id="co"><bpmn:participant id="ours" processRef="p
 </bpmn:collaboration>"""
 DRAWING = """<bpmn:process id="q"><bpmn:receiveTask id="r" messageRef="gone" startQuantity="0"/><bpmn:task/>
 <bpmn:sequenceFlow id="loose" sourceRef="r"/></bpmn:process>"""
+OWN = ext('<zeebe:assignmentDefinition assignee="ann"/>')
+UNDOES_X = '<bpmn:endEvent id="u"><bpmn:compensateEventDefinition activityRef="x"/></bpmn:endEvent>'
+CALLED_OFF = f"""<bpmn:transaction id="x"><bpmn:task id="t"/><bpmn:endEvent id="z"><bpmn:cancelEventDefinition/></bpmn:endEvent>
+{line("t", "z")}</bpmn:transaction><bpmn:boundaryEvent id="b" attachedToRef="x" cancelActivity="false">
+<bpmn:cancelEventDefinition/></bpmn:boundaryEvent>{line("b", "e")}"""
+
+
+def done_by(role: str, settings: str = "") -> str:
+    named = f"<bpmn:{role}><bpmn:resourceRef>r</bpmn:resourceRef></bpmn:{role}>"
+    return f'<bpmn:userTask id="x">{settings}{named}</bpmn:userTask>'
+
+
+def jump(name: str, target: str) -> bytes:
+    link = f'<bpmn:linkEventDefinition name="{name}"><bpmn:target>{target}</bpmn:target></bpmn:linkEventDefinition>'
+    throw = f'<bpmn:intermediateThrowEvent id="x">{link}</bpmn:intermediateThrowEvent>'
+    return bpmn_file(ENDS + throw + LINK + line("s", "x") + line("l", "e"))
 
 
 @pytest.mark.parametrize(
@@ -85,8 +101,15 @@ DRAWING = """<bpmn:process id="q"><bpmn:receiveTask id="r" messageRef="gone" sta
         (around(TASK, XPATH[XPATH.index("<bpmn:collaboration") :]), "dangling_reference", "s x e"),
         (around(TASK, DRAWING), "empty_reference", "s x e"),
         (around(TASK + '<bpmn:textAnnotation id="n"/>' * 2), "duplicate_id", "s x e"),
+        (jump("l", "gone"), "dangling_reference", "s x l e"),
+        (around(done_by("performer")), "dangling_reference", "s x e"),
+        (around(done_by("resourceRole"), '<bpmn:resource id="r" name="told"/>'), "setting_without_effect", "s x e"),
+        (around(done_by("potentialOwner", OWN)), "dangling_reference", "s x e"),
+        (bpmn_file('<bpmn:startEvent id="s"/>' + TASK + UNDOES_X + line("s", "x", "u")), "compensation_target", "s x u"),
+        (around(CALLED_OFF), "error_non_interrupting", "s x t z b e"),
     ],
-    ids=["idle key", "role", "transaction", "direction", "lone link", "items", "element", "loose ends", "listed flow", "pools", "empty key", "drawing", "notes"],
+    ids=["idle key", "role", "transaction", "direction", "lone link", "items", "element", "loose ends", "listed flow", "pools", "empty key", "drawing", "notes",
+         "link by name", "performer", "role of a resource", "owner beside ours", "nothing to undo", "cancel"],
 )  # fmt: skip
 def test_what_changes_nothing_refuses_nothing(play: Play, data: bytes, rule: str | None, visited: str) -> None:
     run = play(data, automatic=True)
@@ -109,8 +132,10 @@ UNDONE = """<bpmn:boundaryEvent id="b" attachedToRef="x"><bpmn:compensateEventDe
         (around('<bpmn:receiveTask id="x"/>', POOLS), "m", "dangling_reference"),
         (around(TASK, DRAWING.replace('id="q"', 'id="q" isExecutable="true"')), "loose", "empty_reference"),
         (around(TASK + '<bpmn:textAnnotation id="x"/>'), "x", "duplicate_id"),
+        (jump("other", "gone"), "x", "link_dangling"),
+        (around(done_by("humanPerformer")), "x", "resource_role"),
     ],
-    ids=["data", "undoing", "message", "pool that runs", "id of a step"],
+    ids=["data", "undoing", "message", "pool that runs", "id of a step", "link", "who may"],
 )
 def test_a_broken_id_that_a_token_depends_on_refuses(data: bytes, element: str, rule: str) -> None:
     assert (element, rule) in {(each.element_id, each.rule) for each in validate({"a.bpmn": data}).errors}

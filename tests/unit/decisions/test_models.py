@@ -332,6 +332,15 @@ def test_what_cannot_be_decided_is_said_with_the_element(body: str, rule: str) -
     assert all(problem.message and problem.remedy and problem.line for problem in files.problems)
 
 
+def test_an_import_of_a_schema_refuses_only_what_needs_it() -> None:
+    schema = '<import name="o" namespace="urn:x" importType="http://www.w3.org/2001/XMLSchema"/>'
+
+    def refused(body: str) -> list[str]:
+        return [problem.rule for problem in read(schema + body).problems if problem.severity == "error"]
+
+    assert (refused(decision("a", T)), refused(decision("a", T, type_="o.tPlan"))) == ([], ["decision_type"])
+
+
 def test_a_file_that_is_no_dmn_is_refused() -> None:
     assert rules_of(b"<definitions/>") == ["not_dmn"]
     assert rules_of(b"<!DOCTYPE d><definitions/>") == ["doctype"]

@@ -101,7 +101,8 @@ def cancel_at(position: Position) -> bytes:
     end, boundary = ("x", "b") if position is Position.END else ("y", "x")
     definition = DEFINITIONS[EventKind.CANCEL]
     inside = f'<bpmn:startEvent id="ts"/><bpmn:endEvent id="{end}">{definition}</bpmn:endEvent>' + line("ts", end)
-    caught = f'<bpmn:boundaryEvent id="{boundary}" attachedToRef="t">{definition}</bpmn:boundaryEvent>'
+    drawn = 'cancelActivity="false"' if position is Position.BOUNDARY_NON_INTERRUPTING else ""
+    caught = f'<bpmn:boundaryEvent id="{boundary}" attachedToRef="t" {drawn}>{definition}</bpmn:boundaryEvent>'
     transaction = f'<bpmn:transaction id="t">{inside}</bpmn:transaction>{caught}'
     return bpmn_file(START + transaction + END + line("start", "t", "end") + flow(boundary, "end"))
 
