@@ -72,7 +72,7 @@ class TaskForm:
 
     def keep_declared(self, typed: Mapping[str, Sequence[str]]) -> dict[str, list[str]]:
         """Return only what belongs to fields of this form, as it was typed."""
-        known = frozenset(name for entry in self._schema.walk() for name in entry.names())
+        known = self._schema.names
         lists = tuple(f"v:{quote(e.key, safe='')}:" for e in self._schema.walk() if e.type is FieldType.LIST)
         return {
             name: list(values)

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from enum import StrEnum
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from urllib.parse import quote
 
 from web.task_forms.checks import Check
@@ -146,7 +146,7 @@ class Field:
         return {"date": date, "time": time}.get(self.subtype, date + time)
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class FormSchema:
     """A whole form."""
 
@@ -156,16 +156,25 @@ class FormSchema:
     confirm: str = ""  # what finishing the task will do, said before the button
 
     def walk(self) -> Iterator[Field]:
-        """Yield all fields, groups before their children; what is inside lists belongs to their rows."""
-        yield from _walk(self.fields)
+        """Return all fields, groups before their children; what is inside lists belongs to their rows."""
+        return iter(self._all)
 
-    @property
+    @cached_property
+    def _all(self) -> tuple[Field, ...]:
+        return tuple(_walk(self.fields))
+
+    @cached_property
+    def names(self) -> frozenset[str]:
+        """The HTML names of all fields outside of lists."""
+        return frozenset(name for entry in self._all for name in entry.names())
+
+    @cached_property
     def searched(self) -> frozenset[str]:
         """The kinds of records among which its fields search, also those in lists."""
         inside = (field for entry in self.walk() for field in (entry, *entry.children))
         return frozenset(field.search for field in inside if field.search)
 
-    @property
+    @cached_property
     def outcome(self) -> Field | None:
         """The field whose options are the outcome buttons, if any."""
         return next((field for field in self.walk() if field.outcome), None)

@@ -27,11 +27,10 @@ class Node:
     children: tuple[Node, ...] = ()
     row: str = ""
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)
+    id: str = dataclasses.field(init=False)  # what tells this node from all others
 
-    @property
-    def id(self) -> str:
-        """What tells this node from all others."""
-        return f"{self.field.html_id}/{self.row}" if self.row else self.field.html_id
+    def __post_init__(self) -> None:
+        self.id = f"{self.field.html_id}/{self.row}" if self.row else self.field.html_id
 
     def walk(self) -> Iterator[Node]:
         """Yield this node and all below it."""
@@ -57,12 +56,12 @@ class Tree:
         self._variables = variables
         self._typed = typed
         self.nodes = self._layout(schema.fields)
-        self._rows_of = {child.id: row for row in self.walk() if row.row for child in row.children}
+        self._all = [one for node in self.nodes for one in node.walk()]
+        self._rows_of = {child.id: row for row in self._all if row.row for child in row.children}
 
     def walk(self) -> Iterator[Node]:
-        """Yield all nodes."""
-        for node in self.nodes:
-            yield from node.walk()
+        """Return all nodes."""
+        return iter(self._all)
 
     def row_of(self, node: Node) -> Node | None:
         """Return the row in which a field stands, None outside of lists."""
