@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import io
 from collections.abc import Mapping, Sequence
 from html import escape
@@ -17,6 +18,18 @@ PEOPLE = (
     (2, "น.ส.ทดลอง รักงาน", "นักวิเคราะห์นโยบายและแผน", "สำนักงานจังหวัด", "b@x.example", "1/10/2565", "30 ก.ย. 69"),
 )
 """A list that every form of file has to give."""
+PROJECT_HEADS = ("ลำดับ", "ชุดโครงการ", "ชื่อโครงการ", "หน่วยดำเนินงาน", "พื้นที่ดำเนินการ", "ปี 2571", "ปี 2572", "รวม")
+PROJECTS = (
+    (1, "ชุดโครงการน้ำ", "ก่อสร้างฝายน้ำล้นคอนกรีต", "โครงการชลประทาน", "หมู่ที่ 4 ตำบลผาปัง อำเภอแม่พริก", 2_500_000, None, 2_500_000),
+    (2, "ชุดโครงการน้ำ", "รวมพลังขุดลอกลำห้วย", "โครงการชลประทาน", "อำเภองาว", 100_000, 1_100_000, 1_200_000),
+)  # fmt: skip
+INDICATORS = (
+    ("ตัวชี้วัด", "หน่วยนับ", "อำเภอ", 2568, 2569),
+    ("รายได้เฉลี่ย", "บาท", "งาว", 2560, 2571),
+    ("รายได้เฉลี่ย", "บาท", "เถิน", 21000, None),
+    ("ครัวเรือนที่มีโทรศัพท์", "ร้อยละ", "งาว", 65.4, 66),
+    ("ครัวเรือนที่มีโทรศัพท์", "ร้อยละ", "เถิน", 0, 70.1),
+)
 
 
 def workbook(
@@ -43,6 +56,13 @@ def workbook(
             other.append(row)
     written = io.BytesIO()
     book.save(written)
+    return written.getvalue()
+
+
+def quoted(*rows: Sequence[object], by: str = ",") -> str:
+    """Return CSV as Excel writes it, with cells in quotes where they need them."""
+    written = io.StringIO()
+    csv.writer(written, delimiter=by).writerows(rows)
     return written.getvalue()
 
 

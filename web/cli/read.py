@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 import click
 
@@ -11,97 +11,214 @@ from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, table
 
 if TYPE_CHECKING:
-    from collections.abc import Mapping
+    from collections.abc import Callable, Mapping, Sequence
+    from decimal import Decimal
 
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.findings import Finding, Place
+    from workflows.lists.indicators import IndicatorLine, IndicatorList
+    from workflows.lists.projects import ProjectLine, ProjectList
     from workflows.lists.staff import StaffLine, StaffList
 
 
 @click.group("read")
 def command() -> None:
-    """Show what is read from a list, without storing anything or asking a database."""
-
-
-@command.command()
-@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
-@click.option("--province", required=True, help="Whose list it is: TH-52.")
-@click.option("--json", "as_json", is_flag=True, help="For machines.")
-@language_option
-@click.pass_context
-def staff(ctx: click.Context, *, file: Path, province: str, as_json: bool, language: str | None) -> None:
-    """Read a list of staff: Excel, LibreOffice, CSV, or a table of a web page.
+    """Show what is read from a list, without storing anything or asking a database.
 
     The exit status is 1 when the file cannot be read; what is odd about its lines is told with them.
     """
-    from workflows.lists.errors import FileUnreadable
+
+
+def _kind(function: Callable[..., None]) -> click.Command:
+    """Make the command of a kind of list."""
+    for option in (
+        language_option,
+        click.option("--json", "as_json", is_flag=True, help="For machines."),
+        click.option("--province", required=True, help="Whose list it is: TH-52."),
+        click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path)),
+    ):
+        function = option(function)
+    return command.command()(function)
+
+
+@_kind
+def staff(*, file: Path, province: str, **how: Any) -> None:
+    """Read a list of staff: Excel, LibreOffice, CSV, or a table of a web page."""
     from workflows.lists.staff import read_staff
+
+    def read() -> StaffList:
+        return read_staff(file.read_bytes(), province=province, name=file.name)
+
+    _tell("staff", file, province, read=read, fields=_person, show=_show_people, **how)
+
+
+@_kind
+def projects(*, file: Path, province: str, **how: Any) -> None:
+    """Read a list of projects with their money year by year."""
+    from workflows.lists.projects import read_projects
+
+    def read() -> ProjectList:
+        return read_projects(file.read_bytes(), province=province, members=_members(province))
+
+    _tell("projects", file, province, read=read, fields=_project, show=_show_projects, **how)
+
+
+@_kind
+def indicators(*, file: Path, province: str, **how: Any) -> None:
+    """Read the values of indicators by area and year."""
+    from workflows.lists.indicators import read_indicators
+
+    def read() -> IndicatorList:
+        return read_indicators(file.read_bytes(), province=province, members=_members(province))
+
+    _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
+
+
+def _members(unit: str) -> list[str]:
+    """Return the provinces that a unit lies in or is made of."""
+    from workflows.organization.geography import areas_of_code, province_of, provinces
+
+    own = province_of(unit)
+    return [code for code, one in provinces().items() if code == own or unit in (one.cluster, *areas_of_code(code))]
+
+
+def _tell(
+    kind: str,
+    file: Path,
+    province: str,
+    *,
+    read: Callable[[], StaffList | ProjectList | IndicatorList],
+    fields: Callable[[Any], Mapping[str, object]],
+    show: Callable[[Any], None],
+    as_json: bool,
+    language: str | None,
+) -> None:
+    from workflows.lists.errors import FileUnreadable
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(province)
+    about = {"kind": kind, "province": province}
     with speaking(language):
         try:
-            found = read_staff(file.read_bytes(), province=province, name=file.name)
+            found = read()
         except FileUnreadable as error:
-            _refuse(error, file.name, province, as_json=as_json)
-            ctx.exit(1)
+            _refuse(error, file.name, about, as_json=as_json)
+            click.get_current_context().exit(1)
         if as_json:
-            say_json({"kind": "staff", "province": province, "outcome": "read", **_as_json(found)})
+            rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
+            say_json({**about, "outcome": "read", "rows": rows, "findings": list(map(_finding, found.findings))})
         else:
-            _show(found)
+            show(found.lines)
+            _show_findings(len(found.lines), found.findings)
 
 
-def _refuse(error: FileUnreadable, name: str, province: str, *, as_json: bool) -> None:
+def _refuse(error: FileUnreadable, name: str, about: Mapping[str, str], *, as_json: bool) -> None:
     from web.text.lists import refusal_words
 
     says = refusal_words(error, name)
     if as_json:
         refusal = {"reason": str(error.reason), "says": says}
-        say_json(
-            {
-                "kind": "staff",
-                "province": province,
-                "outcome": "refused",
-                "refusal": refusal,
-                "rows": [],
-                "findings": [],
-            }
-        )
+        say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], "findings": []})
     else:
         click.echo("\n".join(says), err=True)
 
 
-def _show(found: StaffList) -> None:
+def _show_people(lines: Sequence[StaffLine]) -> None:
     from flask_babel import gettext as _
 
-    from web.text.lists import FIELDS, finding_words, place_words
+    from web.text.lists import FIELDS
 
     heads = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
-    rows = [[str(cell or "") for cell in (_place(line.at), *_fields(line).values())] for line in found.lines]
-    table("", heads, rows)
-    say(_("Lines that were read: %(count)s", count=len(found.lines)))
-    for finding in found.findings:
+    table("", heads, [[cell or "" for cell in (_place(line.at), *_person(line).values())] for line in lines])
+
+
+def _show_projects(lines: Sequence[ProjectLine]) -> None:
+    from flask_babel import gettext as _
+
+    from web.text.lists import FIELDS, FIELDS_OF_PLANS, baht, year_words
+
+    years = sorted({year for line in lines for year in line.money})
+    money = [*map(year_words, years), str(FIELDS_OF_PLANS["total"])]
+    rows = [
+        [_place(line.at), line.name, line.unit or "", line.area or ""]
+        + [baht(amount) for amount in (*map(line.money.get, years), line.total)]
+        for line in lines
+    ]
+    heads = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
+    table("", list(map(str, heads)), rows, right=money)
+
+
+def _show_indicators(lines: Sequence[IndicatorLine]) -> None:
+    from flask_babel import gettext as _
+
+    from web.text.lists import FIELDS_OF_PLANS, year_words
+
+    def value(line: IndicatorLine, year: int) -> str:
+        number = line.values.get(year)
+        return "" if number is None else f"{number.normalize():,f}{'*' if year in line.provisional else ''}"
+
+    years = sorted({year for line in lines for year in line.values})
+    rows = [
+        [_place(line.at), line.measure or "", line.unit or "", line.area or line.place or ""]
+        + [value(line, year) for year in years]
+        for line in lines
+    ]
+    of_years = list(map(year_words, years))
+    heads = [_("Row"), FIELDS_OF_PLANS["measure"], _("Unit of measure"), FIELDS_OF_PLANS["area"], *of_years]
+    table("", list(map(str, heads)), rows, right=of_years)
+    if any(line.provisional for line in lines):
+        say(_("* provisional"))
+
+
+def _show_findings(count: int, findings: Sequence[Finding]) -> None:
+    from flask_babel import gettext as _
+
+    from web.text.lists import finding_words, place_words
+
+    say(_("Lines that were read: %(count)s", count=count))
+    for finding in findings:
         at = place_words(finding.at) if finding.at else finding.sheet
         say(f"{at}: {finding_words(finding)}" if at else finding_words(finding))
 
 
-def _as_json(found: StaffList) -> Mapping[str, object]:
-    return {
-        "rows": [{"at": _at(line.at), **_fields(line)} for line in found.lines],
-        "findings": [_finding(finding) for finding in found.findings],
-    }
-
-
-def _fields(line: StaffLine) -> Mapping[str, str | None]:
+def _person(line: StaffLine) -> Mapping[str, str | None]:
     """Return a line in the form in which lists are compared: digits 0 to 9, dates in the common era."""
-    from workflows.thai import canonical
-
     texts = {"title": line.title, "name": line.name, "position": line.position, "unit": line.unit, "email": line.email}
     return {
-        **{field: canonical(text) if text else None for field, text in texts.items()},
+        **_compared(texts),
         "from": line.told.get("from"),
         "to": line.told.get("to"),
     }
+
+
+def _project(line: ProjectLine) -> Mapping[str, object]:
+    texts = ("set", "name", "programme", "issue", "indicator", "unit", "place", "area", "source")
+    return {
+        **_compared({field: getattr(line, field) for field in texts}),
+        "money": {str(year): amount for year, amount in line.money.items()},
+        "total": line.total,
+    }
+
+
+def _indicator(line: IndicatorLine) -> Mapping[str, object]:
+    return {
+        **_compared({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
+        "values": {str(year): _number(value) for year, value in line.values.items()},
+        "status": {str(year): "provisional" for year in line.provisional},
+    }
+
+
+def _number(value: Decimal | None) -> int | float | None:
+    """Return a value as a number of JSON, which keeps its 15 digits."""
+    if value is None:
+        return None
+    return int(value) if value == int(value) else float(value)
+
+
+def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
+    from workflows.thai import canonical
+
+    return {field: canonical(text) if text else None for field, text in texts.items()}
 
 
 def _finding(finding: Finding) -> Mapping[str, object]:
@@ -115,6 +232,7 @@ def _finding(finding: Finding) -> Mapping[str, object]:
         "field": finding.field,
         "kind": finding.kind,
         "text": finding.text or None,
+        "difference": finding.difference,
     }
     return {
         "code": str(finding.code),

@@ -9,10 +9,12 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from workflows.lists.amounts import SATANG
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.personal_numbers import Kind
 from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.thai import BUDDHIST_ERA
 
 _SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
@@ -40,6 +42,16 @@ _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
         _l("Check that people stand below headings such as name, position, office and e-mail, and send it again."),
     ),
 }
+_NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
+    "projects": (
+        _l("No projects were found in “%(file)s”."),
+        _l("Check that projects stand below headings such as name of the project and budget, and send it again."),
+    ),
+    "indicators": (
+        _l("No indicators were found in “%(file)s”."),
+        _l("Check that the table names its indicators or districts, and the year of each value, and send it again."),
+    ),
+}
 FIELDS: Final[Mapping[str, LazyString]] = {
     "name": _l("Name"),
     "position": _l("Position"),
@@ -49,28 +61,61 @@ FIELDS: Final[Mapping[str, LazyString]] = {
     "to": _l("To"),
 }
 """The columns of a list of staff."""
+FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
+    "set": _l("Set of projects"),
+    "programme": _l("Programme of work"),
+    "issue": _l("Development issue"),
+    "indicator": _l("Indicator"),
+    "measure": _l("Indicator"),
+    "place": _l("Place of the project"),
+    "area": _l("Area code"),
+    "year": _l("Year"),
+    "total": _l("Total (baht)"),
+    "source": _l("Source of money"),
+}
+"""Further columns of lists of projects and indicators."""
 _NUMBERS: Final[Mapping[str, LazyString]] = {
     Kind.ID_NUMBER: _l("ID numbers"),
     Kind.PHONE: _l("telephone numbers"),
 }
 _FINDINGS: Final[Mapping[Code, LazyString]] = {
+    Code.AREA_GUESSED: _l("“%(text)s” was taken for the area with the nearest name; please check it."),
+    Code.COLUMN_UNUSED: _l("Nothing was taken from column %(column)s (%(text)s)."),
     Code.DUPLICATE: _l("The same person stands here and in %(other)s."),
     Code.HIDDEN: _l("Column %(column)s is hidden; it was left out."),
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
+    Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
+    Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
+    Code.NO_MONEY: _l("This project has no money in any year."),
     Code.PERIOD_REVERSED: _l("The last day lies before the first."),
     Code.PERSONAL_DATA: _l("Column %(column)s holds %(numbers)s; it was left out."),
-    Code.REPEATED_SHEET: _l("All people of this sheet stand on others, too; it was left out."),
+    Code.REPEATED_SHEET: _l("All lines of this sheet stand on others, too; it was left out."),
+    Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
     Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same e-mail address."),
+    Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
+    Code.SMALL_AMOUNTS: _l(
+        "The amounts were read as baht, but are very small; if they are millions, say so above them."
+    ),
+    Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
+    Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
+    Code.UNKNOWN_AREA: _l("It is not clear which district or tambon “%(text)s” is; check its name and the province."),
     Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
     Code.VACANT: _l("Nobody is named for this position: %(text)s"),
 }
+_TWICE: Final[Mapping[str | None, LazyString]] = {
+    "project": _l("The same project seems to stand here and in %(other)s."),
+    "indicator": _l("The same indicator, area and year stand here and in %(other)s."),
+}
+_OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
 _IN_TEXT: Final = _l("“%(field)s” held %(numbers)s; they were left out.")
 
 
 def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     """Return why a file cannot be read, what to do, and that nothing has changed, a sentence each."""
     wrong, remedy = _REASONS[error.reason]
+    if error.reason is Reason.NO_TABLE:
+        wrong, remedy = _NONE_FOUND.get(error.facts.get("kind"), (wrong, remedy))
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
     return [str(wrong) % {"file": file, **limits}, str(remedy), _("Nothing has been changed.")]
 
@@ -80,12 +125,35 @@ def finding_words(finding: Finding) -> str:
     facts = {
         "other": place_words(finding.other) if finding.other else "",
         "column": finding.column or "",
-        "field": str(FIELDS.get(finding.field or "", finding.field or "")),
+        "field": _field_words(finding.field or ""),
+        "difference": baht(finding.difference),
         "text": finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
     words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
+    if finding.code is Code.DUPLICATE:
+        words = _TWICE.get(finding.kind, words)
+    elif finding.code is Code.TOTAL_MISMATCH and finding.field:
+        words = _OF_YEAR
     return str(words) % facts
+
+
+def baht(satang: int | None) -> str:
+    """Return money as 2,500,000 or 12.50; nothing where there is none."""
+    if satang is None:
+        return ""
+    whole, part = divmod(abs(satang), SATANG)
+    return f"{'-' if satang < 0 else ''}{whole:,}{f'.{part:02}' if part else ''}"
+
+
+def year_words(year: int) -> str:
+    """Return a year as lists write it, in the Buddhist era."""
+    return str(_("B.E. %(year)s", year=year + BUDDHIST_ERA))
+
+
+def _field_words(field: str) -> str:
+    year = field.partition(".")[2]  # of money.2028
+    return year_words(int(year)) if year.isdecimal() else str(FIELDS.get(field) or FIELDS_OF_PLANS.get(field, field))
 
 
 def place_words(place: Place) -> str:

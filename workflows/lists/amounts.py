@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from decimal import Decimal
+from functools import lru_cache
 from typing import Final
 
 from workflows.lists.sheets import Value, shown
@@ -15,9 +16,23 @@ SATANG: Final = 100
 _NUMBER: Final = re.compile(r"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:\.-|%|\))?")
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:[, ]\d{3})+")
 _TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
-_SCALE: Final = re.compile(rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|baht|thb)?", re.IGNORECASE)
-_IN_HEADING: Final = re.compile(rf"((?:{'|'.join(_TIMES)})+)\s*บาท")
+_SCALE: Final = re.compile(rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?:ถ้วน)?", re.IGNORECASE)
+_IN_HEADING: Final = re.compile(
+    rf"(?P<amount>\d[\d,.]*\s*)?(?:(?P<times>(?:{'|'.join(_TIMES)})*)\s*(?:บาท|baht|thb)"
+    rf"|(?:\(|หน่วย\s*:?)\s*(?P<alone>(?:{'|'.join(_TIMES)})+)\s*(?:\)|$))",
+    re.IGNORECASE,
+)
+_OTHERWISE: Final = (
+    (re.compile(r"(?<![ก-๙])ลบ\.|millions?(?: of)? (?:baht|thb)", re.IGNORECASE), "ล้านบาท"),
+    (re.compile(r"(?:(?<=[(:])|(?<=: ))1,?000 ?บาท|thousands?(?: of)? (?:baht|thb)", re.IGNORECASE), "พันบาท"),
+)
+_ON_TWO_LINES: Final = re.compile(r"\d\s*[\r\n]\s*\d")
+_NOTHING: Final = re.compile(
+    r"[-–—−_.…\s]*|n\.?/?a\.?|null|none|not found|ไม่(?:มี|พบ|ระบุ|ปรากฏ)(?:ข้อมูล)?|ยังไม่มีข้อมูล", re.IGNORECASE
+)
+_YEAR: Final = re.compile(r"2[05]\d\d\s*")
 _LONGEST: Final = 60
+_LONGEST_TITLE: Final = 500
 
 
 def read_number(value: Value) -> Decimal | None:
@@ -25,7 +40,7 @@ def read_number(value: Value) -> Decimal | None:
     if isinstance(value, int | float):
         found = Decimal(repr(value))
         return found if found.is_finite() else None
-    text = canonical(shown(value))
+    text = _in_one_line(value)
     found_text = _NUMBER.fullmatch(text) if len(text) <= _LONGEST else None
     return _of(found_text) if found_text else None
 
@@ -37,7 +52,8 @@ def read_money(value: Value, *, heading: str = "") -> int | None:
         value: `1,250,000`, `2.5 ล้านบาท`, `500 บาท`.
         heading: Of the column, which may say in what the amounts are: `งบประมาณ (ล้านบาท)`; what the cell says wins.
     """
-    text = canonical(shown(value))
+    text = _in_baht(_in_one_line(value))
+    text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
     found = _NUMBER.match(text) if len(text) <= _LONGEST else None
     number = _of(found) if found else None
     said = _SCALE.fullmatch(text[found.end() :].strip()) if found else None
@@ -49,8 +65,33 @@ def read_money(value: Value, *, heading: str = "") -> int | None:
 
 def scale_of(heading: str) -> int:
     """Return how many baht the unit of a heading is: 1,000,000 of `(ล้านบาท)`, 1 where it names none."""
-    found = _IN_HEADING.search(canonical(heading))
-    return _times(found[1]) if found else 1
+    return named_scale(heading) or 1
+
+
+@lru_cache(maxsize=256)
+def named_scale(text: str) -> int | None:
+    """Return how many baht the unit is that a heading or title names; `วงเงิน 50 ล้านบาท` is an amount and names none."""
+    for found in _IN_HEADING.finditer(_in_baht(canonical(text)[:_LONGEST_TITLE])):
+        if found["alone"] or not found["amount"] or _YEAR.fullmatch(found["amount"]):
+            return _times(found["times"] or found["alone"] or "")
+    return None
+
+
+def says_nothing(value: Value) -> bool:
+    """Tell whether a cell is empty or says so: `-`, `n/a`, `ไม่มีข้อมูล`."""
+    return value is None or (isinstance(value, str) and _NOTHING.fullmatch(canonical(value)) is not None)
+
+
+def _in_one_line(value: Value) -> str:
+    """Return the text of a cell; none of numbers below each other, which would look like groups of one."""
+    text = shown(value)
+    return "" if _ON_TWO_LINES.search(text) else canonical(text)
+
+
+def _in_baht(text: str) -> str:
+    for written, meant in _OTHERWISE:
+        text = written.sub(meant, text)
+    return text
 
 
 def _of(found: re.Match[str]) -> Decimal | None:

@@ -44,3 +44,12 @@ def not_a_list(kind: str) -> FileUnreadable:
     return FileUnreadable(
         f"Expected a list, but the file is of another kind: {kind}.", reason=Reason.NOT_A_LIST, kind=kind
     )
+
+
+def no_table(kind: str) -> FileUnreadable:
+    """Return the refusal of a spreadsheet without any `projects` or `indicators`."""
+    return FileUnreadable(
+        f"Expected a list of {kind} below its headings, but there is none in the file.",
+        reason=Reason.NO_TABLE,
+        kind=kind,
+    )

@@ -9,14 +9,25 @@ from enum import StrEnum
 class Code(StrEnum):
     """What was found."""
 
+    AREA_GUESSED = "area_guessed"  # a place, `text`, is spelt a little otherwise than the area it was taken for
+    COLUMN_UNUSED = "column_unused"  # nothing is taken from a column; `text` is its heading
     DUPLICATE = "duplicate"  # the same person or thing twice: `at` the first time, `other` again
     HIDDEN = "hidden"  # a hidden column, which is not taken over
     HIDDEN_ROWS = "hidden_rows"  # rows that a filter hides: they were read; `text` names them
+    JOINED = "joined"  # a row was taken as a part of the line at `other`
+    JUMP = "jump"  # a value, `text`, is about ten times those beside it, or a tenth
     MISSING = "missing"  # a line without what it cannot be without
+    NO_MONEY = "no_money"  # a project without money in any year
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
-    REPEATED_SHEET = "repeated_sheet"  # all its people stand on other sheets, too: it was left out
+    REPEATED_SHEET = "repeated_sheet"  # all its lines stand on other sheets, too: it was left out
+    ROW_UNUSED = "row_unused"  # nothing is taken from a row, which says `text`
     SHARED_EMAIL = "shared_email"  # two people with one address
+    SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
+    SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
+    SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
+    TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows
+    UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
     UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there
     VACANT = "vacant"  # a position that nobody has: `text`
 
@@ -41,3 +52,4 @@ class Finding:
     column: str | None = None  # its letters
     kind: str | None = None
     text: str = ""
+    difference: int | None = None  # written less computed, in satang

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
 from workflows.lists.findings import Code, Finding
@@ -14,12 +14,17 @@ _MOST_NAMED: Final = 20
 _MOST_OF: Final = 0.5
 
 
-def columns_left_out(table: Table) -> tuple[set[int], list[Finding]]:
-    """Return the columns that are not taken over, by their headings or by what stands in them, and what to tell."""
+def columns_left_out(table: Table, figures: Collection[int] = ()) -> tuple[set[int], list[Finding]]:
+    """Return the columns that are not taken over, by their headings or by what stands in them, and what to tell.
+
+    Those of `figures` hold no numbers of persons, even if they count telephones.
+    """
     sheet, texts = table.sheet, _columns(table)
     headings = {column.at: plain_heading(column.heading) for column in table.columns}
     taken = {column.at for column in table.columns if column.field is not None and not column.is_hidden}
-    personal = {at: _kind(headings.get(at, ""), texts[at], is_taken=at in taken) for at in sorted(texts)}
+    personal = {
+        at: _kind(headings.get(at, ""), texts[at], is_taken=at in taken) for at in sorted(texts) if at not in figures
+    }
     hidden = sorted(texts.keys() & set(sheet.hidden_columns))
     findings = [
         *(

@@ -15,6 +15,7 @@ _BETWEEN: Final = re.compile(r"[\s.,;:/()\[\]\-–—_\"'“”]+")  # no vowel 
 _BEFORE_A_NUMBER: Final = re.compile(r"\D+")
 _SHORTEST: Final = 6  # letters of a name of which another one may be a part
 DITTO_MARKS: Final = frozenset({'"', "''", "”", "“", "„", "〃", ",,"})
+DITTO: Final = DITTO_MARKS | {"เช่นเดียวกัน"}
 """A cell that holds nothing else says what the one above it says."""
 # A quotation mark that is a whole cell neither opens nor closes one.
 _CELL: Final = re.compile(r'(?:"(?! *\t)((?:[^"]|"")*+)(?<!\t)"|([^\t\n]*))(\t|\n|\Z)')

@@ -14,6 +14,8 @@ MOST_ROWS: Final = 20_000
 MOST_COLUMNS: Final = 200
 LARGEST: Final = 60_000_000
 """Bytes of a file; of a packed one also those of all parts that are read, unpacked."""
+ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
+"""What a formula shows that has failed."""
 
 Value = str | int | float | dt.date | None
 """What a cell shows: 12.5 where it shows 12.5 %, a moment where it has a time of the day."""

@@ -6,13 +6,15 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.findings import Code, Finding
+from workflows.lists.findings import Finding
 from workflows.lists.opening import open_sheets
+from workflows.lists.repeats import repeated_sheets, without_sheets
 from workflows.lists.staff_headings import by_content, field_of, is_enough, is_person
 from workflows.lists.staff_lines import StaffLine
-from workflows.lists.staff_pairs import pairs, repeated_sheets
+from workflows.lists.staff_pairs import pairs
 from workflows.lists.staff_people import PeopleReader
 from workflows.lists.tables import find_tables
+from workflows.thai import canonical
 
 __all__ = ["StaffLine", "StaffList", "read_staff"]
 
@@ -53,8 +55,6 @@ def read_staff(content: bytes, *, province: str, name: str = "") -> StaffList:
             name=name,
             province=province,
         )
-    repeated = repeated_sheets(lines)
+    repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)
     lines = [line for line in lines if line.at.sheet not in repeated]
-    told = [finding for finding in findings if (finding.at.sheet if finding.at else finding.sheet) not in repeated]
-    told += [Finding(code=Code.REPEATED_SHEET, sheet=sheet) for sheet in sorted(repeated)]
-    return StaffList(lines, [*told, *pairs(lines)])
+    return StaffList(lines, [*without_sheets(findings, repeated), *pairs(lines)])

@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
-from collections import Counter
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
 from typing import Final
@@ -13,9 +11,7 @@ from workflows.lists.findings import Code, Finding
 from workflows.lists.staff_lines import StaffLine
 from workflows.thai import canonical
 
-_FEWEST: Final = 3  # people of a sheet that can repeat others
 _MOST_NAMESAKES: Final = 50  # with whom a line is compared
-_OF_ALL: Final = re.compile("รวม|สรุป|ทั้งหมด|all|summary", re.IGNORECASE)
 
 
 def pairs(lines: Sequence[StaffLine]) -> Iterator[Finding]:
@@ -52,20 +48,3 @@ def _is_same(one: StaffLine, other: StaffLine) -> bool:
     return (one.start or dt.date.min) <= (other.end or dt.date.max) and (other.start or dt.date.min) <= (
         one.end or dt.date.max
     )
-
-
-def repeated_sheets(lines: Sequence[StaffLine]) -> set[str]:
-    """Return the sheets whose people all stand on others, too: a list of all beside those of the offices."""
-    sheets: dict[str, set[tuple[str, str]]] = {}
-    for line in lines:
-        if line.at.sheet is not None:
-            sheets.setdefault(line.at.sheet, set()).add((canonical(line.name), canonical(line.position or "")))
-    seen = Counter(person for people in sheets.values() for person in people)
-    found: set[str] = set()
-    last_first = list(sheets)[::-1]
-    for name in sorted(last_first, key=lambda name: _OF_ALL.search(name) is None):
-        people = sheets[name]
-        if len(people) >= _FEWEST and all(seen[person] > 1 for person in people):
-            seen.subtract(people)
-            found.add(name)
-    return found

@@ -15,19 +15,18 @@ from workflows.lists.left_out import columns_left_out, row_findings
 from workflows.lists.levels import with_level
 from workflows.lists.merging import filled_down
 from workflows.lists.offices import heading_office, is_office, split_office
-from workflows.lists.pasted import DITTO_MARKS
+from workflows.lists.other_rows import is_note, is_signature
+from workflows.lists.pasted import DITTO
 from workflows.lists.periods import is_dash, is_open, read_period
 from workflows.lists.person_names import is_vacant, people_in, split_name, split_position
 from workflows.lists.personal_numbers import find_number, without_number
-from workflows.lists.sheets import Row, Value, letters, shown
+from workflows.lists.sheets import ERRORS, Row, Value, letters, shown
 from workflows.lists.staff_lines import StaffLine
-from workflows.lists.staff_rows import group_heading, is_note, is_signature, is_total
+from workflows.lists.staff_rows import group_heading, is_total
 from workflows.lists.tables import Table, plain_heading
 from workflows.lists.titles import full_title, is_title
 from workflows.thai import tidy
 
-_DITTO: Final = DITTO_MARKS | {"เช่นเดียวกัน"}
-_ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
 _GOES_ON: Final = ("และ", "หรือ", "(")  # how a position goes on in the next row
 _OFTEN: Final = 0.25
 """Where so many people have no office, it stands once, above them."""
@@ -97,7 +96,7 @@ class PeopleReader:
         for field, columns in self._fields.items():
             for at in columns:
                 value = self._meant(row, at)
-                if isinstance(value, str) and value in _ERRORS:
+                if isinstance(value, str) and value in ERRORS:
                     if field == heads.NUMBER:
                         continue  # of the line: nobody needs it
                     place = Place(self._sheet.name, row.number)
@@ -114,7 +113,7 @@ class PeopleReader:
         value = self._own(row, at)
         if value is None:
             return self._filled.get((row.number, at))
-        return self._above.get(at) if isinstance(value, str) and value.strip() in _DITTO else value
+        return self._above.get(at) if isinstance(value, str) and value.strip() in DITTO else value
 
     def _lines_of(self, row: Row, said: Said, before: Sequence[StaffLine]) -> Iterator[StaffLine]:
         """Yield the people of a row: mostly one, and none where a position is vacant."""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import re
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass
@@ -18,10 +19,14 @@ FieldOf = Callable[[str], str | None]
 
 IsLine = Callable[[Row], bool]
 
+OF_YEAR: Final = "year:"
+"""Begins the field of a column of one year: `year:2028`."""
+
 _HIGHEST: Final = 4  # rows of headings
 _LONGEST: Final = 120  # letters of one
 _SIGNS: Final = re.compile(r"[^0-9a-z\u0e01-\u0e3a\u0e40-\u0e4e]+")
 _NUMBERED: Final = re.compile(r"\(?(\d{1,2})\)?")
+_UNIT_OF_ALL: Final = re.compile("หน่วย ?:")
 _FEWEST_NUMBERED: Final = 3
 
 
@@ -34,6 +39,8 @@ class Column:
     """All that stands above it, from top to bottom, in one line."""
     field: str | None
     is_hidden: bool = False
+    levels: Sequence[str] = dataclasses.field(default=(), compare=False)
+    """Its headings one by one, from top to bottom."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -56,7 +63,12 @@ def plain_heading(text: str) -> str:
 
 
 def find_tables(
-    sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], is_line: IsLine = lambda _row: False
+    sheet: Sheet,
+    field_of: FieldOf,
+    is_enough: Callable[[Collection[str]], bool],
+    is_line: IsLine = lambda _row: False,
+    *,
+    labels: Collection[str] = (),
 ) -> list[Table]:
     """Return the lists of a sheet, from top to bottom.
 
@@ -65,16 +77,19 @@ def find_tables(
         field_of: Knows the headings.
         is_enough: Whether headings of these fields are those of such a list.
         is_line: Knows a line of the list, which is no heading, whatever words it has.
+        labels: Of a table of figures, the fields that say what a row is about. There numbers may be headings, so are
+            all words right above and below those of the figures, and each printed page is a table with its titles.
     """
-    heads = list(_Finder(sheet, field_of, is_enough, is_line).heads())
+    heads = list(_Finder(sheet, field_of, is_enough, is_line, labels).heads())
     if not heads:
         return []
     titles = [text for row in sheet.rows[: heads[0].first] for text in _texts(row)]
+    printed = set(titles)
     blocks: list[tuple[_Head, list[Row]]] = []
     for number, head in enumerate(heads):
         end = heads[number + 1].first if number + 1 < len(heads) else len(sheet.rows)
-        rows = [row for row in sheet.rows[head.last + 1 : end] if not _is_printed_again(row, titles)]
-        if blocks and blocks[-1][0].columns == head.columns:  # the next printed page
+        rows = [row for row in sheet.rows[head.last + 1 : end] if not _is_printed_again(row, printed)]
+        if blocks and not labels and blocks[-1][0].columns == head.columns:  # the next printed page
             blocks[-1][1].extend(rows)
         else:
             blocks.append((head, rows))
@@ -95,7 +110,7 @@ def _texts(row: Row) -> list[str]:
     return [tidy(shown(value)) for value in row.values if value is not None]
 
 
-def _is_printed_again(row: Row, titles: Sequence[str]) -> bool:
+def _is_printed_again(row: Row, titles: Collection[str]) -> bool:
     """Tell whether a row is one that each printed page has: the title, or (1) (2) (3) below the headings."""
     texts = _texts(row)
     if all(text in titles for text in texts):
@@ -118,9 +133,14 @@ class _Head:
 
 class _Finder:
     def __init__(
-        self, sheet: Sheet, field_of: FieldOf, is_enough: Callable[[Collection[str]], bool], is_line: IsLine
+        self,
+        sheet: Sheet,
+        field_of: FieldOf,
+        is_enough: Callable[[Collection[str]], bool],
+        is_line: IsLine,
+        labels: Collection[str],
     ) -> None:
-        self._is_line = is_line
+        self._is_line, self._labels = is_line, labels
         self._sheet, self._is_enough = sheet, is_enough
         self._across, self._down = across(sheet), down(sheet)
         self._field_of = cache(lambda text: field_of(plain_heading(text)) if text else None)
@@ -128,19 +148,23 @@ class _Finder:
     def heads(self) -> Iterator[_Head]:
         rows = self._sheet.rows
         known = [self._known_in(row) for row in rows]
-        index = 0
+        index = free = 0
         while index < len(rows):
             near = known[index] and set().union(*known[index : index + _HIGHEST])
             head = self._head_from(index) if near and self._is_enough(near) else None
             if head is not None:
+                head = self._with_words_of_figures(head, free) if self._labels else head
                 yield head
-                index = head.last
+                index, free = head.last, head.last + 1
             index += 1
 
     def _known_in(self, row: Row) -> set[str]:
         """Return the fields that a row names; those of people or projects name hardly any."""
-        texts = (value for value in row.values if isinstance(value, str) and len(value) <= _LONGEST)
-        return {field for text in texts if (field := self._field_of(text)) is not None}
+        if self._labels:
+            texts = [] if self._is_line(row) else _texts(row)
+        else:
+            texts = [value for value in row.values if isinstance(value, str)]
+        return {field for text in texts if len(text) <= _LONGEST and (field := self._field_of(text)) is not None}
 
     def _head_from(self, index: int) -> _Head | None:
         """Return the headings that begin in a row or little below it: those that tell most in fewest rows."""
@@ -178,17 +202,42 @@ class _Finder:
             last += 1
         return self._head(head.first, last) if last > head.last else head
 
+    def _with_words_of_figures(self, head: _Head, free: int) -> _Head:
+        """Add the rows above and below that have words over the figures alone: measures, units, ชาย and หญิง."""
+        rows = self._sheet.rows
+        labels = {head.columns[0].at, *(column.at for column in head.columns if column.field in self._labels)}
+
+        def belongs(row: Row) -> bool:
+            said = {at for at, value in enumerate(row.values) if any(map(str.isalpha, shown(value)))}
+            is_beside = not any(shown(row.values[at]).strip() for at in labels - over if at < len(row.values))
+            is_title = any(_UNIT_OF_ALL.search(text) for text in _texts(row))
+            return len(said) > 1 and is_beside and not is_title and not self._is_line(row)
+
+        over = {column.at for column in head.columns if (column.field or "").startswith(OF_YEAR)}
+        first, last = head.first, head.last
+        while first > free and last - first < _HIGHEST and belongs(rows[first - 1]):
+            first -= 1
+        while last + 1 < len(rows) and last - first < _HIGHEST and belongs(rows[last + 1]):
+            last += 1
+        return self._head(first, last)
+
     def _head(self, first: int, last: int) -> _Head:
         rows = self._sheet.rows[first : last + 1]
         width = max(len(row.values) for row in rows)
         levels = [self._texts(row, width, rows[number + 1 :]) for number, row in enumerate(rows)]
-        levels = [level for level in levels if len({*level, ""}) > 2] or levels  # noqa: PLR2004 (one text is a title)
+        several = [len({*level, ""}) > 2 for level in levels]  # noqa: PLR2004 (one text is a title)
+        levels = [
+            level
+            for number, level in enumerate(levels)
+            if several[number] or (self._labels and any(several[:number]) and not level[0])
+        ] or levels
         columns = []
         for at in range(width):
             said = [level[at] for level in levels if level[at]]
             if said:
                 is_hidden = at in self._sheet.hidden_columns
-                columns.append(Column(at, " ".join(dict.fromkeys(said)), self._field(said), is_hidden=is_hidden))
+                each = tuple(dict.fromkeys(said))
+                columns.append(Column(at, " ".join(each), self._field(said), is_hidden=is_hidden, levels=each))
         return _Head(first, last, columns)
 
     def _field(self, said: Sequence[str]) -> str | None:
@@ -203,7 +252,7 @@ class _Finder:
         texts = [tidy(shown(value)) for value in row.values] + [""] * (width - len(row.values))
         for at, last in self._across.get(row.number, ()):
             texts[at : last + 1] = [texts[at]] * (min(last + 1, width) - at) if at < width else []
-        if not self._sheet.merged and below:  # a CSV file does not say what was merged
+        if (self._labels or not self._sheet.merged) and below:  # a CSV file does not say what was merged
             told = [any(at < len(other.values) and other.values[at] for other in below) for at in range(width)]
             for at in range(1, width):
                 if not texts[at] and told[at] and told[at - 1]:

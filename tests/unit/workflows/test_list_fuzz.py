@@ -14,10 +14,23 @@ from zipfile import ZIP_DEFLATED, ZipFile
 
 import pytest
 
-from tests.support.list_files import HEADS, PEOPLE, open_document, separated, strict, web_page, workbook
+from tests.support.list_files import (
+    HEADS,
+    INDICATORS,
+    PEOPLE,
+    PROJECT_HEADS,
+    PROJECTS,
+    open_document,
+    separated,
+    strict,
+    web_page,
+    workbook,
+)
 from web.text.areas import find_area
 from workflows.calendar.imports import decode, read_lines
 from workflows.lists.errors import FileUnreadable
+from workflows.lists.indicators import read_indicators
+from workflows.lists.projects import read_projects
 from workflows.lists.staff import read_staff
 
 RUNS = int(os.environ.get("FUZZ_RUNS", "300"))
@@ -32,12 +45,30 @@ ROWS = [
     *((*person, "080-000-0001") for person in PEOPLE),
     ("รวม 2 คน",),
 ]
+PLANNED = [
+    ("บัญชีโครงการ (หน่วย: พันบาท)",),
+    (*PROJECT_HEADS[:5], "งบประมาณ"),
+    (*[None] * 5, *PROJECT_HEADS[5:]),
+    ("ประเด็นการพัฒนาที่ 1 น้ำ",),
+    *PROJECTS,
+    (None, None, "กิจกรรมที่ 1", None, "ต.ผาปัง", None, None, "รวม 5 ปี 71: 1 ปี 72-73 ปีละ 2"),
+    ("รวม", *[None] * 6, 3_700_000),
+]
+MEASURED = [
+    ("ตารางที่ 1 ข้อมูลพื้นฐาน จังหวัดลำปาง",),
+    *INDICATORS,
+    (None, None, "รวม", "70*", 136.1),
+    ("หมายเหตุ: * ข้อมูลเบื้องต้น",),
+]
 PACKED = (
+    workbook(*PLANNED, merged=["A2:A3", "F2:H2", "B5:B6"], more={"ตัวชี้วัด": MEASURED}),
     workbook(*ROWS, merged=["A2:A3", "F2:G2", "A4:H4"], hidden="D", more={"อื่น": [HEADS, *PEOPLE]}),
     strict(workbook(HEADS, *PEOPLE)),
     open_document(*ROWS),
 )
 PLAIN = (
+    separated(*PLANNED).encode(),
+    separated(*MEASURED, by=";").encode("cp874"),
     web_page(*ROWS),
     separated(*ROWS).encode(),
     separated(*ROWS, by=";").encode("cp874"),
@@ -93,8 +124,9 @@ def test_a_damaged_list_is_read_or_refused_in_time(block: int) -> None:
         content = damaged_file(random.Random(f"{SEED}:{number}"))
         began = time.process_time()
         try:
-            with suppress(FileUnreadable):
-                assert read_staff(content, province="TH-52").lines
+            for read in (read_staff, read_projects, read_indicators):
+                with suppress(FileUnreadable):
+                    assert read(content, province="TH-52").lines
             with suppress(FileUnreadable):
                 read_lines(decode(content), area_of=find_area)
         except Exception as fault:

@@ -26,6 +26,8 @@ NEED_NONE = {
     "feel",
     "layout",
     "privacy inventory",
+    "read indicators",
+    "read projects",
     "read staff",
     "replay",
     "secret",

@@ -7,12 +7,15 @@ from pathlib import Path
 
 from click.testing import CliRunner, Result
 
-from tests.support.list_files import HEADS, PEOPLE, workbook
+from tests.support.list_files import HEADS, INDICATORS, PEOPLE, PROJECT_HEADS, PROJECTS, quoted, workbook
 from web.cli import cli
+from web.cli.language import speaking
+from web.text.lists import finding_words
+from workflows.lists.findings import Code, Finding
 
 
-def read(file: Path, *arguments: str) -> Result:
-    return CliRunner().invoke(cli, ["read", "staff", str(file), "--province", "TH-52", *arguments])
+def read(file: Path, *arguments: str, kind: str = "staff", province: str = "TH-52") -> Result:
+    return CliRunner().invoke(cli, ["read", kind, str(file), "--province", province, *arguments])
 
 
 def test_lines_and_findings_come_in_the_form_in_which_lists_are_compared(tmp_path: Path) -> None:
@@ -83,3 +86,43 @@ def test_a_refusal_names_the_file_and_what_to_do(tmp_path: Path) -> None:
     assert json.loads(machine.stdout)["refusal"] == {"reason": "old_format", "says": says}
     assert says[0].startswith("“รายชื่อ.xls”")
     assert says[-1] == "ยังไม่มีข้อมูลใดเปลี่ยนแปลง"
+
+
+def test_projects_come_with_satang_for_machines_and_baht_for_people(tmp_path: Path) -> None:
+    file = tmp_path / "projects.csv"
+    file.write_text(quoted(PROJECT_HEADS, (*PROJECTS[0][:7], "2,499,999.50")), "utf-8")
+
+    found = json.loads(read(file, "--json", kind="projects").stdout)
+    (row,), (finding,) = found["rows"], found["findings"]
+    told = read(file, "--language", "th", kind="projects").stdout
+
+    assert (row["area"], row["money"], row["total"]) == ("520902", {"2028": 250000000, "2029": None}, 249999950)
+    assert (finding["code"], finding["at"], finding["difference"]) == ("sum_mismatch", {"sheet": None, "row": 2}, -50)
+    assert json.loads(read(file, "--json", kind="projects", province="NU1").stdout)["rows"] == [row]
+    assert "2,499,999.50" in told
+    assert "แถวที่ 2: ยอดรวมต่างจากผลรวมรายปี -0.50 บาท" in told
+    assert "ไม่พบข้อมูลตัวชี้วัดใน “projects.csv”" in read(file, "--language", "th", kind="indicators").stderr
+
+
+def test_indicators_come_with_their_values_and_status(tmp_path: Path) -> None:
+    file = tmp_path / "indicators.csv"
+    file.write_text(quoted(INDICATORS[0], (*INDICATORS[3][:4], "66p"), (*INDICATORS[1][:4], "มาก")), "utf-8")
+
+    told = read(file, "--language", "th", kind="indicators").stdout
+
+    assert json.loads(read(file, "--json", kind="indicators").stdout)["rows"][0] == {
+        "at": {"sheet": None, "row": 2},
+        "measure": "ครัวเรือนที่มีโทรศัพท์",
+        "unit": "ร้อยละ",
+        "area": "5205",
+        "place": None,
+        "values": {"2025": 65.4, "2026": 66},
+        "status": {"2026": "provisional"},
+    }
+    assert "66*" in told
+    assert "แถวที่ 3: ไม่สามารถอ่าน “พ.ศ. 2569” ได้: มาก" in told
+
+
+def test_every_finding_has_its_words() -> None:
+    with speaking("th"):
+        assert len({finding_words(Finding(code=code)) for code in Code}) == len(Code)

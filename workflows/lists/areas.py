@@ -1,0 +1,167 @@
+"""The province, district or tambon that a text names, by its official code (the package geothai has them)."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from difflib import get_close_matches
+from functools import cache, lru_cache
+from os.path import commonprefix
+from typing import Final
+
+from workflows.lists.findings import Code
+from workflows.lists.tables import plain_heading
+from workflows.thai import canonical
+
+PROVINCE, DISTRICT, TAMBON = 2, 4, 6
+"""Levels, by the digits of their codes."""
+CALLED: Final = re.compile(
+    r"(ตำบล(?! ?(?:อำเภอ|อ\.))|(?<![ก-ฮ]\.)(?<![ก-๙])ต\.)"
+    r"|((?:กิ่ง)?อำเภอ(?! ?(?:ใน|ของ)จังหวัด)|(?<![ก-ฮ]\.)(?<![ก-๙])อ\.)|(จังหวัด|(?<![ก-๙.])จ\.)"
+)
+"""The words before the name of a tambon, a district, a province."""
+_LEVELS: Final = (TAMBON, DISTRICT, PROVINCE)
+_EVERYWHERE: Final = re.compile(
+    r"(?:ทั้ง|ทั่ว|ทุก|ระดับ|ภาพรวม|\d ?)(?:จังหวัด|อำเภอ|พื้นที่)|^(?:ใน|พื้นที่)*(?:กลุ่ม)?จังหวัด$|^กลุ่มจังหวัด"
+)
+_BETWEEN: Final = re.compile(r"[\s,;/()]+(?:และ)?|และ")
+_NUMBERED: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)\s*(?=\D)")
+_LONGEST: Final = 1_000
+_ALIKE: Final = 0.84
+
+Names = Mapping[str, Sequence[str]]
+
+
+@dataclass(frozen=True, slots=True)
+class Named:
+    """What a text names."""
+
+    area: str | None
+    """`TH-52`, or the digits of a district or tambon; of several the smallest that holds them all."""
+    doubt: Code | None = None
+
+
+class Areas:
+    """Knows the areas of a province, or of the provinces of a cluster."""
+
+    def __init__(self, whole: str, provinces: Collection[str] = ()) -> None:
+        self.whole = whole
+        self._provinces = tuple(sorted(code.removeprefix("TH-") for code in provinces or [whole]))
+        self.in_text = cache(self._in_text)
+        self.by_name = cache(self._by_name)
+
+    def is_own(self, province: str) -> bool:
+        """Tell whether a province is one of these."""
+        return province.removeprefix("TH-") in self._provinces
+
+    def _in_text(self, text: str, *, may_be_bare: bool = True) -> Named:
+        """Return the area of an address: `หมู่ 4 ต.ปงแสนทอง อ.เมือง`; names without their level only if they may be."""
+        text = canonical(text)[:_LONGEST]
+        called = list(CALLED.finditer(text))
+        ends = [*(found.start() for found in called[1:]), len(text)]
+        said = [
+            (_LEVELS[(found.lastindex or 1) - 1], text[found.end() : end].strip())
+            for found, end in zip(called, ends, strict=False)
+        ]
+        codes: list[str] = []
+        doubts: list[Code] = []
+        within = self._provinces
+        for level in reversed(_LEVELS):
+            here: list[str] = []
+            for words in (words for of, words in said if of == level and words[:1].isalpha()):
+                found, doubt = _listed(words, _names(level, within))
+                here += found
+                doubts += [doubt] if doubt else []
+            codes += here
+            within = tuple(here) or within
+        if not codes and may_be_bare:
+            if _EVERYWHERE.search(text):
+                return Named(self.whole)
+            codes = self._bare(text)
+        return Named(self._holding(codes), max(doubts, default=None) if codes else Code.UNKNOWN_AREA)
+
+    def _by_name(self, text: str, levels: Sequence[int], within: str | None = None) -> Named:
+        """Return the area that a cell names alone, of the first level that has it; tambons are sought `within`."""
+        text = _NUMBERED.sub("", canonical(text)).rstrip("* ")
+        if CALLED.match(text) and (len(CALLED.findall(text)) > 1 or within is None or not text.startswith("ต")):
+            return self.in_text(text)
+        if called := CALLED.match(text):
+            text, levels = text[called.end() :], (TAMBON,)
+        plain = plain_heading(text).removeprefix("amphoe").removesuffix("district")[:_LONGEST]
+        known = [_names(level, (within,) if within and level == TAMBON else self._provinces) for level in levels]
+        for names in known:
+            if len(names.get(plain, ())) == 1:
+                return Named(self._holding(names[plain]))
+        for names in known:
+            if not any(plain in each for each in known) and (code := _nearly(plain, names)):
+                return Named(self._holding([code]), Code.AREA_GUESSED)
+        return Named(None, Code.UNKNOWN_AREA)
+
+    def _bare(self, text: str) -> list[str]:
+        """Return the areas of names without their level: `ปงแสนทอง เมืองลำปาง`."""
+        words = [plain_heading(word) for word in (text, *_BETWEEN.split(text))]
+        codes: list[str] = []
+        within = self._provinces
+        for level in reversed(_LEVELS):
+            names = _names(level, within)
+            here = [names[word][0] for word in words if len(names.get(word, ())) == 1]
+            words = [word for word in words if word not in names]
+            codes += here
+            within = tuple(here) or within
+        return codes
+
+    def _holding(self, codes: Iterable[str]) -> str | None:
+        named = set(codes)
+        smallest = list(named - {code[:level] for code in named for level in _LEVELS if level < len(code)})
+        if not smallest:
+            return None
+        common = commonprefix(smallest)  # noqa: RUF071 (codes, no paths)
+        code = common[: len(common) // 2 * 2]
+        return f"TH-{code}" if len(code) == PROVINCE else code or self.whole
+
+
+def is_province(name: str) -> bool:
+    """Tell whether a name is that of a province."""
+    return plain_heading(name) in _names(PROVINCE, ())
+
+
+def _listed(words: str, names: Names) -> tuple[list[str], Code | None]:
+    """Return the areas with which words begin, `งาว เถิน และแม่ทะ`, and the doubt about the first."""
+    first, *others = (plain_heading(word) for word in _BETWEEN.split(words))
+    more = [names[word][0] for word in others if len(names.get(word, ())) == 1]
+    spellings = (first + "".join(others[:1]), plain_heading(words.split(maxsplit=1)[0]), first)  # one tambon is และ
+    name = next((name for name in spellings if name in names), None)
+    if name is not None:
+        return ([*names[name], *more], None) if len(names[name]) == 1 else (more, Code.UNKNOWN_AREA)
+    if begun := max((name for name in names if first.startswith(name) and name != "เมือง"), key=len, default=None):
+        code = names[begun][0] if len(names[begun]) == 1 else None
+    else:
+        code = _nearly(first, names)
+    return ([code, *more], Code.AREA_GUESSED) if code else (more, Code.UNKNOWN_AREA)
+
+
+def _nearly(name: str, names: Names) -> str | None:
+    """Return the one area whose name is spelt nearly so."""
+    close = get_close_matches(name, [other for other in names if other[0] == name[:1]], 2, _ALIKE)
+    return names[close[0]][0] if len(close) == 1 and len(names[close[0]]) == 1 and not name.isdecimal() else None
+
+
+@lru_cache(maxsize=2_048)
+def _names(level: int, within: Sequence[str]) -> Names:
+    """Return the codes of the areas of a level by plain names, Thai and English; provinces are known everywhere."""
+    from geothai import districts, provinces, subdistricts
+
+    areas: list[tuple[str, str, str]]
+    if level == PROVINCE:
+        areas = [(area.code, area.name_th, area.name_en) for area in provinces()]
+    else:
+        found = [area for code in within for area in districts(code[:PROVINCE]) if area.code.startswith(code)]
+        below = [each for area in found for each in subdistricts(area.code)] if level == TAMBON else found
+        areas = [(area.code, area.name_th, area.name_en) for area in below]
+    names: dict[str, list[str]] = {}
+    for code, thai, english in dict.fromkeys(areas):
+        is_capital = level == DISTRICT and code.endswith("01")
+        for name in (thai, english, *([code] if level > PROVINCE else []), *(["เมือง"] if is_capital else [])):
+            names.setdefault(plain_heading(name), []).append(code)
+    return names

@@ -1,0 +1,206 @@
+"""What tables of figures have in common: years as headings, and rows read with all that is left out told."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache
+from itertools import pairwise
+from typing import Final, TypeVar
+
+from workflows.lists.amounts import read_number, says_nothing
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.left_out import columns_left_out, row_findings
+from workflows.lists.merging import filled_down
+from workflows.lists.opening import open_sheets
+from workflows.lists.other_rows import is_note, is_signature
+from workflows.lists.pasted import DITTO
+from workflows.lists.personal_numbers import find_number, without_number
+from workflows.lists.sheets import ERRORS, Row, Sheet, Value, letters, shown
+from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables, plain_heading
+from workflows.lists.years import split_years
+from workflows.thai import tidy
+
+Line = TypeVar("Line")
+
+NUMBER, YEAR, REMARK = "number", "year", "remark"
+PLACE, OF_TAMBON, OF_DISTRICT, OF_PROVINCE = "place", "tambon", "district", "province"
+COMMON_WORDS: Final = (
+    (NUMBER, r"ลำดับ(?:ที่|ความสำคัญ)?|ที่|เลขที่|ข้อ|no|n"),
+    (YEAR, r"(?:ปี|ปีงบประมาณ|ปีงบ|ปีการศึกษา|ปีที่ดำเนินการ|ปีข้อมูล)(?:พศ|คศ)?|พศ|คศ|(?:fiscal)?year"),
+    (REMARK, r"หมายเหตุ|remarks?|notes?"),
+    (OF_TAMBON, r"(?:ชื่อ)?ตำบล|tambon|subdistrict"),
+    (OF_DISTRICT, r"(?:ชื่อ|ราย)?อำเภอ(?:เขต|กิ่งอำเภอ|district)?|amphoe|district"),
+    (OF_PROVINCE, r"(?:ชื่อ)?จังหวัด|province"),
+    (
+        PLACE,
+        r"(?:พื้นที่|สถานที่|ที่ตั้ง)(?:ที่|ใน|การ)*(?:ดำเนิน(?:การ|งาน)?|เป้าหมาย|ก่อสร้าง|ตั้ง)?(?:โครงการ)?(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด)*",
+    ),
+    (PLACE, r"(?:หมู่บ้าน|ตำบล|อำเภอ|จังหวัด|และ){2,}|เขตการปกครอง|place|location|area"),
+)
+_FEWEST_CELLS: Final = 3  # of a row above the headings that is no title
+_SHORT_YEARS: Final = 99
+_MOST_TOLD: Final = 80  # letters of what is left out
+_ADDED: Final = re.compile(r"^\d\d?(?=[ก-๙])|(?<=[ก-๙])(?:\d\d?|(?:โปรด)?ระบุ.*|ถ้ามี|[a-z]+)$")
+"""What forms add to a heading: its number, a hint, its English."""
+_BESIDE_YEAR: Final = re.compile(
+    r"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|แผน|ค่า|เป้าหมาย|ฐาน|ผล|ข้อมูล|ล้าน|พัน|บาท|ลบ|เบื้องต้น|ประมาณการ|budget|baht|[pe]|\d{4})*"
+)
+
+
+def field_finder(words: Sequence[tuple[str, str]]) -> FieldOf:
+    """Return what knows headings: those that are all one of some words, the first that fits, and years."""
+    patterns = [(field, re.compile(pattern)) for field, pattern in words]
+
+    def of_words(heading: str) -> str | None:
+        return next((field for field, pattern in patterns if pattern.fullmatch(heading)), None)
+
+    def field_of(heading: str) -> str | None:
+        if (field := of_words(heading)) is not None:
+            return field
+        years, rest = split_years(re.sub(r"(?<=^\d{4})[01]\d[0-3]\d$", "", heading))  # a cell that is a date
+        if len(years) == 1 and _BESIDE_YEAR.fullmatch(plain_heading(rest)):
+            return f"{OF_YEAR}{years[0]}"
+        bare = _ADDED.sub("", heading)
+        return of_words(bare) if bare != heading else None
+
+    return field_of
+
+
+def read_figures(
+    content: bytes,
+    field_of: FieldOf,
+    is_enough: Callable[[Collection[str]], bool],
+    labels: Collection[str],
+    read: Callable[[Sheet, list[Table], list[Finding]], Iterable[Line]],
+) -> tuple[list[Line], list[Finding]]:
+    """Return what `read` takes from the tables of each sheet; other sheets and figures above all headings are told.
+
+    Raises:
+        FileUnreadable: The file is none that can be read.
+    """
+    known = cache(lambda text: field_of(plain_heading(text)))
+    lines: list[Line] = []
+    findings: list[Finding] = []
+    for sheet in open_sheets(content):
+        is_line = _lines_of(sheet, known)
+        tables = find_tables(sheet, field_of, is_enough, is_line, labels=labels)
+        if tables:
+            first = next((table.rows[0].number for table in tables if table.rows), 0)
+            for row in (row for row in sheet.rows if row.number < first):
+                texts = [text for value in row.values if (text := tidy(shown(value)))]
+                is_counting = all(len(text) <= len("(10)") for text in texts)
+                if len(texts) >= _FEWEST_CELLS and not is_counting and is_line(row):
+                    findings.append(unused_row(Place(sheet.name, row.number), texts))
+        found = list(read(sheet, tables, findings)) if tables else []
+        lines += found
+        if sheet.rows and not found:
+            findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+    return lines, findings
+
+
+def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
+    """Return what knows the rows with numbers that are no headings; values may look like years, too."""
+    lines: set[int] = set()
+    headings: set[tuple[int, ...]] = set()
+    is_titled, has_years = True, False
+    for row in sheet.rows:
+        years = _years_alone(row, field_of)
+        if years is None:
+            lines.add(row.number)
+        elif years and years not in headings:
+            fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
+            is_named = any(field and not field.startswith(OF_YEAR) for field in fields)
+            steps = [abs(after - before) == 1 for before, after in pairwise(years)]
+            follow = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
+            if (is_named and follow) or ((is_named or follow) and (is_titled or not has_years)):
+                headings.add(years)
+            else:
+                lines.add(row.number)
+        if not has_years and row.number not in lines:
+            has_years = any((field_of(shown(value)) or "").startswith(OF_YEAR) for value in row.values)
+        is_titled = years == () and sum(value is not None for value in row.values) == 1
+    return lambda row: row.number in lines
+
+
+def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
+    """Return the numbers of a row if each of them may be a year."""
+    years = []
+    for value in row.values:
+        if value is not None and (number := read_number(value)) is not None:
+            if number != int(number) or not (field_of(shown(value)) or "").startswith(OF_YEAR):
+                return None
+            years.append(int(number))
+    return tuple(years)
+
+
+def unused_row(at: Place, texts: Collection[str]) -> Finding:
+    """Return that nothing is taken from a row, with how it begins."""
+    text = " ".join(texts)
+    return Finding(code=Code.ROW_UNUSED, at=at, text="…" if find_number(text) else text[:_MOST_TOLD])
+
+
+@dataclass(frozen=True, slots=True)
+class Cells:
+    """What a row has of its own in the columns that are looked at."""
+
+    at: Place
+    values: Mapping[int, Value]
+    texts: Mapping[int, str]
+    """The same, each in one line."""
+
+
+class Rows:
+    """The rows of the tables of one sheet, without notes and signatures."""
+
+    def __init__(self, sheet: Sheet, findings: list[Finding]) -> None:
+        self._sheet, self._findings = sheet, findings
+        self._filled = filled_down(sheet)
+        self._above: dict[int, str] = {}  # for ditto marks
+        self.notes: list[str] = []
+
+    def of(self, table: Table, taken: Collection[int], figures: Collection[int]) -> list[Cells]:
+        """Return the rows of a table; columns with anything in them that are not `taken` are told."""
+        left_out, findings = columns_left_out(table, figures)
+        self._findings += [*findings, *row_findings(table)]
+        found: list[Cells] = []
+        is_signed = is_noted = False
+        for row in table.rows:
+            every = ((at, value) for at, value in enumerate(row.values) if value is not None and at not in left_out)
+            texts = {at: text for at, value in every if (text := tidy(shown(value)))}
+            told = list(texts.values())
+            has_figures = any(at in figures and read_number(row.values[at]) is not None for at in texts)
+            is_signed = not has_figures and is_signature(told, is_signed=is_signed)
+            goes_on = is_noted and len(told) == 1 and not told[0].startswith(("ตาราง", "ชุดโครงการ", "ประเด็น"))
+            is_noted = bool(told) and not has_figures and (goes_on or is_note(told))
+            if is_noted:
+                self.notes.append(" ".join(told))
+            elif told and not is_signed:
+                found.append(Cells(Place(self._sheet.name, row.number), {at: row.values[at] for at in texts}, texts))
+        used = {at for cells in found if len(cells.texts) > 1 for at in cells.texts if at not in taken}
+        headings = {column.at: column.heading for column in table.columns}
+        self._findings += [
+            Finding(code=Code.COLUMN_UNUSED, sheet=self._sheet.name, column=letters(at), text=headings.get(at, "–"))
+            for at in sorted(used)
+        ]
+        return found
+
+    def is_merged(self, cells: Cells, at: int) -> bool:
+        """Tell whether a cell is the lower part of one above it."""
+        return (cells.at.row, at) in self._filled
+
+    def text(self, cells: Cells, at: int, field: str) -> str | None:
+        """Return what a cell says: itself, as part of a merged one or by a ditto mark; without numbers of persons."""
+        text = cells.texts.get(at) or tidy(shown(self._filled.get((cells.at.row, at))))
+        text = self._above.get(at, "") if text in DITTO else text
+        if text in ERRORS:
+            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=text))
+            return None
+        while (number := find_number(text)) is not None:
+            self._findings.append(Finding(code=Code.PERSONAL_DATA, at=cells.at, field=field, kind=number[0]))
+            text = without_number(text, number[1])
+        if says_nothing(text):
+            return None
+        self._above[at] = text
+        return text

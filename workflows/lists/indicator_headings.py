@@ -1,0 +1,163 @@
+"""The columns of a table of indicators: those that say what a row is about, and what each of the figures is of."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from typing import Final
+
+from workflows.lists.amounts import read_number, says_nothing
+from workflows.lists.areas import DISTRICT, PROVINCE, TAMBON, Areas
+from workflows.lists.figures import (
+    COMMON_WORDS,
+    NUMBER,
+    OF_DISTRICT,
+    OF_PROVINCE,
+    OF_TAMBON,
+    PLACE,
+    REMARK,
+    YEAR,
+    field_finder,
+)
+from workflows.lists.findings import Code
+from workflows.lists.measures import is_unit, split_mark, split_unit
+from workflows.lists.other_rows import TOTAL
+from workflows.lists.sheets import Value, shown
+from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
+from workflows.lists.years import split_years
+from workflows.thai import canonical
+
+MEASURE, UNIT, STATUS = "measure", "unit", "status"
+OF_AREAS: Final = (OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
+LABELS: Final = (MEASURE, UNIT, *OF_AREAS)
+_OTHER: Final = "other"
+_OF_PROJECTS: Final = "projects"
+
+field_of: Final = field_finder(
+    (
+        *COMMON_WORDS,
+        (MEASURE, r"(?:ชื่อ|รายการ)?(?:ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้)(?:สำคัญ|การพัฒนา|จังหวัด|หน่วย(?:นับ|วัด)?)*|รายการ(?:ข้อมูล)?|ชื่อข้อมูล"),
+        (MEASURE, r"indicators?|measure|kpi|items?"),
+        (UNIT, r"หน่วย(?:นับ|วัด)?|units?"),
+        (STATUS, r"สถานะ(?:ข้อมูล)?|status"),
+        (_OF_PROJECTS, r"(?:ชื่อ)?โครงการ(?:กิจกรรม)?"),
+        (
+            _OTHER,
+            r"รหัส.*|.*code|แหล่ง(?:ที่มา|ข้อมูล).*|ที่มา|source|หน่วยงาน.*|ผู้รับผิดชอบ|อันดับ(?:ที่)?|ประเด็น(?:การพัฒนา)?|ด้าน|หมวด",
+        ),
+    )
+)
+
+_SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|values?|")
+_ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
+_LOOKED_AT: Final = 60  # cells by which a column is known
+_OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
+
+
+@dataclass(frozen=True, slots=True)
+class Figures:
+    """What the heading of a column of figures says of them."""
+
+    measure: str = ""
+    unit: str | None = None
+    year: int | None = None
+    area: str | None = None
+    mark: str | None = None
+
+
+def is_enough(fields: Collection[str]) -> bool:
+    """Tell whether headings are those of indicators: of measures, areas or years."""
+    years = sum(field.startswith(OF_YEAR) for field in fields)
+    return years > 1 or any(field in (MEASURE, YEAR, *OF_AREAS) for field in fields)
+
+
+class Layout:
+    """The columns of a table by what they are for; those with unknown headings by what they hold."""
+
+    def __init__(self, table: Table, areas: Areas) -> None:
+        self._areas = areas
+        self.labels: dict[str, list[int]] = {}
+        self.figures: dict[int, Figures] = {}
+        self.counts: set[int] = set()
+        """The columns of figures that are surely no numbers of persons."""
+        self.has_tambons = False
+        if any(column.field == _OF_PROJECTS for column in table.columns):
+            return
+        headed = {column.at: column for column in table.columns}
+        rows = [row.values for row in table.rows if sum(value is not None for value in row.values) > 1]
+        for at in range(max(headed) + 1):
+            if at not in table.sheet.hidden_columns and (at in headed or not self.figures):
+                cells = [row[at] for row in rows if at < len(row) and row[at] is not None][:_LOOKED_AT]
+                self._add(headed.get(at, Column(at, "", None)), [cell for cell in cells if not says_nothing(cell)])
+        self._settle()
+
+    def _add(self, column: Column, cells: list[Value]) -> None:
+        numbers = [number for cell in cells if (number := read_number(split_mark(shown(cell))[0])) is not None]
+        has_numbers = 2 * len(numbers) >= len(cells)
+        figures, field = self._figures(column), column.field
+        is_below = len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None and has_numbers
+        is_size = field == PLACE and has_numbers and any(number != int(number) or number < 1000 for number in numbers)  # noqa: PLR2004 (no code)
+        if figures.year is not None and field not in (UNIT, REMARK, _OTHER, STATUS):
+            self.figures[column.at] = figures
+            self.counts.add(column.at)
+        elif field in (*LABELS, YEAR, NUMBER, STATUS) and not is_below and not is_size:
+            self.labels.setdefault(field, []).append(column.at)
+            self.has_tambons = self.has_tambons or "ตำบล" in column.heading or field == OF_TAMBON
+        elif has_numbers and column.heading and field not in (REMARK, _OTHER):
+            self.figures[column.at] = figures
+            if all(abs(number) < _OF_PERSONS for number in numbers):
+                self.counts.add(column.at)
+        elif field is None and cells and not self.figures and (held := self._held(cells, has_numbers=has_numbers)):
+            self.labels.setdefault(held, []).append(column.at)
+
+    def _held(self, cells: list[Value], *, has_numbers: bool) -> str | None:
+        texts = [shown(cell) for cell in cells]
+        if 2 * sum(len(years) == 1 and not rest.strip("*") for years, rest in map(split_years, texts)) > len(texts):
+            return YEAR
+        if has_numbers:
+            return None
+        named = sum(self._areas.by_name(text, (DISTRICT, PROVINCE, TAMBON)).doubt is None for text in texts)
+        if 2 * named >= len(texts):
+            return PLACE
+        return UNIT if all(map(is_unit, texts)) else MEASURE
+
+    def _figures(self, column: Column) -> Figures:
+        found, words = Figures(), []
+        for level in column.levels:
+            text, unit = split_unit(canonical(level))
+            unmarked, mark = split_mark(text)
+            years, rest = split_years(unmarked)
+            if len(years) == 1:
+                found = replace(found, year=years[0], mark=mark)
+            plain = plain_heading(rest)
+            named = self._areas.by_name(rest, (DISTRICT, PROVINCE)) if plain else None
+            if field_of(plain) in (YEAR, *LABELS) and not unit:
+                continue
+            if is_unit(rest):
+                unit = rest
+            elif named and named.area and named.doubt is not Code.UNKNOWN_AREA:
+                found = replace(found, area=named.area)
+            elif not _SAYS_NOTHING.fullmatch(plain):
+                words.append(rest)
+            found = replace(found, unit=unit or found.unit)
+        return replace(found, measure=" ".join(words))
+
+    def _settle(self) -> None:
+        """Leave out sums over the years, and words that tell no column from another; a total of areas is the whole."""
+        figures = self.figures
+        if YEAR not in self.labels and any(one.year for one in figures.values()):
+            figures = {at: one for at, one in figures.items() if one.year}
+        if any(one.area for one in figures.values()):
+            figures = {
+                at: replace(one, area=self._areas.whole, measure="") if TOTAL.fullmatch(one.measure) else one
+                for at, one in figures.items()
+            }
+        units = {one.measure: one.unit for one in figures.values() if one.unit}  # named above one year for all
+        figures = {at: replace(one, unit=one.unit or units.get(one.measure)) for at, one in figures.items()}
+        bare = {
+            at: replace(one, measure=" ".join(word for word in one.measure.split() if not _ROLE.fullmatch(word)))
+            for at, one in figures.items()
+        }
+        self.figures = bare if max(Counter(bare.values()).values(), default=1) == 1 else figures

@@ -1,0 +1,86 @@
+"""The headings of lists of projects: of their columns, and of the groups in which projects stand."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from typing import Final
+
+from workflows.lists.figures import COMMON_WORDS, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, YEAR, field_finder
+from workflows.lists.tables import OF_YEAR
+from workflows.thai import canonical
+
+NAME, SET, PROGRAMME, ISSUE, INDICATOR, UNIT, SOURCE = (
+    "name",
+    "set",
+    "programme",
+    "issue",
+    "indicator",
+    "unit",
+    "source",
+)
+VILLAGE, MONEY, TOTAL, ACTIVITY = "village", "money", "total", "activity"
+GROUPS: Final = (ISSUE, PROGRAMME, SET)
+"""From the largest to the smallest."""
+PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
+TEXTS: Final = (NAME, *GROUPS, INDICATOR, UNIT, SOURCE, *PARTS_OF_PLACE)
+
+_IN: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
+_MONEY: Final = r"(?:งบประมาณ|งบ|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|budget|amount|cost)"
+_SPAN: Final = r"(?:ปี|พศ|งบประมาณ)*\d{4}(?:ถึง|พศ)*(?:25[4-9]\d|20[2-9]\d|[4-9]\d)"
+_FITS: Final = r"(?:ที่|ความ)?(?:สอดคล้อง|เกี่ยวข้อง)?(?:กับ)?"
+
+field_of: Final = field_finder(
+    (
+        *COMMON_WORDS,
+        (SET, r"(?:ชื่อ)?(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ|หลัก)?(?:flagship\w*)?|(?:project)?set|flagship(?:project|set)?"),
+        (
+            NAME,
+            r"(?:ชื่อ|รายชื่อ|รายการ)?(?:แผนงาน(?:และ)?)?โครงการ(?:สำคัญ|ย่อย|ที่เสนอ(?:ขอ)?|แบบย่อ)?(?:(?:และ|หรือ)?กิจกรรม(?:หลัก|สำคัญ)?)?",
+        ),
+        (NAME, r"project(?:name|title)?|โครงการสำคัญflagship\w*"),
+        (ACTIVITY, r"(?:ชื่อ)?กิจกรรม(?:หลัก|ย่อย|สำคัญ)?|(?:ชื่อ)?รายการ|name|activity"),
+        (PROGRAMME, rf"(?:ชื่อ|ภายใต้)?แผนงาน(?:หลัก)?{_FITS}|program(?:me)?"),
+        (
+            ISSUE,
+            rf"{_FITS}(?:ประเด็น(?:การ)?(?:พัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:ของ)?(?:(?:กลุ่ม)?จังหวัด)?{_FITS}|(?:development)?issue",
+        ),
+        (INDICATOR, r"(?:ตัวชี้วัด|kpi|indicators?)(?:ของ|ความสำเร็จ|โครงการ|และ|ค่า|เป้าหมาย|ผลผลิต|ผลลัพธ์|kpi)*"),
+        (
+            UNIT,
+            r"(?:หน่วย(?:งาน)?|ส่วนราชการ|ผู้(?=รับ|ดำ)|(?=เจ้า))(?:ที่|ผู้|รับผิดชอบ|ดำเนิน(?:การ|งาน)|เจ้าของ|เจ้าภาพ|เสนอ|โครงการ|หลัก|รับงบประมาณ)+",
+        ),
+        (UNIT, r"หน่วยงาน|ส่วนราชการ|(?:responsible|implementing)?(?:agency|unit|office)"),
+        (
+            SOURCE,
+            r"(?:แหล่ง|ที่มา|แหล่งที่มา)(?:ของ)?(?:งบประมาณ|งบ|เงิน|ทุน|เงินทุน|เงินงบประมาณ)|แหล่งที่มา|(?:funding|budget)?source",
+        ),
+        (VILLAGE, r"หมู่(?:ที่|บ้าน)?"),
+        (TOTAL, rf"{_MONEY}*(?:(?:ยอด)?รวม|ทั้งสิ้น|ทั้งหมด|ตลอดโครงการ|total)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_SPAN})?{_IN}"),
+        (TOTAL, rf"{_MONEY}*(?:{_SPAN}|\dปี){_IN}"),
+        (MONEY, rf"{_MONEY}+(?:รายปี|ที่ขอ|ที่เสนอขอ|ที่ใช้|โครงการ|ดำเนินการ|และที่ผ่านมา|จำแนกรายปี)*{_IN}"),
+    )
+)
+
+_OF_GROUP: Final = re.compile(
+    r"(?:\d[\d.]*\)?\s*)?(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"
+    r"|(?P<programme>แผนงาน(?!\s*(?:/|และ)?\s*โครงการ))|(?P<unit>หน่วย(?:ดำเนิน)?งาน(?=\s*:))|(?P<other>แนวทาง|กลยุทธ์|เป้าประสงค์))"
+    r"(?P<colon>\s*:\s*)?"
+)
+
+
+def is_enough(fields: Collection[str]) -> bool:
+    """Tell whether headings are those of projects: their names with money, or with two things more."""
+    has_money = any(field in (MONEY, TOTAL) or field.startswith(OF_YEAR) for field in fields)
+    if NAME in fields:
+        return has_money or len({*fields} & {*TEXTS, YEAR}) > 2  # noqa: PLR2004
+    return ACTIVITY in fields and has_money and (UNIT in fields or PLACE in fields)
+
+
+def group_of(text: str) -> tuple[str, str] | None:
+    """Return which group a heading begins, `set`, `programme`, `issue`, `unit` or `other`, and its name as typed."""
+    found = _OF_GROUP.match(canonical(text))
+    if found is None:
+        return None
+    field = next(field for field in (*GROUPS, UNIT, "other") if found[field])
+    return field, text.partition(":")[2].strip() if found["colon"] else text

@@ -1,0 +1,30 @@
+"""What a list says of one project."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from workflows.lists.findings import Place
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ProjectLine:
+    """One project; texts are as typed, in one line."""
+
+    at: Place
+    set: str | None
+    name: str
+    """Empty where the list has none (then a finding says so)."""
+    programme: str | None
+    issue: str | None
+    indicator: str | None
+    unit: str | None
+    """Who carries it out."""
+    place: str | None
+    area: str | None
+    money: Mapping[int, int | None]
+    """Satang by fiscal year of the common era; None where nothing is written."""
+    total: int | None
+    """As written."""
+    source: str | None

@@ -1,0 +1,68 @@
+"""Projects that stand in a list twice: the same works in the same place, however the two are spelt."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Hashable, Iterator, Sequence
+from os.path import commonprefix
+from typing import Final
+
+from workflows.lists.areas import CALLED, Areas
+from workflows.lists.findings import Code, Finding
+from workflows.lists.project_lines import ProjectLine
+from workflows.lists.tables import plain_heading
+from workflows.thai import canonical
+
+_VILLAGE: Final = re.compile(r"(?:หมู่(?:ที่)?|(?<![ก-๙.])ม\.) ?(\d+(?: ?, ?\d+)*)")
+_AREA: Final = re.compile(rf"(?:{CALLED.pattern}) ?[ก-๙]+")
+_BEGINNING: Final = re.compile(r"^(?:\d[\d.]*[.)] ?|\d+\.\d+ )?(?:โครงการ)?(?:การ)?")
+_SPELT_OUT: Final = {"คสล": "คอนกรีตเสริมเหล็ก", "รพสต": "โรงพยาบาลส่งเสริมสุขภาพตำบล", "และ": "", "ฯ": ""}
+_MOST_COMPARED: Final = 30  # other works in one place
+_SHORTEST: Final = 15  # letters of names that may differ by a slip
+
+
+def pairs(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[Finding]:
+    """Yield each project that repeats an earlier one; the same works in the next village are another."""
+    same: dict[Hashable, ProjectLine] = {}
+    near: dict[Hashable, list[tuple[str, str, ProjectLine]]] = {}
+    for line in lines:
+        name, place = _BEGINNING.sub("", canonical(line.name)), canonical(line.place or "")
+        named = areas.in_text(name, may_be_bare=False)
+        works, site = _bare(name, keeps_areas=named.doubt is not None), _bare(place, keeps_areas=False)
+        if not works:
+            continue
+        if line.area is None or areas.in_text(place).doubt is Code.UNKNOWN_AREA:
+            site = _bare(place, keeps_areas=True)
+        villages = frozenset(re.findall(r"\d+", " ".join(_VILLAGE.findall(f"{name} {place}"))))
+        area = named.area if named.area and named.area.isdecimal() else line.area
+        smaller = line.area if area and (line.area or "").startswith(area) else (area, line.area)
+        where = (smaller if area else None, villages, *re.findall(r"\d+", works))
+        known = near.setdefault(where, [])
+        first = same.get((where, works, site)) or next(
+            (other for its, there, other in known if _is_slip(its, works) and (there == site or not (there and site))),
+            None,
+        )
+        if first is not None:
+            yield Finding(code=Code.DUPLICATE, at=first.at, other=line.at, kind="project")
+            continue
+        same[where, works, site] = line
+        if len(known) < _MOST_COMPARED:
+            known.append((works, site, line))
+
+
+def _bare(text: str, *, keeps_areas: bool) -> str:
+    """Return what a text says beside the number of its village and the names of its areas."""
+    text = _VILLAGE.sub(" ", text)
+    plain = plain_heading(CALLED.sub("", text) if keeps_areas else _AREA.sub(" ", text))
+    for short, full in _SPELT_OUT.items():
+        plain = plain.replace(short, full)
+    return plain
+
+
+def _is_slip(one: str, other: str) -> bool:
+    """Tell whether two names are the same but for one letter; at their end it may be that of another road or weir."""
+    if one == other or min(len(one), len(other)) < _SHORTEST or abs(len(one) - len(other)) > 1:
+        return one == other
+    differs = len(commonprefix([one, other]))  # noqa: RUF071 (names, no paths)
+    behind = max(len(one), len(other)) - differs - 1
+    return behind > 1 and one[-behind:] == other[-behind:]

@@ -1,0 +1,62 @@
+"""Lists of projects: what is to be done where and by whom, with its money year by year."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from workflows.lists.areas import Areas
+from workflows.lists.errors import no_table
+from workflows.lists.figures import read_figures
+from workflows.lists.findings import Finding
+from workflows.lists.project_headings import ACTIVITY, TEXTS, field_of, is_enough
+from workflows.lists.project_lines import ProjectLine
+from workflows.lists.project_pairs import pairs
+from workflows.lists.project_rows import ProjectReader
+from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
+
+__all__ = ["ProjectLine", "ProjectList", "read_projects"]
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectList:
+    """What a file says of projects."""
+
+    lines: Sequence[ProjectLine]
+    findings: Sequence[Finding]
+
+
+def read_projects(content: bytes, *, province: str, members: Collection[str] = ()) -> ProjectList:
+    """Read a list of projects.
+
+    Args:
+        content: The file.
+        province: Whose list it is: `TH-52`, or a cluster.
+        members: The provinces of a cluster.
+
+    Raises:
+        FileUnreadable: It is no such list; `reason` says why.
+    """
+    areas = Areas(province, members)
+    lines, findings = read_figures(
+        content,
+        field_of,
+        is_enough,
+        (*TEXTS, ACTIVITY),
+        lambda sheet, tables, told: ProjectReader(sheet, areas, told).lines(tables),
+    )
+    if not lines:
+        raise no_table("projects")
+    repeated = _summaries(lines) or repeated_sheets(
+        (line.at, (line.name, line.place, *line.money.items())) for line in lines
+    )
+    lines = [line for line in lines if line.at.sheet not in repeated]
+    return ProjectList(lines, [*dict.fromkeys(without_sheets(findings, repeated)), *pairs(lines, areas)])
+
+
+def _summaries(lines: Sequence[ProjectLine]) -> set[str]:
+    """Return the sheets that are called summaries, and name nothing but projects and groups of the others."""
+    called = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
+    others = [line for line in lines if line.at.sheet not in called]
+    known = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
+    return called - {line.at.sheet for line in lines if line.name not in known}
