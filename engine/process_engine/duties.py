@@ -8,6 +8,7 @@ from collections.abc import Callable, Sequence
 from sqlalchemy.orm import Session
 
 from engine.drafts.proposals import earliest_approved
+from engine.errors import DatabaseUnavailable
 from engine.logs import EventLog
 from engine.migration.batches import earliest_asked
 from engine.ports import AsksWhen, Duty
@@ -73,7 +74,7 @@ class Duties:
             batch = self._do(self._duties[number].run, moment)
         except Exception as error:  # whatever the host does wrong, the engine's jobs must run
             self._failed.add(number)
-            log.warning("duty_failed", extra={"duty": self._name(number)}, exc_info=error)
+            self._tell("duty_failed", number, error)
             return 0
         self._failed.discard(number)
         if batch:
@@ -84,8 +85,15 @@ class Duties:
         try:
             return self._read(lambda uow: self._duties[number].earliest(uow.session))
         except Exception as error:  # whichever it is: the others must be read
-            log.warning("duty_unreadable", extra={"duty": self._name(number)}, exc_info=error)
+            self._tell("duty_unreadable", number, error)
             return None
+
+    def _tell(self, event: str, number: int, error: Exception) -> None:
+        """Log a fault with its frames; a database that is away or busy is none of the duty."""
+        if isinstance(error, DatabaseUnavailable):
+            log.warning("duty_waits", extra={"duty": self._name(number), "reason": error.facts.get("reason", "")})
+        else:
+            log.warning(event, extra={"duty": self._name(number)}, exc_info=error)
 
     def _name(self, number: int) -> str:
         return type(self._duties[number]).__name__

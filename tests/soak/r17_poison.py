@@ -19,7 +19,6 @@ from workflows.install import open_engine
 
 WHAT = "poison"
 _ENDS = "note"
-_WAITED_IN_VAIN = ('"duty_failed"', "in do_begin", "DatabaseUnavailable")
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,8 +54,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
         beside = _work_beside(engine, url, size.patience)
         wait_for(lambda: _at_rest(url), "the end of the poison", size.patience)
         outcome.expect(all(worker.poll() is None for worker in site.workers), "a worker has ended")
-        # On a slow machine the poison holds SQLite's one lock for longer than a duty waits; that comes again.
-        outcome.note([line for line in site.complaints() if not all(word in line for word in _WAITED_IN_VAIN)])
+        outcome.note(site.complaints())
     codes = {row.code for row in rows(url, "SELECT code FROM bpm_incident WHERE state = 'open'")}
     outcome.expect("step_limit" in codes, f"the endless loop is no incident: {sorted(codes)}")
     outcome.expect("call_depth" in codes, f"the self-call is no incident: {sorted(codes)}")

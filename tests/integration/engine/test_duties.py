@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from engine import EngineConfig, Ports, ProcessEngine, UnitOfWork, Worker
+from engine import DatabaseUnavailable, EngineConfig, Ports, ProcessEngine, UnitOfWork, Worker
 from tests.support.bpmn import process
 from tests.support.driver import Driver
 
@@ -119,6 +119,26 @@ def test_a_duty_that_fails_stops_neither_jobs_nor_other_duties(
     broken.broken = False
     driver.engine.run_due()
     assert [due for due, _ in broken.done] == [moment]
+
+
+def test_a_duty_that_loses_the_database_waits_without_a_traceback(
+    memory_driver: Driver, caplog: pytest.LogCaptureFixture
+) -> None:
+    class CutOff(Reminders):
+        def run(self, uow: UnitOfWork) -> int:
+            if self.broken:
+                raise DatabaseUnavailable(reason="unreachable")
+            return super().run(uow)
+
+    duty = CutOff(memory_driver.clock.now())
+    duty.broken = True
+    memory_driver.plug(duties=(duty,)).engine.run_due()
+
+    assert [(one.getMessage(), one.exc_info) for one in caplog.records if one.levelname == "WARNING"] == [
+        ("duty_waits duty=CutOff reason=unreachable", None)
+    ]
+    duty.broken = False
+    assert memory_driver.engine.run_due() == 1
 
 
 def test_a_duty_that_cannot_say_when_is_asked_again(driver: Driver, caplog: pytest.LogCaptureFixture) -> None:
