@@ -43,6 +43,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import ROLES, UnitKind
 from workflows.organization.units import cluster_at, get_unit, seed_units
 from workflows.organization.words import keep_words
+from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.answering import keep_answers
 from workflows.plans.authorship import wrote
 from workflows.plans.cycles import UnitOfCycle
@@ -133,7 +134,7 @@ def open_engine(
             LapsedTasks(authority, left=tell_of_vacant),
             HandedOver(authority),
             recounting(),
-            Arrivals(positions=positions),
+            Arrivals(positions=positions, returns=tell_of_returns),
             LadderSweep(areas_of=areas_of, positions=positions, tells_with_task=True),
             Deeds(positions=positions),
             ApprovedDrafts(),

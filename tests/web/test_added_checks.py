@@ -8,6 +8,8 @@ import re
 from pathlib import Path
 
 import pytest
+from lxml.html import fromstring
+from sqlalchemy import select
 
 from engine import DiagramSteps
 from tests.support.bodies import Bodies
@@ -15,6 +17,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_what_is_signed import LAMPANG, PLANNER, add, decided, opened, refusal
 from workflows.definitions import bundle
+from workflows.notifications.models import Notification
 from workflows.organization.offices import add_office
 from workflows.organization.people_search import SHOWN
 from workflows.organization.roles import UnitKind
@@ -22,6 +25,7 @@ from workflows.plans.errors import ReasonRequired
 from workflows.replay.cast import district_of
 
 ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
+GOVERNOR = f"governor@{LAMPANG}"
 CHECK = (
     '<bpmn:userTask id="check" name="ตรวจข้อกฎหมาย"><bpmn:extensionElements><zeebe:userTask />'
     '<zeebe:formDefinition formId="check" /><zeebe:taskSchedule dueDate="=&quot;working-days:5&quot;" />'
@@ -39,9 +43,10 @@ def with_check(back: str) -> dict[str, bytes]:
     text = re.sub(r"<bpmn:(incoming|outgoing)>\w+</bpmn:\1>", "", text)
     text = re.sub(r'(sourceRef="(?:must_)?consult" targetRef=)"committee_resolution"', r'\1"check"', text)
     values = [{"value": "fine", "label": "ผ่าน"}, {"value": back, "label": "ส่งกลับแก้ไข"}]
+    own = {"role": "outcome", "reason": "why"}
     fields = [
-        {"type": "radio", "key": "outcome", "label": "ผล", "values": values, "saanphaen": {"role": "outcome"}},
-        {"type": "textarea", "key": "comment", "label": "ความเห็น"},
+        {"type": "radio", "key": "outcome", "label": "ผล", "values": values, "saanphaen": own},
+        {"type": "textarea", "key": "why", "label": "ความเห็น"},
     ]
     files[FILE] = text.replace("</bpmn:process>", CHECK.format(back)).encode()
     return files | {"check.form": json.dumps({"id": "check", "type": "default", "components": fields}).encode()}
@@ -120,6 +125,20 @@ def _link(page: str, besides: str = "") -> str:
     return next(one for one in re.findall(r'href="(/plans/[^"]+/files/\d+)"', page) if one != besides)
 
 
+def _texts(page: str, path: str) -> list[str]:
+    return [" ".join(one.text_content().split()) for one in fromstring(page).xpath(path)]
+
+
+def _told(story: Bodies, kind: str) -> dict[str, dict[str, object]]:
+    """Return by position the last that was told with a reason."""
+    story.engine.run_due()
+    with story.engine.reading() as read:
+        found = read.session.scalars(
+            select(Notification.facts).where(Notification.kind == kind).order_by(Notification.id)
+        )
+        return {facts["group"]: facts for facts in map(json.loads, found) if facts.get("reason")}
+
+
 def _answer(browser: Browser, address: str) -> int:
     with browser.get(address) as answer:
         return answer.status_code
@@ -140,8 +159,21 @@ def test_the_office_reads_the_edition_while_it_has_the_task_and_its_return_count
     copy = _link(story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=documents").text, besides=sent)
     assert [_answer(who, file) for who, file in ((office, sent), (office, copy), (other, sent))] == [200, 404, 404]
     assert "ฉบับร่าง.pdf" not in story.page(task).text
-    story.do("check", outcome="return", unit=LAMPANG, comment="แก้บทที่ 3")
+    with product.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, {"outcome": "return"}, outcome="return", comment="แก้บทที่ 3")
     assert _answer(office, sent) == 404
+    unit = {
+        product.holder(f"{role}@{LAMPANG}").actor.id
+        for role in ("governor", "province_committee", "province_office_head")
+    }
+    assert {product.holder(one).actor.id for one in _told(story, "plan_result") if one != PLANNER} == unit
+    assert _told(story, "plan_result")[GOVERNOR]["reason"] == "แก้บทที่ 3"
+    with product.engine.unit_of_work(story.actor(task)) as uow:
+        uow.reopenings.reopen(task.id, reason="ผิดบท")
+    assert _told(story, "plan_result") == {}
+    assert "ผลการพิจารณานี้ถูกถอนแล้ว" in story.browser(GOVERNOR).get("/notifications").text
+    story.do("check", outcome="return", unit=LAMPANG, comment="แก้บทที่ 4")
+    assert _told(story, "plan_result")[GOVERNOR]["reason"] == "แก้บทที่ 4"
     with pytest.raises(ReasonRequired) as refused:
         story.do("amend", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
     assert refused.value.facts["why"] == "returned"
@@ -156,10 +188,17 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
 
     def send_back() -> None:
         story.clock.advance(minutes=1)
-        story.do("check", outcome=back, unit=LAMPANG, comment="แก้บทที่ 3")
+        assert story.send(story.task("check", LAMPANG), {"v:outcome": back, "v:why": "แก้บทที่ 3"}).status_code == 303
         story.clock.advance(minutes=1)
 
+    plan = f"/plans/{story.key(LAMPANG)}?tab=history"
+    (here,) = _texts(story.browser(PLANNER).get(plan).text, "//ol[@class='path']/li[@aria-current]")
+    assert here.startswith("ตรวจข้อกฎหมาย")
+
     send_back()
+    assert [_told(story, "new_task")[PLANNER][fact] for fact in ("how", "reason")] == ["returned", "แก้บทที่ 3"]
+    told = story.browser(GOVERNOR).get("/notifications").text
+    assert re.search("“ตรวจข้อกฎหมาย” ผลคือ “ส่งกลับแก้ไข”.*ฉบับที่ 1.*แก้บทที่ 3", told, re.DOTALL)
     task, sent = opened(story, "amend")
     refused = story.post(task, "/complete", sent | {"v:edition": "1"})
     assert (refused.status_code, "ฉบับที่ 1" in refusal(refused), "บันทึกการแก้ไข" in refusal(refused)) == (422, True, True)
@@ -168,5 +207,25 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
 
     send_back()
     add(story, "แบบฟอร์ม.pdf", "forms")
-    story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG)
+    story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG, comment="เพิ่มแบบแล้ว")
     assert "ไฟล์ชุดเดิม" not in story.page(story.task("check", LAMPANG)).text
+
+    story.clock.advance(minutes=1)
+    story.send(story.task("check", LAMPANG), {"v:outcome": "fine", "v:why": "ระวังงบผูกพัน"})
+    assert _told(story, "plan_result")[GOVERNOR]["reason"] == "แก้บทที่ 3"
+    lines = _texts(story.browser(PLANNER).get(plan).text, "//ol[contains(@class, 'plan-history')]/li")
+    passed, returned, _first = (one for one in lines if one.startswith("ตรวจข้อกฎหมาย"))
+    assert re.match("ตรวจข้อกฎหมาย ผ่าน “ระวังงบผูกพัน”.*ฉบับที่ 2", passed)
+    assert re.match("ตรวจข้อกฎหมาย ส่งกลับแก้ไข “แก้บทที่ 3”.*ฉบับที่ 1", returned)
+    page = story.page(story.task("committee_resolution", LAMPANG)).text
+    said = [re.findall(r"ฉบับที่ (\d) “(.*)”", one) for one in _texts(page, "//*[@data-dossier]//ol/li")]
+    assert said == [[("1", "แก้บทที่ 3")], [("1", "แก้บทที่ 3")], [("2", "ระวังงบผูกพัน")]]
+    asked, answered = _texts(page, "//*[@data-answered]")
+    assert ("แก้บทที่ 3" in asked, "เพิ่มแบบแล้ว" in answered, "ยังไม่มีผลการพิจารณา" in page) == (True, True, False)
+    assert "ฉบับที่ 1 ซึ่งขั้นตอน “ตรวจข้อกฎหมาย”" in page
+
+    story.do("committee_resolution", outcome="return", unit=LAMPANG, comment="แก้บทที่ 4")
+    story.clock.advance(minutes=1)
+    story.do("amend", {"edition": 2, "substance_changed": False}, unit=LAMPANG, comment="ถูกต้องแล้ว")
+    path = _texts(story.browser(PLANNER).get(plan).text, "//ol[@class='path']/li[not(contains(@class, 'is-done'))]")
+    assert [one.split()[0] for one in path[-5:]] == ["ตรวจข้อกฎหมาย", "มติ", "ส่งแผน", "ส่วนกลางพิจารณา", "ประกาศ"]

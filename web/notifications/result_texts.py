@@ -64,6 +64,9 @@ def name_result(facts: Mapping[str, object], unit: str, *, who: str = "") -> str
             body=who or labels.label(labels.BODIES, body),
         )
         return str(told) if who else labels.closed_up(told, body)
+    if check := text(facts, "check"):
+        chosen = {"step": check, "unit": unit, "outcome": labels.word_of("", outcome, text(facts, "word"))}
+        return str(_("The step “%(step)s” has sent the plan of %(unit)s back: “%(outcome)s”.", **chosen))
     if not body:
         return str(_WITHOUT_A_BODY[outcome]) % {"unit": unit}
     if (body, outcome, text(facts, "next")) == (Body.CENTRAL_TEAM, Outcome.NOTE, Next.NOTHING):
@@ -89,6 +92,8 @@ def say_result(facts: Mapping[str, object], unit: str) -> str:
     if results := rows(facts.get("results")):
         each = " · ".join(_of_one(text(facts, "body"), one) for one in results)
         return f"{head} {each} · {_OF_SEVERAL[beside]}"
+    if text(facts, "check") and facts.get("withdrawn"):
+        return f"{head} {_('This result has been taken back since.')}"
     said = [
         head,
         _("(edition %(number)s)", number=edition) if edition else "",

@@ -16,6 +16,7 @@ from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import find_document
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries.answers import answer_to_rejection, explanation_since
+from workflows.plans.queries.checks import checks_of
 from workflows.plans.queries.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
 from workflows.plans.showing import shown_by
 from workflows.plans.states import Body, Outcome
@@ -62,7 +63,9 @@ def _has_rows(task: Task) -> bool:
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
     editions = {shown.plan_key: shown.edition for shown in shown_by(read.session, task)}
     seen = seen_plans(read.session, sight(), editions)
-    return dossiers_of(read.session, {key: editions[key] for key in seen}, deciding_body(task)) if seen else []
+    if not seen:
+        return []
+    return dossiers_of(read.session, {key: editions[key] for key in seen}, deciding_body(task), checks_of(read, seen))
 
 
 def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:

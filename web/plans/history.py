@@ -12,6 +12,7 @@ from web.text import labels
 from web.text.formatting import long_date, short_date
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.answers import ANSWERS
+from workflows.plans.queries.checks import Check
 from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView
 from workflows.plans.states import Outcome, StepState, Subject
@@ -55,11 +56,12 @@ def history_of(
     answers: Mapping[str, tuple[str, str]],
     *,
     substitutions: Mapping[str, str],
+    checks: Sequence[Check],
 ) -> list[Happening]:
     """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
     decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
-    steps = [*_steps(page, answers), *_repairs(page)]
+    steps = [*_steps(page, answers, checks), *_repairs(page)]
     found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
     away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
     found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
@@ -140,16 +142,17 @@ def _left_out(page: PlanPage) -> Iterator[Happening]:
             )  # fmt: skip
 
 
-def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]]) -> Iterator[Happening]:
+def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()) -> Iterator[Happening]:
     # Deciding is a step too: it was done in the transaction that recorded the decision, and is told once.
     told = {(decision.at, decision.actor) for decision in page.decisions}
     sent = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
+    checked = {one.task_id: one for one in checks}
     for step in page.steps:
         if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor) in told:
             continue
         sending = sent.get((step.done_at, step.actor or "", step.element_id))
         word, reason = answers.get(step.task_id, ("", ""))
-        yield Happening(
+        done = Happening(
             at=step.done_at,
             icon="check-lg" if sending is None else "send",
             text=step.name,
@@ -166,6 +169,15 @@ def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]]) -> Iterator[H
             hash=sending.hash if sending is not None else "",
             missing=_names(sending),
         )
+        yield _as_checked(done, checked[step.task_id]) if step.task_id in checked else done
+
+
+def _as_checked(done: Happening, check: Check) -> Happening:
+    """Return an added step with what it said, and on which edition; with an outcome it is told like a decision."""
+    said = replace(done, word=check.word, comment=check.comment, edition=check.edition, hash=check.hash)
+    if check.is_return:
+        return replace(said, icon="exclamation-triangle", outcome=Outcome.RETURN, weighty=True)
+    return replace(said, weighty=bool(check.outcome))
 
 
 def _repairs(page: PlanPage) -> Iterator[Happening]:

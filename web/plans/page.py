@@ -40,6 +40,7 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.heard_again import is_answering
 from workflows.plans.models import Document
 from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
+from workflows.plans.queries.checks import checks_of
 from workflows.plans.queries.circulars import circulars_to
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
@@ -254,7 +255,10 @@ def render_page(
     if "history" in codes:
         answers = answers_to_rejections(read, view.page)
         away = substitutions(read, [step.task_id for step in view.page.steps])
-        happenings = history_of(view.page, view.dates, view.submissions, circulars, answers, substitutions=away)
+        checks = checks_of(read, [document.plan_key])[document.plan_key]
+        happenings = history_of(
+            view.page, view.dates, view.submissions, circulars, answers, substitutions=away, checks=checks
+        )
     return render_template(
         "plans/plan.html",
         circular=circulars[-1] if circulars else None,

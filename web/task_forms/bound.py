@@ -195,6 +195,12 @@ class BoundForm:
         return next((control for control in self.walk() if control.field.outcome), None)
 
     @property
+    def reason(self) -> str | None:
+        """What stands in the field that the outcome names for its reason, else in the comment."""
+        keys = (self.schema.outcome.reason_key if self.schema.outcome else "", "comment")
+        return next((said for key in keys if isinstance(said := self.values.get(key), str) and said), None)
+
+    @property
     def words(self) -> dict[str, str]:
         """What the outcomes that are chosen are called here, by their codes."""
         deciding = (one for one in self.walk() if one.field.outcome or is_decision(one.field))

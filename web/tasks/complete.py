@@ -82,8 +82,8 @@ def _finish(
     task_id, typed = task.id, request.form.to_dict(flat=False)
     values = dict(bound.values) if bound else {}
     outcome = str(bound.outcome.value) if bound and bound.outcome else None
-    comment, sends = values.get("comment"), chosen_edition(bound)
-    said, words = comment if isinstance(comment, str) else None, bound.words if bound else None
+    sends = chosen_edition(bound)
+    said, words = (bound.reason, bound.words) if bound else (None, None)
 
     def finish(uow: UnitOfWork) -> bool:
         if decides or sends is not None:

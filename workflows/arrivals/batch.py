@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections import defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Final
 
 from sqlalchemy import Row, and_, or_, select, update
@@ -28,6 +28,9 @@ from workflows.notifications.muting import take_back
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
 
+Returns = Callable[["UnitOfWork", Collection["Task"]], Mapping[str, str]]
+"""Hears of tasks that were finished or taken back; answers by task the reasons of those that sent something back."""
+
 LATER: Final = dt.timedelta(minutes=15)
 """After which somebody hears of a task that their own act has opened for them: the pages lead them to it at once."""
 
@@ -39,6 +42,7 @@ TOLD_ANEW: Final = "told_anew"
 _N: Final = Notification.__table__.c
 _OPEN: Final = frozenset({TaskState.CREATED, TaskState.ASSIGNED})
 _SILENT: Final = frozenset({Happening.TAKEN, Happening.OVER, Happening.LOST, Happening.SENT_BACK})
+_DONE_OR_UNDONE: Final = frozenset({Happening.OVER, Happening.SENT_BACK, Happening.REOPENED})
 _TO_A_PERSON: Final = frozenset({Happening.TAKEN, Happening.HANDED_OVER, Happening.LED_TO})
 REASONS: Final = {
     Happening.SENT_BACK: Arrival.RETURNED,
@@ -73,10 +77,12 @@ class Batch:
         self.put_off: list[dict[str, object]] = []
         """Rows for those who are told later."""
 
-    def tell(self) -> None:
+    def tell(self, returns: Returns | None) -> None:
         """Tell whom it concerns now, and take back what concerns somebody no more."""
         earlier = [one.detail for events in self._events.values() for one in events if one.kind == Happening.GOES_ON]
         tasks = self._tasks = self._uow.tasks.named([*map(str, self._events), *earlier])
+        if returns is not None:
+            self._learn_why(returns)
         groups = {group for task in tasks.values() for group in task.candidate_groups}
         positions = Remembered(self._positions, self._uow.session, self._uow.now, groups)
         if given := [
@@ -101,6 +107,12 @@ class Batch:
         tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(whose)), self._uow.now)
         waiting = [(tasks[str(number)], people) for number, people in whose.items() if people]
         tell_of_closed(self._uow.session, waiting, self._uow.now)
+
+    def _learn_why(self, returns: Returns) -> None:
+        """Let what was sent back under another name than a return come with its reason too."""
+        last = {str(one.task_id): one for one in self._all if one.kind in _DONE_OR_UNDONE}
+        for task, reason in returns(self._uow, [self._tasks[one] for one in last if one in self._tasks]).items():
+            self._why[last[task].instance_id, last[task].at] = Arrival.RETURNED, reason
 
     def _perhaps_unheard(self, whose: Mapping[int, Mapping[str, str]]) -> Iterator[Task]:
         """Yield the open tasks that have no people, or persons whom a diagram has named and who may not be there."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, bindparam, delete, func, insert, select, text, union_all
 
 from engine import Prepared
-from workflows.arrivals.batch import REASONS, Batch
+from workflows.arrivals.batch import REASONS, Batch, Returns
 from workflows.arrivals.models import PUT_OFF, ArrivalEvent
 from workflows.arrivals.newcomers import NEWCOMERS, welcome
 from workflows.clocks import Positions
@@ -37,8 +37,9 @@ class Arrivals(TimedDuty):
 
     next_due = _EARLIEST
 
-    def __init__(self, *, positions: Positions) -> None:
+    def __init__(self, *, positions: Positions, returns: Returns | None = None) -> None:
         self._positions = positions
+        self._returns = returns
 
     def run(self, uow: UnitOfWork) -> int:
         """Tell of a batch of what has happened; returns of how much."""
@@ -49,7 +50,7 @@ class Arrivals(TimedDuty):
         if not events:
             return welcome(uow)
         batch = Batch(uow, self._positions, events)
-        batch.tell()
+        batch.tell(self._returns)
         connection.execute(delete(ArrivalEvent).where(_E.id.in_([event.id for event in events])))
         if batch.put_off:
             connection.execute(insert(ArrivalEvent), batch.put_off)

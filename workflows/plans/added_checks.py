@@ -7,6 +7,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.definitions import stages
 from workflows.plans.documents import drafters_of
 from workflows.plans.enclosures import AMENDING, DECIDING, SENDING_STEPS
 from workflows.plans.models import Document, Step
@@ -15,6 +16,17 @@ from workflows.plans.states import Outcome, StepState
 _WRITING: Final = frozenset(SENDING_STEPS) - {AMENDING}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)
 _LATEST: Final = 200  # steps: far more than lie between two sendings
+
+
+def is_added(process_id: str, element_id: str) -> bool:
+    """Tell whether a step is none of the shipped diagrams."""
+    return (process_id, element_id) not in stages()
+
+
+def has_returned(step: Step, following: Step | None, *, was_sent: bool) -> bool:
+    """Tell whether it was chosen to send the plan back: by that name, or by one that led an edition to its writers."""
+    is_own_word = step.outcome not in {None, Outcome.APPROVE}
+    return step.outcome == Outcome.RETURN or (is_own_word and was_sent and _led_to_writers(step, following))
 
 
 def is_sent_back(session: Session, document: Document) -> bool:

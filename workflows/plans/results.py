@@ -165,6 +165,20 @@ def _for_others(said: Mapping[str, object]) -> Mapping[str, object]:
     return {**said, "next": Next.CIRCULATE} if said["next"] is Next.ANNOUNCE else said
 
 
+def tell_checked(
+    session: Session, document: Document, task_id: str, said: Mapping[str, object], *, by: str, now: dt.datetime
+) -> None:
+    """Tell a unit that the task of an added step has sent its plan back."""
+    unit, writers = _of_unit(document.level, document.unit), drafters_of(document)
+    _tell(session, document.plan_key, unit, said, key=f"check:{task_id}", by=by, now=now, with_task=writers)
+
+
+def withdraw_checked(session: Session, document: Document, task_id: str, *, now: dt.datetime) -> None:
+    """Withdraw what was told of such a task before it was taken back."""
+    people = {holder.person for holder in holders_of_any(session, _of_unit(document.level, document.unit), now)}
+    withdraw(session, people, f"result:check:{task_id}", now=now)
+
+
 def tell_objected(session: Session, document: Document, reason: str, *, now: dt.datetime) -> None:
     """Tell those who heard of a rejection that the writers of the plan ask for it to be looked at again, and why."""
     if (rejection := last_rejection(session, document)) is not None:

@@ -25,6 +25,7 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
+from workflows.plans.queries.checks import Check
 from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
@@ -57,6 +58,7 @@ class Changes:
     exchanged: tuple[str, ...]
     removed: tuple[str, ...]
     by_invitation: bool = False  # it was seen when the invitation to its consultation was signed
+    step: str = ""  # the added step that has seen it, in the place of a body
 
 
 class _Look(NamedTuple):
@@ -66,6 +68,7 @@ class _Look(NamedTuple):
     body: str
     edition: int
     by_invitation: bool
+    step: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,12 +94,24 @@ class Dossier:
     edition: int
     files: tuple[NamedFile, ...]
     decisions: tuple[DecisionView, ...]  # those that stand, the oldest first
+    checks: tuple[Check, ...]  # of added steps, the oldest first
     changes: Changes | None  # None: all before have decided on this edition
     later: tuple[LaterFile, ...]  # of the plan as a whole
     said: tuple[Answer, ...]  # with this edition, and with others since this body has last decided
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
+
+    @property
+    def course(self) -> list[DecisionView | Check]:
+        """What bodies and added steps have said, in its order."""
+        checks = list(self.checks)
+        found: list[DecisionView | Check] = []
+        for decision in self.decisions:
+            while checks and checks[0].at <= decision.at:
+                found.append(checks.pop(0))
+            found.append(decision)
+        return [*found, *checks]
 
     @property
     def is_objected(self) -> bool:
@@ -122,7 +137,9 @@ def resolutions_on(session: Session, plan_keys: Collection[str]) -> list[Resolve
     ]
 
 
-def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> list[Dossier]:
+def dossiers_of(
+    session: Session, editions: Mapping[str, int], body: str, checks: Mapping[str, Sequence[Check]]
+) -> list[Dossier]:
     """Return the plans of which these editions stand before a body."""
     documents = session.scalars(select(Document).where(Document.plan_key.in_(editions))).all()
     ids = [document.id for document in documents]
@@ -139,6 +156,8 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
         decisions = _standing(versions[document.id])
+        checked = tuple(checks.get(document.plan_key, ()))
+        looks = [_Look(one.at, "", one.edition, by_invitation=False, step=one.name) for one in checked if one.edition]
         found.append(
             Dossier(
                 plan_key=document.plan_key,
@@ -149,7 +168,8 @@ def dossiers_of(session: Session, editions: Mapping[str, int], body: str) -> lis
                     _named(file, document, names) for file, names in with_successors([*own[number], *own[None]])
                 ),
                 decisions=decisions,
-                changes=_changes(own, number, decisions, invited.get(document.id, ()), body),
+                checks=checked,
+                changes=_changes(own, number, decisions, [*invited.get(document.id, ()), *looks], body),
                 later=later_files(own[None], decisions, versions[document.id], body),
                 said=answers_since(said[document.id], decisions, number, body),
                 heard=tuple(heard[document.id]),
@@ -245,14 +265,14 @@ def _changes(
     files: Mapping[int | None, Sequence[PlanFile]],
     number: int,
     decisions: Sequence[DecisionView],
-    invited: Sequence[_Look],
+    looks: Sequence[_Look],
     body: str,
 ) -> Changes | None:
     """Compare with the other edition that this body saw last; where it saw none, with the last that any decided on."""
     decided = [
         _Look(one.at, one.body, one.edition, by_invitation=False) for one in decisions if one.edition is not None
     ]
-    others = sorted((one for one in (*invited, *decided) if one.edition != number), key=lambda one: one.at)
+    others = sorted((one for one in (*looks, *decided) if one.edition != number), key=lambda one: one.at)
     before = next(reversed([one for one in others if one.body == body] or others), None)
     if before is None:
         return None
@@ -264,4 +284,5 @@ def _changes(
         exchanged=tuple(key[1] for key in now if key in was and was[key] != now[key]),
         removed=tuple(key[1] for key in was if key not in now),
         by_invitation=before.by_invitation,
+        step=before.step,
     )

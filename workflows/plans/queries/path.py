@@ -11,13 +11,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import came_late, day_of, end_of, late_from
+from workflows.plans.enclosures import SIGNING
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.left_out import LeftOutView, instead_of
 from workflows.plans.set_dates import last_return
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome, StepState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, Stage, shown_in, stages_of
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 
 INPUTS = "cluster_inputs"
 REVIEW = "review"
@@ -168,8 +169,11 @@ def path_of(
 def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
     """Open the finished stages through which a plan that has come back must go once more."""
     ahead: set[str] = set()
-    for step in steps:
-        if step.state != StepState.OPEN or step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
+    shipped = [one for one in steps if one.stage in STAGE_NAMES and one.stage != INPUTS]
+    before_added = {_before(one, steps) for one in _open_added(steps)}
+    on_their_way = [one for one in shipped[-1:] if one in before_added and one.element_id != SIGNING]
+    for step in (*(one for one in steps if one.state == StepState.OPEN), *on_their_way):
+        if step.element_id in {ANSWERS_POSTPONEMENT, ANSWERS_REJECTION}:
             continue  # an answer sends no edition
         if step.stage in _WAY_BACK:
             ahead.add("submission")
@@ -189,6 +193,44 @@ def _with_again(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple
         else stage
         for stage in stages
     )
+
+
+def with_added(stages: Sequence[StageView], steps: Sequence[StepView]) -> tuple[StageView, ...]:
+    """Give each open step that administrators have added a stage of its own, behind what the plan has gone through."""
+    found = list(stages)
+    for step in _open_added(steps):
+        codes, before = [stage.code for stage in found], _before(step, steps)
+        if step.stage in codes:
+            continue  # several do it
+        place = codes.index(before.stage) if before is not None and before.stage in codes else 0
+        while place < len(found) and found[place].state is not StageState.UPCOMING:
+            if found[place].state is StageState.CURRENT and found[place].code != INPUTS:
+                break
+            place += 1
+        own = StageView(
+            code=step.stage,
+            name=step.name,
+            state=StageState.CURRENT,
+            original_due=None,
+            due=None,
+            started_at=step.opened_at,
+            finished_at=None,
+            working_days_late=step.working_days_late,
+            runs_until=step.due,
+            came_late=step.came_late,
+        )
+        found.insert(place, own)
+    return tuple(found)
+
+
+def _open_added(steps: Sequence[StepView]) -> list[StepView]:
+    return [one for one in steps if one.state == StepState.OPEN and one.stage not in STAGE_NAMES]
+
+
+def _before(added: StepView, steps: Sequence[StepView]) -> StepView | None:
+    """Return the shipped step from which a plan has come to an added one."""
+    earlier = reversed(steps[: steps.index(added)])
+    return next((one for one in earlier if one.stage in STAGE_NAMES and one.stage != INPUTS), None)
 
 
 def _with_set_date(stage: StageView, steps: Sequence[StepView], back: Decision | None) -> StageView:
@@ -225,7 +267,8 @@ def next_stage(stages: Sequence[StageView], steps: Sequence[StepView]) -> StageV
         and (following.comes_again or following.state in _REACHED)
     ):
         return replace(following, due=None)
-    return next((stage for stage in path if stage.state is StageState.UPCOMING), None)
+    upcoming = next((stage for stage in path if stage.state is StageState.UPCOMING), None)
+    return replace(upcoming, due=None) if upcoming is not None and upcoming.comes_again and not at_work else upcoming
 
 
 def step_view(session: Session, step: Step, unit: str, *, now: dt.datetime, working_days: WorkingDays) -> StepView:

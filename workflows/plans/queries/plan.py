@@ -15,7 +15,7 @@ from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import row_of
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
-from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view
+from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_added
 from workflows.plans.queries.registers import (
     DecisionView,
     EditionView,
@@ -147,7 +147,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     return PlanPage(
         summary=summary_of(document, cycle, unit, row.plan_state),
         cycle_name=cycle.name,
-        stages=stages,
+        stages=with_added(stages, steps),
         waiting=tuple(step for step in steps if step.state == StepState.OPEN),
         pending=row.pending,
         next_stage=next_stage(stages, steps),

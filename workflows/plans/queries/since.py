@@ -29,6 +29,7 @@ class Answer:
     edition: int
     text: str
     to: DecisionView | None
+    at: dt.datetime
 
 
 def later_files(
@@ -70,7 +71,7 @@ def answers_since(
         is_new = own is not None and (one.at > own.at or (one.answers or 0) >= own.id)
         if (is_new or one.edition_number == edition) and (one.edition_number, one.reason) not in told:
             told.add((one.edition_number, one.reason))
-            found.append(Answer(one.edition_number, one.reason, returns.pop(one.answers or 0, None)))
+            found.append(Answer(one.edition_number, one.reason, returns.pop(one.answers or 0, None), one.at))
     return tuple(found)
 
 

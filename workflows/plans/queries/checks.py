@@ -1,0 +1,87 @@
+"""What steps that administrators have added said on a plan: only the history of their runs keeps word and reason."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from itertools import zip_longest
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select, tuple_
+
+from workflows.definitions import stages
+from workflows.plans.added_checks import has_returned, is_added
+from workflows.plans.models import Document, Sending, Step
+from workflows.plans.states import StepState
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_MOST: Final = 1000  # steps of a plan, and lines of a run
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """An added step that was done with an outcome or a comment, and the edition that had been sent on then."""
+
+    task_id: str
+    name: str
+    at: dt.datetime
+    outcome: str
+    word: str  # what its form called the outcome
+    comment: str
+    edition: int | None
+    hash: str
+    is_return: bool
+    answered_at: dt.datetime | None  # of a return: when an edition was sent on again
+
+
+def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
+    """Return them by plan, the oldest first; one question where no step was added."""
+    added = select(Step.id).where(
+        Step.document_id == Document.id,
+        Step.state == StepState.DONE,
+        tuple_(Step.process_id, Step.element_id).not_in(list(stages())),
+    )
+    checked = read.session.scalars(select(Document).where(Document.plan_key.in_(plan_keys), added.exists())).all()
+    return defaultdict(list, {document.plan_key: _of_plan(read, document) for document in checked})
+
+
+def _of_plan(read: UnitOfWork, document: Document) -> list[Check]:
+    path = select(Step).where(Step.document_id == document.id).order_by(Step.id.desc()).limit(_MOST)
+    steps = read.session.scalars(path.execution_options(populate_existing=True)).all()[::-1]
+    done = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
+    said = _said_in(read, [step.task_id for step, _following in done])
+    sent = select(Sending).where(Sending.document_id == document.id).order_by(Sending.id).limit(_MOST)
+    sendings = read.session.scalars(sent).all()
+    found = []
+    for step, following in done:
+        details = said.get(step.task_id, {})
+        if step.state != StepState.DONE or step.done_at is None or not (step.outcome or details.get("comment")):
+            continue
+        seen = next((one for one in reversed(sendings) if one.at <= step.done_at), None)
+        is_return, words = has_returned(step, following, was_sent=seen is not None), details.get("words")
+        found.append(
+            Check(
+                task_id=step.task_id,
+                name=step.name,
+                at=step.done_at,
+                outcome=step.outcome or "",
+                word=str(words.get(step.outcome) or "") if isinstance(words, Mapping) else "",
+                comment=str(details.get("comment") or ""),
+                edition=seen.edition_number if seen is not None else None,
+                hash=seen.edition_hash if seen is not None else "",
+                is_return=is_return,
+                answered_at=next((one.at for one in sendings if is_return and one.at > step.done_at), None),
+            )
+        )
+    return sorted(found, key=lambda one: one.at)
+
+
+def _said_in(read: UnitOfWork, task_ids: Collection[str]) -> dict[str, Mapping[str, object]]:
+    """Return by task what it was finished with; the last time counts where one was taken back."""
+    runs = {task.instance_id for task in read.tasks.named(task_ids).values()}
+    lines = (one for run in runs for one in reversed(read.history.latest(run, limit=_MOST, kinds=("task_completed",))))
+    return {str(one.details.get("task")): one.details for one in lines}
