@@ -72,7 +72,7 @@ class Duties:
             return 0
         try:
             batch = self._do(self._duties[number].run, moment)
-        except Exception as error:  # whatever the host does wrong, the engine's jobs must run
+        except Exception as error:  # noqa: BLE001 - whatever the host does wrong, the engine's jobs must run
             self._failed.add(number)
             self._tell("duty_failed", number, error)
             return 0
@@ -84,7 +84,7 @@ class Duties:
     def _when(self, number: int) -> dt.datetime | None:
         try:
             return self._read(lambda uow: self._duties[number].earliest(uow.session))
-        except Exception as error:  # whichever it is: the others must be read
+        except Exception as error:  # noqa: BLE001 - whichever it is: the others must be read
             self._tell("duty_unreadable", number, error)
             return None
 
