@@ -265,6 +265,7 @@ def _amend(desk: Desk, exchange: Exchange) -> None:
     desk.upload("แบบ จ.1.pdf", "แบบ จ.1 และแบบ จ.1-1")
     form = desk.page.locator("form[data-draft]")
     expect(form.get_by_label("ฉบับของแผน")).to_have_value("3")
+    expect(desk.page.locator(".error-summary, form[data-draft] .field-error")).to_have_count(0)
     third = desk.page.locator("#edition-3 a[download]")
     expect(third).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "ร่างที่ปรับแล้ว.pdf", "แบบ จ.1.pdf"])
     desk.page.get_by_label("ใช้แทนไฟล์เดิม").select_option(label="ร่างที่ปรับแล้ว.pdf (เล่มแผน)")

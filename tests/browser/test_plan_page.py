@@ -152,11 +152,15 @@ def test_a_file_added_beside_the_task_is_chosen_and_what_was_typed_stays(
     sign_in(phone, site, PLANNER)
     phone.goto(f"{site}/tasks/{task.id}")
     phone.get_by_label("บันทึกถึงผู้พิจารณา").fill("ฉบับแรก")
+    phone.locator("form[data-draft] .outcome button").click()
+    unchosen = phone.locator(".field-error, .error-summary a").filter(has_text="ฉบับของแผน")
+    expect(unchosen).to_have_count(2)
 
     choose(phone, ("เล่มแผน.pdf", A_PDF))
 
     edition = phone.get_by_label("ฉบับของแผน")
     expect(edition).to_have_value("1")
+    expect(unchosen).to_have_count(0)
     expect(phone.get_by_label("บันทึกถึงผู้พิจารณา")).to_have_value("ฉบับแรก")
     expect(phone.locator(".draft-state")).to_contain_text("บันทึกร่างแล้ว")
     phone.goto(f"{site}/tasks/{task.id}")

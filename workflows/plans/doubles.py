@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Iterable, Sequence
+from pathlib import PurePath
 
 from sqlalchemy.orm import Session
 
 from workflows.errors import DomainError
+from workflows.files.kinds import PDF
 from workflows.plans.documents import files_of
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
@@ -32,17 +34,11 @@ def named_twice(session: Session, edition: Edition) -> list[str]:
 
 
 def rival_books(files: Iterable[PlanFile]) -> tuple[str, ...]:
-    """Return the plan books of an edition that are of the same type as another: volumes, or an old one left behind."""
-    books = [file for file in files if file.role == FileRole.PLAN]
-    types = Counter(file.media_type for file in books)
-    return tuple(file.name for file in books if types[file.media_type] > 1)
+    """Return the plan books of an edition that has several: volumes, or an old one left behind.
 
-
-def ensure_named_once(session: Session, edition: Edition) -> None:
-    """Refuse to seal files that no reader can tell apart.
-
-    Raises:
-        NamedTwice: There are such.
+    A PDF beside the file of the same name from which it was made is one book.
     """
-    if names := named_twice(session, edition):
-        raise NamedTwice(names)
+    books = [file for file in files if file.role == FileRole.PLAN]
+    forms = Counter(file.media_type == PDF for file in books)
+    is_one = len({PurePath(file.name).stem.casefold() for file in books}) == 1 and max(forms.values()) == 1
+    return () if is_one else tuple(file.name for file in books)

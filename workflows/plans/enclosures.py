@@ -34,9 +34,9 @@ class SendingStep(NamedTuple):
 
 
 SIGNING: Final = "sign_submission"
-_COMMITTEE: Final = "committee_resolution"
+COMMITTEE: Final = "committee_resolution"
 INVITING: Final = "sign_invitation"
-DECIDING: Final = frozenset({INVITING, _COMMITTEE, SIGNING})
+DECIDING: Final = frozenset({INVITING, COMMITTEE, SIGNING})
 """The steps in which the unit itself decides on an edition, and can send it back to its writers."""
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
@@ -154,22 +154,8 @@ def missing_ahead(session: Session, step: SendingStep, document: Document, editi
 
     Minutes are written after the meetings that are still to come.
     """
-    if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, _COMMITTEE):
+    if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, COMMITTEE):
         return ()
     return tuple(
         role for role in missing_at(session, signing_of(document), document, edition) if role is not FileRole.MINUTES
     )
-
-
-def ensure_enclosed(
-    session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
-) -> tuple[FileRole, ...]:
-    """Refuse to send an edition on without what the step asks for; returns what is missing with a reason.
-
-    Raises:
-        EnclosuresMissing: Something is, and it may not, or nobody says why.
-    """
-    missing = missing_at(session, step, document, edition)
-    if missing and (not reason or Demand.REQUIRED in missing.values()):
-        raise EnclosuresMissing(missing)
-    return tuple(missing)

@@ -3,17 +3,26 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Iterator, Sequence
 
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
 from workflows.plans.added_checks import is_sent_back
 from workflows.plans.documents import files_of, find_edition, hold, seal
-from workflows.plans.doubles import ensure_named_once
-from workflows.plans.enclosures import MEETING, SENDING_STEPS, SendingStep, ensure_enclosed
+from workflows.plans.doubles import NamedTwice, named_twice
+from workflows.plans.enclosures import (
+    MEETING,
+    SENDING_STEPS,
+    SIGNING,
+    Demand,
+    EnclosuresMissing,
+    SendingStep,
+    missing_at,
+)
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.papers import SENT, papers_of
@@ -33,15 +42,28 @@ def send_on(
         ReasonRequired: It was returned, or there is a newer one, and nobody says why it goes on.
     """
     hold(session, edition)  # what is checked is what is sealed
-    if not files_of(session, edition):
-        raise FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
-    ensure_named_once(session, edition)
-    reason = _reason(event)
-    step = SendingStep(event.process_id, event.element_id)
-    missing = ensure_enclosed(session, step, document, edition, reason=reason)
-    if not reason and (asked := reason_asked(session, document, edition)) is not None:
-        raise asked
+    reason, step = _reason(event), SendingStep(event.process_id, event.element_id)
+    for refused in hindrances(session, step, document, edition, reason=reason):
+        raise refused
+    missing = missing_at(session, step, document, edition)
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+
+
+def hindrances(
+    session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
+) -> Iterator[DomainError]:
+    """Yield all for which an edition does not go on at a step; at its signature only missing files count."""
+    is_written = step.element_id != SIGNING
+    if is_written and not files_of(session, edition):
+        yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
+        return
+    if is_written and (names := named_twice(session, edition)):
+        yield NamedTwice(names)
+    missing = missing_at(session, step, document, edition)
+    if missing and (not reason or Demand.REQUIRED in missing.values()):
+        yield EnclosuresMissing(missing)
+    if is_written and not reason and (asked := reason_asked(session, document, edition)) is not None:
+        yield asked
 
 
 def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:
@@ -93,7 +115,9 @@ def hand_in(
     """
     reason = _reason(event)
     step = SendingStep(event.process_id, event.element_id)
-    missing = ensure_enclosed(session, step, document, edition, reason=reason)
+    for refused in hindrances(session, step, document, edition, reason=reason):
+        raise refused
+    missing = missing_at(session, step, document, edition)
     if document.submitted_at == now:  # without the plan itself it went back to its writers
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 

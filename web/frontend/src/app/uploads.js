@@ -51,6 +51,10 @@ export function startUploads(htmx) {
     for (const carried of document.querySelectorAll("input[data-follows-files]")) carried.value = offered;
   });
 
+  document.addEventListener("change", ({ target }) => {
+    if (target.matches("select[data-reference][aria-invalid]") && target.value) withdrawError(target);
+  });
+
   // Response header HX-Trigger: {"reference-added": {"kind": "edition", "value": "2", "label": "…"}}
   document.addEventListener("reference-added", (event) => {
     const { kind, value, label } = event.detail;
@@ -68,6 +72,22 @@ export function startUploads(htmx) {
       select.dispatchEvent(new Event("change", { bubbles: true })); // the draft keeps it
     }
   });
+}
+
+// What was said of the choice before is not said of this one.
+function withdrawError(select) {
+  const id = `${select.id}-error`;
+  document.getElementById(id)?.remove();
+  select.removeAttribute("aria-invalid");
+  const others = (select.getAttribute("aria-describedby") ?? "").split(" ").filter((one) => one && one !== id);
+  if (others.length > 0) select.setAttribute("aria-describedby", others.join(" "));
+  else select.removeAttribute("aria-describedby");
+  select.closest(".field")?.classList.remove("has-error", "has-question");
+  const link = document.querySelector(`.error-summary li a[href="#${CSS.escape(select.id)}"]`);
+  if (!link) return;
+  const summary = link.closest(".error-summary");
+  link.replaceWith(Object.assign(document.createElement("s"), { textContent: link.textContent }));
+  if (!summary.querySelector("li a")) summary.remove();
 }
 
 function fits(form) {
