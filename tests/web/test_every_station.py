@@ -14,7 +14,7 @@ from sqlalchemy import select
 from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep, Task
 from tests.acceptance.story import MEETING
 from tests.support import bodies
-from tests.support.bodies import Bodies, fields_of
+from tests.support.bodies import SAME_MEETING, Bodies, fields_of
 from tests.support.product import Product
 from tests.support.turns import in_turn
 from tests.web.test_shown_editions import A_PDF
@@ -197,4 +197,8 @@ def test_nobody_approves_a_working_copy_whose_draft_an_administrator_has_skipped
 
     assert story.send(task, APPROVE | {"v:outcome": "return", "v:comment": "ยังไม่ได้ส่งร่าง"}).status_code == 303
     story.do("amend", {"edition": 1, "substance_changed": False}, unit=unit)
-    assert story.send(way.task("committee_resolution"), APPROVE).status_code == 303
+    again = way.task("committee_resolution")
+    story.post(again, "/claim", {})
+    asked = story.post(again, "/complete", fields_of(story.page(again)) | APPROVE)
+    assert (asked.status_code, SAME_MEETING in asked.text) == (422, True), "that meeting has returned the plan"
+    assert story.insist(again, asked, APPROVE).status_code == 303

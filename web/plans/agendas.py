@@ -1,8 +1,8 @@
-"""Above the form of a national body: its other plans that wait, and its last meeting, which the form proposes."""
+"""A body's meetings at its form: the last is proposed, one that has decided is asked about; other plans that wait."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -16,6 +16,7 @@ from web.tasks.holders import holders_of
 from workflows.plans import agendas
 from workflows.plans.bundles import missing_in
 from workflows.plans.cycles import get_cycle
+from workflows.plans.enclosures import COMMITTEE
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries.meetings import Meeting, last_meeting, met_on
 from workflows.plans.values import mapping, rows, text
@@ -36,6 +37,8 @@ def register(panels: Panels) -> None:
     for element in agendas.WITH_AGENDA:
         if element != agendas.CIRCULAR:
             panels.add_news(REVIEW, element, _as_it_stands)
+    for process_id in ("provincial-plan", "cluster-plan"):
+        panels.add_news(process_id, COMMITTEE, lambda read, task: _asked(read, task, [task.business_key or ""]))
 
 
 def agenda_panel(read: Reading, task: Task) -> Panel | None:
@@ -76,14 +79,19 @@ def _met(number: str, plans: Sequence[str]) -> str:
     return str(asked)
 
 
+def _asked(read: Reading, task: Task, plan_keys: Collection[str]) -> dict[str, object]:
+    """Return the questions about meetings at which the body of a task has decided on these plans already."""
+    before = met_on(read.session, next(iter(task.candidate_groups), ""), plan_keys)
+    return {QUESTIONS: [question("meeting_no", _met(one, plans), meeting_no=one) for one, plans in before.items()]}
+
+
 def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the meeting that the form proposes, those that it asks about, and which plans a region misses by now."""
     meeting = _last_meeting(read, task)
     news: dict[str, object] = {}
     if meeting is not None and meeting.can_be_it:
         news = {"meeting_no": meeting.number, "meeting_date": meeting.day}
-    before = met_on(read.session, next(iter(task.candidate_groups), ""), agendas.plans_of(task))
-    news[QUESTIONS] = [question("meeting_no", _met(one, plans), meeting_no=one) for one, plans in before.items()]
+    news |= _asked(read, task, agendas.plans_of(task))
     if region := mapping(task.variables.get("region")):
         missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
         news["region"] = {**region, "missing": missing}
