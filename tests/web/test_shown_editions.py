@@ -89,11 +89,11 @@ def test_a_slip_in_the_form_lets_no_change_pass_as_seen(product: Product, signin
     planner.post(f"/plans/{key}/files", sent, content_type="multipart/form-data")
 
     slipped = governor.post(f"/tasks/{task}/complete", {**LETTER, "v:outcome": "", "shown": seen})
-    mended = governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(slipped.text)})
+    unread = governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": seen})
 
-    assert (slipped.status_code, mended.status_code) == (422, 409)
-    assert "“ผิด.pdf”" in mended.text
-    assert governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(mended.text)}).status_code == 303
+    assert (slipped.status_code, unread.status_code) == (422, 409)
+    assert "“ผิด.pdf” เพิ่มเข้ามา" in slipped.text, "it is told together with the slip"
+    assert governor.post(f"/tasks/{task}/complete", {**LETTER, "shown": mark_of(slipped.text)}).status_code == 303
 
 
 @pytest.mark.repeats_sql

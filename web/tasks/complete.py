@@ -12,6 +12,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import (
+    EngineError,
     NotAuthorized,
     StateConflict,
     Task,
@@ -31,6 +32,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.tasks import drafts
 from web.tasks.confirmation import confirmation
 from web.tasks.enclosures import chosen_edition
+from web.tasks.foreseen import foreseen
 from web.tasks.holders import NAMED
 from web.tasks.kept import UNSENT, told_end
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
@@ -70,8 +72,10 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         return _lost(task_id, typed)
     if form and is_unseen:
         return _look_first(task_id, form.keep_declared(typed), met)
-    if (bound and bound.errors) or "effects_leave" in request.form:
-        return _not_finished(task_id, bound, version), 422 if bound and bound.errors else 200
+    if bound and bound.errors:
+        return _refused(task_id, bound, version), 422
+    if "effects_leave" in request.form:
+        return _not_finished(task_id, bound, version), 200
     return _finish(task, form, bound, decides, version)
 
 
@@ -113,8 +117,7 @@ def _finish(
         return told
     except (DomainError, *UNFIT) as refused:
         log.info("complete_refused", task_id=task_id, code=refused.code)
-        lines, is_told = mark_refusal(refused, bound), isinstance(refused, ShownChanged | NewerDraftUntold)
-        return _not_finished(task_id, bound, version, in_the_way=lines, tells_change=is_told), status_of(refused)
+        return _refused(task_id, bound, version, refused), status_of(refused)
     with reading() as read:
         read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
         following = _to_next(read)
@@ -155,6 +158,16 @@ def _look_first(task_id: str, typed: drafts.Typed, met: Met | None) -> tuple[str
                 _("What was changed elsewhere now stands here beside your own. Look it over, then send.")
             ]
         return _render_whole(read, page, choice), 409 if was_sent else 200
+
+
+def _refused(task_id: str, bound: BoundForm | None, version: int, met: DomainError | EngineError | None = None) -> str:
+    """Show the form with the refusal that it has met, and with all others that can be known by now."""
+    with reading() as read:
+        ahead = foreseen(read, visible_task(read, current_user, task_id), bound, request.form.get("shown", ""))
+    refusals = [*([met] if met is not None else []), *(one for one in ahead if type(one) is not type(met))]
+    lines = [line for one in refusals for line in mark_refusal(one, bound)]
+    is_told = any(isinstance(one, ShownChanged | NewerDraftUntold) for one in refusals)
+    return _not_finished(task_id, bound, version, in_the_way=lines, tells_change=is_told)
 
 
 def _not_finished(

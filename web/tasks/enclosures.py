@@ -99,6 +99,12 @@ def reason_field(form: BoundForm | None) -> str:
     return control.field.label if control is not None else str(_("Reason"))
 
 
+def reason_given(form: BoundForm) -> str:
+    """Return what stands in that field."""
+    control = _reason_control(form)
+    return control.value().strip() if control is not None and not control.hidden else ""
+
+
 def edition_choice(form: BoundForm | None) -> Control | None:
     """Return the field in which those who write a plan choose its edition."""
     return next((control for control in form.walk() if control.field.reference == "edition"), None) if form else None

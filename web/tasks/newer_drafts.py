@@ -10,12 +10,15 @@ from flask_login import current_user
 
 from engine import Task
 from web.core.composition import Reading
+from web.text import labels
 from workflows.errors import DomainError
 from workflows.plans.documents import find_document, find_edition
+from workflows.plans.enclosures import missing_at, signing_of
 from workflows.plans.models import Document, Edition
 from workflows.plans.reach import READS, Stage, reader_of
 from workflows.plans.sendings import left_behind
 from workflows.plans.showing import Shown, offered_of, read_shown, write_shown
+from workflows.plans.states import FileRole
 
 
 @dataclass(frozen=True, slots=True)
@@ -25,6 +28,7 @@ class NewerDraft:
     number: int
     edition: int
     is_chosen: bool = False  # the older one, by who sends it on
+    holds: tuple[FileRole, ...] = ()  # what the signature asks for, and the older one lacks
 
     @property
     def mark(self) -> str:
@@ -48,7 +52,9 @@ class NewerDraft:
             newer=self.number,
             number=self.edition,
         )
-        return str(told)
+        names = ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in self.holds)
+        holds = _("That draft holds what is missing in this edition: %(names)s.", names=names)
+        return f"{told} {holds}" if names else str(told)
 
 
 class NewerDraftUntold(DomainError):
@@ -65,7 +71,13 @@ def newer_than(read: Reading, document: Document, edition: Edition) -> NewerDraf
     """Return the draft that does not go along, to those of its own unit, who alone know of working copies."""
     is_own = reader_of(current_user.actor.capacity, document) in READS[Stage.WORKING]
     newer = left_behind(read.session, edition) if is_own else None
-    return NewerDraft(newer, edition.number) if newer is not None else None
+    if newer is None:
+        return None
+    lacks, draft_lacks = (
+        missing_at(read.session, signing_of(document), document, one)
+        for one in (edition, find_edition(read.session, document, newer))
+    )
+    return NewerDraft(newer, edition.number, holds=tuple(role for role in lacks if role not in draft_lacks))
 
 
 def newer_beside(read: Reading, task: Task, shown: Sequence[Shown]) -> NewerDraft | None:

@@ -38,7 +38,7 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
         return [refused.draft.words, again]
     lines = _told(refused, form)
     control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
-    if form is None or control is None:
+    if form is None or control is None or control.error:
         return lines
     mark(form, control, " ".join(lines))
     return []

@@ -82,17 +82,26 @@ def ensure_shown(session: Session, task: Task, seen: Collection[Shown], *, sends
     Raises:
         ShownChanged: Something has changed; it says what, and since when.
     """
+    if (changed := changed_since(session, task, seen, sends=sends, holds=True)) is not None:
+        raise changed
+
+
+def changed_since(
+    session: Session, task: Task, seen: Collection[Shown], *, sends: int | None, holds: bool = False
+) -> ShownChanged | None:
+    """Return what is no longer as the page of a task showed it; `holds` keeps it so until the transaction ends."""
     named = editions_before(session, task)
     if not named and sends is not None and task.business_key:
         named = {task.business_key: sends}
         seen = [shown for shown in seen if shown.edition == sends]
     editions = _editions(session, named)
-    _hold(session, editions.values())
+    if holds:
+        _hold(session, editions.values())
     known = {shown.plan_key: shown for shown in seen}
     standing = {shown.plan_key: shown for shown in _as_shown(session, editions.items())}
     changed = [key for key in {**known, **standing} if known.get(key) != standing.get(key)]
-    if changed:
-        raise ShownChanged([_difference(session, key, known.get(key), standing.get(key)) for key in changed])
+    differences = [_difference(session, key, known.get(key), standing.get(key)) for key in changed]
+    return ShownChanged(differences) if differences else None
 
 
 def write_shown(shown: Collection[Shown]) -> str:
