@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import io
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,13 +13,14 @@ from lxml import html
 from engine import Actor
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
-from tests.web.test_shown_editions import GOVERNOR, mark_of, to_the_draft, upload
+from tests.web.test_shown_editions import A_PDF, GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from web.text.formatting import bangkok_date
 from workflows.organization.acting import ActingKind
 from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import capacities_of
 
 SECRETARY = "province_committee@TH-51"
+IN_HIS_PLACE = "รองผู้ว่าราชการจังหวัด รักษาราชการแทน ผู้ว่าราชการจังหวัดลำพูน"
 LETTER = {"document_number": "ลพ 0017.2/1", "comment": "เอกสารประกอบจะส่งตามไป"}
 TYPED = {f"v:{name}": text for name, text in LETTER.items()}
 
@@ -135,6 +137,64 @@ def on(field: str, day: int) -> dict[str, str]:
     return {f"v:{field}:day": str(day), f"v:{field}:month": "3", f"v:{field}:year": "2569"}
 
 
+@pytest.mark.repeats_sql
+def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    plan_meeting(product, key, 10)
+    deputy, planner = product.holder("deputy_governor@TH-51"), at(product, PLANNER)
+    away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "12/2569"}
+    at(product, GOVERNOR).post("/away", away | on("start", 2) | on("end", 6))
+    with product.engine.reading() as read:
+        acting = {one.position: one for one in capacities_of(read.session, deputy.actor.id, read.now)}[GOVERNOR]
+    hers, task = product.browser(deputy.actor.id, acting.capacity), product.task(key, "sign_invitation").id
+    hers.post(f"/tasks/{task}/claim")
+    before = hers.get(f"/tasks/{task}").text
+    assert words(planner.get(f"/plans/{key}/invitation").text, "//*[@data-letter]") == [], "it is not signed yet"
+    sent = {"v:outcome": "sign", "shown": mark_of(before), **TYPED, **on("document_date", 2)}
+    assert hers.post(f"/tasks/{task}/complete", sent).status_code == 303
+
+    tab = f"/plans/{key}?tab=consultations"
+    (link,) = html.fromstring(planner.get(tab).text).xpath("//a[contains(., 'พิมพ์หนังสือเชิญ')]/@href")
+    printed = planner.get(link).text
+
+    for page in (before, hers.get(f"/tasks/{task}").text, printed):
+        block = html.fromstring(page).xpath('//*[@class="letter-sheet"]/p[last()]/text()')
+        assert " ".join(block) == f"ขอแสดงความนับถือ {deputy.name} {IN_HIS_PLACE}"
+        (order,) = words(page, "//*[@class='letter-sheet']/following-sibling::*[@data-order]")
+        assert "ตามคำสั่งที่ 12/2569 ออกคำสั่งในระบบโดย" in order
+    assert words(printed, "//*[@class='letter-sheet']//dd")[:2] == ["ลพ 0017.2/1", "2 มีนาคม 2569"]
+    assert words(printed, "//*[@data-letter]//li") == ["เทศบาล"]
+    assert words(planner.get(link.replace("round=1", "round=2")).text, "//*[@data-letter]") == []
+    outsider = at(product, "central_team@TH")
+    assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (403, False)
+
+
+@pytest.mark.repeats_sql
+def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Product) -> None:
+    key = to_the_signature(product)
+    product.clock.advance(days=12)
+    governor, task = at(product, GOVERNOR), product.task(key, "sign_submission").id
+    governor.post(f"/tasks/{task}/claim")
+    sent = {"v:outcome": "sign", "shown": mark_of(governor.get(f"/tasks/{task}").text), **on("document_date", 14)}
+    forms = {"role": "forms", "file": (io.BytesIO(A_PDF), "จ1.pdf")}
+    at(product, PLANNER).post(f"/plans/{key}/files", forms, content_type="multipart/form-data")
+
+    back = governor.post(f"/tasks/{task}/complete", sent | {"v:outcome": "return"}).text
+    first = governor.post(f"/tasks/{task}/complete", sent).text
+
+    summary = "//*[contains(@class, 'error-summary')]//li"
+    assert [line for line in words(back, summary) if line.startswith("ยังขาด")] == [], "a return needs no files"
+    day_off, missing, newer, _again = words(first, summary)
+    assert "(วันเสาร์)" in day_off
+    assert missing.startswith("ยังขาด: แบบ จ.1")
+    assert newer.startswith("มีร่างที่ใหม่กว่าคือฉบับที่ 2")
+    assert newer.endswith("มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1")
+    (sure,) = html.fromstring(first).xpath("//input[@name='sure']/@value")
+    second = sent | TYPED | {"shown": mark_of(first), "sure": sure}
+    assert governor.post(f"/tasks/{task}/complete", second).status_code == 303
+
+
 def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_it(product: Product) -> None:
     key = to_the_signature(product)
     deputy, governor = product.holder("deputy_governor@TH-51"), at(product, GOVERNOR)
@@ -160,6 +220,12 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     (told,) = words(governor.get("/notifications").text, "//a[contains(., 'ลงนามแล้ว')]")
     assert f"{deputy.name} {instead} พิจารณา" in told
     assert "(ฉบับที่ 1)" in told
+    card = governor.get(f"/plans/{key}").text
+    assert words(card, "//*[@data-signed-as]") == [f"{deputy.name} {IN_HIS_PLACE}"]
+    assert words(card, "//*[@data-order]")[0].startswith("รักษาราชการแทน ตามคำสั่งที่ 12/2569 ออกคำสั่งในระบบโดย")
+    (without,) = words(card, "//*[@id='edition-1']//*[@data-sent-with-reason]")
+    assert without.startswith("ส่งโดยไม่มี: แบบ จ.1")
+    assert f"“{LETTER['comment']}”{IN_HIS_PLACE}" in without
     history = governor.get(f"/plans/{key}?tab=history").text
     assert "ตามคำสั่งที่ 12/2569" in history
     assert "12/2569 ลงวันที่" not in history

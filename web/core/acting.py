@@ -6,8 +6,9 @@ import datetime as dt
 from collections.abc import Collection, Sequence
 
 from flask_babel import gettext as _
+from sqlalchemy.orm import Session
 
-from engine import Task
+from engine import SYSTEM, Task
 from web.core.composition import Reading
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
@@ -16,11 +17,24 @@ from workflows.organization.capacities import Holder, names_of
 from workflows.organization.models import Absence, ActingOrder
 from workflows.organization.titles import order_words
 from workflows.plans.queries.for_colleagues import away_during
+from workflows.repairs.authors import authors_of
 
 
 def order_in_words(kind: ActingKind, number: str, dated: dt.date | None) -> str:
     """Return how and by which order somebody acts; of number and date what was given."""
     return order_words(kind, number, long_date(dated) if dated else "", language=language())
+
+
+def order_with_authors(session: Session, order: ActingOrder, kind: ActingKind) -> str:
+    """Return an order in words, with who has entered and who has approved it."""
+    words = order_in_words(kind, order.number, order.dated)
+    ((author, approver),) = authors_of(session, [order])
+    names = names_of(session, [author, approver])
+    issuer = names.get(author)
+    if order.recorded_by == SYSTEM.id or not issuer:
+        return words
+    words = f"{words} {_('entered by %(who)s', who=issuer)}"
+    return words if approver in {"", author} else f"{words} {_('Approved by')}: {names.get(approver, approver)}"
 
 
 def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:

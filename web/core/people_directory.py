@@ -12,8 +12,7 @@ from flask_login import current_user
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from engine import SYSTEM
-from web.core.acting import order_in_words
+from web.core.acting import order_in_words, order_with_authors
 from web.core.former_names import NamesThen
 from web.core.identity import Capacity
 from web.core.people import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
@@ -30,7 +29,6 @@ from workflows.organization.people_search import Among, Candidate
 from workflows.organization.roles import split_group
 from workflows.organization.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.units import unit_names
-from workflows.repairs.authors import authors_of
 from workflows.replay.cast import people
 
 
@@ -79,18 +77,7 @@ class OrganizationDirectory(Directory):
             return ""  # the engine itself, or an act from outside of the organisation
         title = position_title(session, position, language=language())
         order = session.get(ActingOrder, order_id) if order_id is not None else None
-        if order is None:
-            return title
-        words = order_in_words(ActingKind(order.kind), order.number, order.dated)
-        ((author, approver),) = authors_of(session, [order])
-        names = self.names_of(session, [author, approver])
-        issuer = names.get(author)
-        if order.recorded_by == SYSTEM.id or not issuer:
-            return f"{title} ({words})"
-        words = f"{words} {_('entered by %(who)s', who=issuer)}"
-        if approver not in {"", author}:
-            words = f"{words} {_('Approved by')}: {names.get(approver, approver)}"
-        return f"{title} ({words})"
+        return title if order is None else f"{title} ({order_with_authors(session, order, ActingKind(order.kind))})"
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:

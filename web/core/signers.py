@@ -2,14 +2,32 @@
 
 from __future__ import annotations
 
-from flask import Flask
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
 
+from flask import Flask
+from sqlalchemy.orm import Session
+
+from web.core.acting import order_with_authors
 from web.core.composition import directory, reading_at_hand
 from web.core.skipped_tasks import skipped_decision, skipped_words
+from web.text.template_texts import language
 from workflows.organization.capacities import split_capacity
+from workflows.organization.models import ActingOrder
+from workflows.organization.signatures import posts_signed, signing_kind
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
+
+
+@dataclass(frozen=True, slots=True)
+class Signature:
+    """A name with the lines under it; `order` is what allows a deputy to sign, and stands beside the paper."""
+
+    name: str
+    posts: Sequence[str] = ()
+    order: str = ""
 
 
 def skipped_by(one: LeftOutView) -> str:
@@ -28,13 +46,23 @@ def decision_skipped_by(decision: DecisionView) -> str:
         return skipped_decision(read, decision.id)
 
 
-def deputy_of(decision: DecisionView) -> str:
-    """Return who has decided by an acting order, with that order; empty where the holder did, or nobody."""
+def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) -> Signature:
+    """Return how somebody signs in a capacity at a moment."""
+    name = directory().names_then(session, [person]).at(person, at) or person
+    order_id = split_capacity(capacity)[1]
+    order = session.get(ActingOrder, order_id) if order_id is not None else None
+    if order is None:
+        return Signature(name, list(filter(None, [directory().capacity_title(session, capacity)])))
+    posts = posts_signed(session, order, at, language=language())
+    return Signature(name, posts, order_with_authors(session, order, signing_kind(order)))
+
+
+def deputy_of(decision: DecisionView) -> Signature | None:
+    """Return who has decided by an acting order; None where the holder did, or nobody."""
     if decision.outcome == Outcome.SKIPPED or split_capacity(decision.capacity)[1] is None:
-        return ""
+        return None
     with reading_at_hand() as read:
-        name = directory().names_then(read.session, [decision.actor]).at(decision.actor, decision.at)
-        return f"{name or decision.actor} · {directory().capacity_title(read.session, decision.capacity)}"
+        return signature_of(read.session, decision.actor, decision.capacity, decision.at)
 
 
 def register(app: Flask) -> None:

@@ -54,6 +54,11 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     )
 
 
+def sent_without(page: PlanPage, number: int) -> list[SendingView]:
+    """Return where an edition went on, on its last way, without files that were asked for."""
+    return [one for one in _last_way([one for one in page.sendings if one.edition == number]) if one.missing]
+
+
 def sent_unresolved(page: PlanPage) -> int | None:
     """Return the edition that was last handed in, where no resolution of the unit's committee consents to it."""
     standing = [one for one in page.decisions if one.edition and one.stands and one.subject != Subject.REVIEW]

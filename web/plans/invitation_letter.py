@@ -1,4 +1,4 @@
-"""Before whoever signs an invitation: the letter as the meeting is planned, and all who get it."""
+"""The letter of invitation with all who get it: before whoever signs it, and for those who send it out."""
 
 from __future__ import annotations
 
@@ -6,22 +6,45 @@ from collections.abc import Mapping
 from itertools import dropwhile
 from typing import Final
 
+from flask import render_template, request
 from flask_babel import gettext as _
+from flask_login import current_user
 from sqlalchemy import select
 
-from engine import Task, TaskState
-from web.core.composition import Reading, directory
+from engine import NotAuthorized, Task, TaskState
+from web.core.composition import Reading, directory, reading
 from web.core.panels import Panel
+from web.core.route_guards import signed_in
+from web.core.signers import Signature, signature_of
 from web.core.skipped_tasks import skipped_tasks
+from web.plans.page import visible_document
+from web.plans.views import blueprint
+from web.tasks.kept import given_in
 from workflows.plans.concerning import editions_before
+from workflows.plans.cycles import plan_key
 from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING, MEETING
 from workflows.plans.models import Step
+from workflows.plans.queries.letters import invitation_signed_in
+from workflows.plans.reach import Reader, reader_of
 from workflows.plans.states import Outcome, Sector
 from workflows.plans.values import day, mapping, number, rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
 _LATEST: Final = 1_000  # finished steps of a round, among which the planning of its meeting is sought
+
+
+@blueprint.get("/<cycle>/<unit>/invitation")
+@signed_in
+def invitation(cycle: str, unit: str) -> str:
+    """Show the signed letter of a round, or of the last one, to the people of the plan's unit."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+            raise NotAuthorized
+        task = invitation_signed_in(read, document, request.args.get("round", type=int))
+        panel = letter_panel(read, task) if task is not None else None
+        return render_template("plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel)
 
 
 def letter_panel(read: Reading, task: Task) -> Panel | None:
@@ -41,13 +64,17 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
     for row in rows(meeting.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
+    signed = given_in(read, task) or {}
+    signed = {} if signed.get("outcome") == Outcome.RETURN else signed
     context = {
+        "number": text(signed, "document_number"),
+        "dated": day(signed, "document_date"),
         "plan": document.title,
         "edition": edition,
         "date": day(meeting, "date"),
         "place": text(meeting, "place"),
         "channel": text(meeting, "channel"),
-        "signers": _signature(read, task),
+        "signature": _signature(read, task),
         "count": len(invited),
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
         "note": text(planned, "comment"),
@@ -55,16 +82,19 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
     return Panel("letter", str(_("The letter of invitation")), "plans/_panel_letter.html", context, first=True)
 
 
-def _signature(read: Reading, task: Task) -> list[str]:
-    """Return the lines under the letter: who has signed and in which capacity, who has skipped that, or who is to."""
+def _signature(read: Reading, task: Task) -> Signature:
+    """Return what stands under the letter: who has signed and as what, who has skipped that, or who is to sign."""
     if skipped := skipped_tasks(read, [task]):
-        return [skipped[task.id]]
+        return Signature(skipped[task.id])
     step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
+    signed, is_mine = None, task.ended_at is None and task.assignee == current_user.person_id
     if step is not None and step.outcome != Outcome.RETURN:
-        name = directory().names_then(read.session, [step.actor or ""]).at(step.actor, step.done_at)
-        if title := directory().capacity_title(read.session, step.capacity or ""):
-            return [*filter(None, [name]), title]
-    return list(directory().group_titles(read.session, task.candidate_groups[:1]).values())
+        signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
+    elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):
+        signed = signature_of(read.session, current_user.person_id, current_user.actor.capacity, read.now)
+    if signed is not None and signed.posts:
+        return signed
+    return Signature("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))
 
 
 def _planned(read: Reading, task: Task) -> Mapping[str, object]:

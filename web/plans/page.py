@@ -17,8 +17,10 @@ from web.core.acting import substitutions
 from web.core.composition import Reading, composition, directory
 from web.core.former_names import NamesThen
 from web.core.identity import SignedIn
+from web.core.signers import signature_of
 from web.core.visibility import sight_of
 from web.plans.at_the_centre import AtTheCentre, at_the_centre
+from web.plans.edition_panel import sent_without
 from web.plans.findings import findings_of
 from web.plans.history import history_of
 from web.plans.rejections import answers_to_rejections, open_objection
@@ -45,7 +47,7 @@ from workflows.plans.queries.circulars import circulars_to
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.reading import read_by
-from workflows.plans.queries.registers import EditionView, input_from
+from workflows.plans.queries.registers import EditionView, SendingView, input_from
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.return_files import sent_to
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level, ObservationState
@@ -99,6 +101,7 @@ class PlanView:
     dates: tuple[DueView, ...]  # of the cycle's calendar, as they hold for this unit
     tabs: list[Tab]
     hides_editions: bool  # some are not for this reader yet
+    is_own: bool  # the reader is of the unit that makes the plan
     may_draft: bool
     may_copy: bool  # no draft is begun, and there is an edition to begin it with
     may_see_readers: bool
@@ -106,9 +109,14 @@ class PlanView:
     names: NamesThen
     title_of: Callable[[str], str]
     capacity_of: Callable[[str], str]
+    signed_as: Callable[[SendingView], str]
     outlook: Outlook | None  # of the whole plan; None before it begins, after its end, and where it is not revised
     lies_with: LiesWith | None = None  # for those who write the plan
     is_answering: bool = False  # for them too: the same edition comes to a body again
+
+    def sent_without(self, edition: int) -> list[SendingView]:
+        """Return where an edition went on without files, with the reason."""
+        return sent_without(self.page, edition)
 
     @property
     def usual_upload(self) -> Wanted:
@@ -220,6 +228,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
         is_answering=may_draft(user, document) and is_answering(session, document),
         hides_editions=len(page.editions) < len(whole.editions),
+        is_own=reader is Reader.OWN,
         may_draft=may_draft(user, document),
         may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),
@@ -227,6 +236,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         names=people.names_then(session, _people(page, dates)),
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
+        signed_as=lambda one: " ".join(signature_of(session, one.actor, one.capacity, one.at).posts),
         outlook=None
         if page.is_kept
         else forecast_plan(

@@ -1,4 +1,4 @@
-"""Each time that a plan was handed in, with the letter by which it went."""
+"""The letters of a plan: that by which it went each time it was handed in, and the invitation of a round."""
 
 from __future__ import annotations
 
@@ -6,13 +6,16 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
-from workflows.plans.enclosures import SIGNING
+from sqlalchemy import select
+
+from workflows.plans.enclosures import INVITING, SIGNING
+from workflows.plans.models import Consultation, Document, Step
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.states import SIGNERS, Outcome
 from workflows.plans.values import mapping, text
 
 if TYPE_CHECKING:
-    from engine import UnitOfWork
+    from engine import Task, UnitOfWork
 
 _MOST_STEPS: Final = 1_000
 
@@ -23,6 +26,19 @@ class HandedIn:
 
     at: dt.datetime
     letter: str
+
+
+def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:
+    """Return the task by which the invitation of a round went out, or that of the last; None where none has."""
+    invited = select(Consultation).where(
+        Consultation.document_id == document.id, Consultation.meeting_date.is_not(None)
+    )
+    rounds = read.session.scalars(invited.limit(_MOST_STEPS))
+    runs = {str(one.process_instance_id) for one in rounds if round_ in {None, one.round}}
+    went = select(Step.task_id).where(Step.document_id == document.id, Step.element_id == INVITING)
+    went = went.where(Step.outcome.in_((Outcome.SIGN, Outcome.SKIPPED))).order_by(Step.id.desc())
+    tasks = (read.tasks.get(one) for one in read.session.scalars(went.limit(_MOST_STEPS)).all())
+    return next((task for task in tasks if task.instance_id in runs), None)
 
 
 def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:

@@ -1,0 +1,55 @@
+"""How somebody signs for an office that is not theirs: their own post, the kind of acting, the post acted in."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.organization.acting import KIND_NAMES, KIND_NAMES_EN, ActingKind
+from workflows.organization.models import ActingOrder, Holding, covers
+from workflows.organization.role_names import role_names
+from workflows.organization.roles import ROLES, split_group
+from workflows.organization.titles import THAI, position_title
+
+_MOST_POSTS: Final = 50  # of one person at one moment
+_RANKS: Final = {code: place for place, code in enumerate(ROLES)}
+
+
+def signing_kind(order: ActingOrder) -> ActingKind:
+    """Return as what somebody signs: a head who is away cannot perform the office, which is รักษาราชการแทน."""
+    role = ROLES.get(split_group(order.position)[0])
+    is_head_away = order.kind == ActingKind.AWAY and role is not None and role.sole
+    return ActingKind.IN_PLACE if is_head_away else ActingKind(order.kind)
+
+
+def posts_signed(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
+    """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
+    how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order)]
+    own = _own_post(session, order, at, language)
+    if own and language != THAI:
+        own, how = f"{own},", how.lower()
+    return [f"{own} {how}".strip(), position_title(session, order.position, language=language)]
+
+
+def _own_post(session: Session, order: ActingOrder, at: dt.datetime, language: str) -> str:
+    """Return the post that somebody held then, the first in the unit acted for; the next line names that unit."""
+    unit = split_group(order.position)[1]
+
+    def nearness(one: Holding) -> tuple[bool, int, int]:
+        role, place = split_group(one.position)
+        return place != unit, _RANKS.get(role, len(_RANKS)), one.id
+
+    held = select(Holding).where(Holding.person_id == order.person_id, covers(Holding, at)).limit(_MOST_POSTS)
+    post = min(session.scalars(held), key=nearness, default=None)
+    if post is None:
+        return ""
+    if post.title:
+        return post.title
+    code, place = split_group(post.position)
+    role = role_names(session).roles.get(code)
+    if role is None or place != unit:
+        return position_title(session, post.position, language=language)
+    return role.name_th if language == THAI else role.name_en
