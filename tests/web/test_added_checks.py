@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import html
 import json
 import re
@@ -22,6 +23,7 @@ from workflows.organization.offices import add_office
 from workflows.organization.people_search import SHOWN
 from workflows.organization.roles import UnitKind
 from workflows.plans.errors import ReasonRequired
+from workflows.plans.queries.board import board
 from workflows.replay.cast import district_of
 
 ADMIN, FILE = "system_admin@TH", "provincial-plan.bpmn"
@@ -194,6 +196,11 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
     plan = f"/plans/{story.key(LAMPANG)}?tab=history"
     (here,) = _texts(story.browser(PLANNER).get(plan).text, "//ol[@class='path']/li[@aria-current]")
     assert here.startswith("ตรวจข้อกฎหมาย")
+    with product.engine.reading() as read:
+        later, cycle = read.now + dt.timedelta(days=30), story.key(LAMPANG).partition("/")[0]
+        (row,) = board(read.session, cycle, now=later, working_days=lambda *_between: 17).rows
+    late = [(cell.stage, cell.task_name) for cell in row.cells if cell.state == "late"]
+    assert (row.standing, row.worst, late) == ("late", 17, [("draft", "ตรวจข้อกฎหมาย")])
 
     send_back()
     assert [_told(story, "new_task")[PLANNER][fact] for fact in ("how", "reason")] == ["returned", "แก้บทที่ 3"]

@@ -13,6 +13,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import came_late, late_from
+from workflows.definitions import stages
 from workflows.plans.cycles import get_cycle
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.progress import WorkingDays
@@ -20,7 +21,7 @@ from workflows.plans.queries.board_facts import Facts, Finished, read_facts
 from workflows.plans.queries.left_out import LeftOutView, instead_of_body
 from workflows.plans.standing import REFUSED, Pending
 from workflows.plans.states import FINAL_STATES, Body, CycleKind, DocumentState, Level, Outcome
-from workflows.plans.steps import BOARD_STAGES, Stage, stages_of
+from workflows.plans.steps import BOARD_STAGES, STAGE_NAMES, Stage, stages_of
 from workflows.plans.visibility import NATION, Sight
 
 DUE_SOON = 3
@@ -172,6 +173,10 @@ def _row(facts: Facts, unit: CycleUnit) -> BoardRow:
         ],
         ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )
+    if added := next((one for one in pending if _is_added(one.stage)), None):
+        host = _begun_last(cells)
+        if host not in pressing or pending.index(added) < pending.index(pressing[host]):
+            cells = tuple(_active(facts, unit.unit, own[host], added) if one.stage == host else one for one in cells)
     if unit.level == Level.PROVINCE and unit.cluster in facts.closed:
         cells = tuple(map(_with_closed_inputs, cells))
     return BoardRow(
@@ -188,6 +193,17 @@ def _row(facts: Facts, unit: CycleUnit) -> BoardRow:
         pending=tuple(pending),
         is_kept=is_kept,
     )
+
+
+def _is_added(stage: str) -> bool:
+    return stage not in STAGE_NAMES and stage not in stages().values()
+
+
+def _begun_last(cells: Sequence[BoardCell]) -> str:
+    """Return the stage in which a step counts that administrators have added: the board has no column for it."""
+    path = [cell for cell in cells if cell.state is not CellState.NONE and cell.stage != "cluster_inputs"]
+    resting = (CellState.UPCOMING, CellState.RETURNED, CellState.REFUSED)
+    return next((cell for cell in reversed(path) if cell.state not in resting), path[0]).stage
 
 
 def _with_closed_inputs(cell: BoardCell) -> BoardCell:
