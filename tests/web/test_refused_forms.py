@@ -148,6 +148,13 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
     assert (answer.status_code, form.action, form.fields["v:title"]) == (400, action, "พิมพ์ไว้")
     assert "เข้าสู่ระบบใหม่ในอีกหน้าต่าง" in form.text_content()
     assert office.engine.task(task.id).ended_at is None
+
+    opened = {"Accept": "text/html,*/*;q=0.8"}  # the address stays in the browser's bar, and is opened again
+    for client in (browser.client, office.app.test_client()):
+        again = client.get(action, headers=opened)
+        assert (again.status_code, again.location) == (303, page)
+        assert client.get(action).status_code == client.put(action, headers=opened).status_code == 405
+    assert browser.get("/tasks/999999/complete", headers=opened).location == "/tasks"
     assert browser.client.post(action, data=dict(form.form_values())).status_code == 303
 
 

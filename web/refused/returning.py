@@ -1,4 +1,4 @@
-"""Finds the page from which a refused form was sent, and answers with that page as it is now."""
+"""Finds the page from which a refused form was sent, and answers with it; a form's own address leads there."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from http import HTTPStatus
 from urllib.parse import quote
 
 import structlog
-from flask import Flask, Response, current_app, make_response, request, url_for
+from flask import Flask, Response, current_app, make_response, redirect, request, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.exceptions import HTTPException
@@ -37,6 +37,7 @@ _ENDED_UNREAD = ErrorText(
 def register(app: Flask) -> None:
     """Let the room of errors ask here first, and pages know what would be too large."""
     app.extensions[COMES_BACK] = _come_back
+    app.register_error_handler(HTTPStatus.METHOD_NOT_ALLOWED, _lead_to_page)
     app.jinja_env.globals["most_sent"] = most_sent
 
 
@@ -64,6 +65,15 @@ def _come_back(error: Exception, status: int) -> Response | None:
     return None
 
 
+def _lead_to_page(_error: Exception) -> Response:
+    """Lead a browser that opens the address of a form to the nearest page; programs are told the wrong method."""
+    if request.method == "GET" and "text/html" in request.accept_mimetypes.values():
+        is_page = _opened if current_user.is_authenticated else _is_read  # who is signed out signs in on the way
+        if address := next(filter(is_page, _upwards()), None):
+            return make_response(redirect(address, HTTPStatus.SEE_OTHER))
+    return error_page(HTTPStatus.METHOD_NOT_ALLOWED)
+
+
 def _is_signed_out() -> bool:
     """Tell whether the form needs a session, and its sender has none: that is its cause, whatever was noticed first."""
     is_public = request.endpoint is None or access_of(current_app, request.endpoint).kind is Kind.PUBLIC
@@ -80,18 +90,29 @@ def _session_ended() -> Response:
 def _pages(came_from: str) -> Iterator[str]:
     """Yield where the form may stand, the nearest first: a page that answered a form has that form's address."""
     yield came_from
+    yield from _upwards()
+    yield url_for("tasks.inbox")
+
+
+def _upwards() -> Iterator[str]:
+    """Yield the address of this request, and those above it."""
     path = request.path
     while path:
         yield request.script_root + quote(path)
         path = path.rpartition("/")[0]
-    yield url_for("tasks.inbox")
+
+
+def _is_read(address: str) -> bool:
+    """Tell whether an address is one for reading, and that leaves no trace."""
+    with inner_request(address):
+        route = routes_by_key().get(("GET", request.endpoint or ""))
+    return route is not None and route.trace is None
 
 
 def _opened(address: str) -> str:
     """Return a page as the person gets it, past the same guards; nothing where it is none, or leaves a trace."""
     with inner_request(address), suppress(HTTPException, NotAuthorized, NotFound, DomainError):
-        route = routes_by_key().get(("GET", request.endpoint or ""))
-        if route is None or route.trace is not None or current_app.preprocess_request() is not None:
+        if not _is_read(address) or current_app.preprocess_request() is not None:
             return ""
         with make_response(current_app.dispatch_request()) as answer:
             is_page = answer.status_code == HTTPStatus.OK and answer.mimetype == "text/html"
