@@ -16,6 +16,7 @@ NOT_BY_LIST: Final = frozenset({split_group(ADMIN)[0], "auditor"})
 """Roles that no list gives: who has them may see or change everything."""
 
 _STRATEGY_GROUP: Final = f"กลุ่มงาน{STRATEGY}"
+_STRATEGY_IN_FULL: Final = f"{_STRATEGY_GROUP}และข้อมูลเพื่อการพัฒนาจังหวัด"  # other offices have groups for strategy too
 _PROVINCIAL: Final = (
     ("governor", r"ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?"),
     ("deputy_governor", r"รอง\s*(?:ผู้ว่าราชการ(?:จังหวัด)?|ผวจ\.?)(?:\s*(?:คนที่)?\s*\(?\d\)?)?"),
@@ -112,7 +113,7 @@ def role_in(office: OfficeWords, position: str, province: str) -> str | None:
         return found
     if office.kind is UnitKind.CLUSTER:
         return "cluster_office"
-    is_its_name = _post(position).startswith(_STRATEGY_GROUP)
+    is_its_name = _post(position).startswith(_STRATEGY_GROUP) or _STRATEGY_IN_FULL in tidy(position)
     return "province_strategy" if is_its_name or STRATEGY in office.part else None
 
 
