@@ -211,6 +211,8 @@ def _consult(product: Product, desk: Desk, exchange: Exchange) -> None:
     write_date(form, "วันประชุม", meeting)
     form.get_by_label("สถานที่").fill("หอประชุมศาลากลาง")
     form.get_by_label("ในห้องประชุม").check()
+    form.get_by_role("button", name="เสนอลงนามหนังสือเชิญ").click()
+    form.locator("[name=sure]").check()  # not every sector is invited
     desk.send("เสนอลงนามหนังสือเชิญ")
 
     form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")

@@ -42,6 +42,7 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         look(page, "short-notice")
         send(page, 8)
         expect(page.locator("fieldset.has-question")).to_contain_text("เป็นวันหยุด (วันอาทิตย์)")
+        expect(page.locator("[data-list].has-question")).to_contain_text("ยังไม่มีผู้รับเชิญจาก")
         page.locator("[name=sure]").check()
         send(page, 8)
         signing = product.task(key, "sign_invitation")

@@ -49,7 +49,9 @@ def test_without_scripts_one_types_searches_and_chooses_and_nothing_typed_is_los
     assert page.xpath(".//*[@name='v:start:day']/@value")[0] == "5"
     assert 'class="error-summary"' not in found.text  # nothing is wrong with what is not typed yet
     assert "พบ 2 รายการ" in unclear.text
-    assert 'class="error-summary"' in unclear.text
+    (line,) = html.fromstring(unclear.text).xpath("//*[@class='error-summary']//a[contains(., 'พบ 2')]")
+    (label,) = line.xpath("//label[@for=$id]", id=line.get("href")[1:])
+    assert line.text_content().startswith(f"{label.text.strip()}: พบ 2 รายการ")
     assert html.fromstring(chosen.text).xpath("//*[@name='v:person' and @checked]/@value") == ["other"]
 
 

@@ -220,6 +220,10 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     for name, value in form.form_values():
         typed.setdefault(name, []).append(value)
     answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed | {"v:edition": ["2"]})
+    asked = words(answer, "//*[contains(@class, 'field-question')]")
+    assert "ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ รายชื่อนี้" in asked
+    sure = html.fromstring(answer.text).xpath("//input[@name='sure']/@value")
+    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed | {"v:edition": ["2"], "sure": sure})
     assert answer.status_code == 303, refusal(answer)
 
     assert "สอง.pdf" in decided(story.page(story.task("sign_invitation", LAMPANG)))

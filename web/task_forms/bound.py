@@ -165,7 +165,7 @@ class BoundForm:
             yield from control.walk()
 
     def said(self) -> Iterator[tuple[Control, str]]:
-        """Yield what is said of controls as a summary tells it: in a row, with what that is called in front."""
+        """Yield what is said of controls as a summary tells it: with the name of its row, or of a search, in front."""
         rows = {
             id(child): row.called(number)
             for control in self.walk()
@@ -175,7 +175,8 @@ class BoundForm:
         }
         for control in self.walk():
             if control.error:
-                name = rows.get(id(control))
+                is_unnamed = control.lookup is not None and control.field.label not in control.error
+                name = rows.get(id(control), control.field.label if is_unnamed else "")
                 yield control, f"{name}: {control.error}" if name else control.error
 
     @property
