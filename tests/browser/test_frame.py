@@ -8,7 +8,7 @@ import time
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, click_to_sign_in, overflow, sign_in, violations
+from tests.support.browser import Complaints, click_to_sign_in, look, overflow, sign_in, violations
 from tests.support.web import Office
 from web.tasks.drafts import find_draft
 
@@ -51,6 +51,17 @@ def test_every_page_is_accessible_quiet_and_within_its_width(office: Office, add
 
     assert {name: found for name, found in findings.items() if found} == {}
     assert complaints.serious() == []
+
+
+def test_a_long_menu_ends_beside_the_footer(address: str, desk: Page) -> None:
+    desk.set_viewport_size({"width": 1280, "height": 700})
+    sign_in(desk, address, person="admin")
+    desk.goto(f"{address}/users")
+    desk.evaluate("scrollTo({top: document.body.scrollHeight, behavior: 'instant'})")
+
+    rail, foot = (desk.locator(part).bounding_box() for part in (".rail", ".foot"))
+    assert rail["x"] + rail["width"] <= foot["x"]
+    look(desk, "menu")
 
 
 def test_what_is_typed_is_there_again_after_closing_the_page(office: Office, address: str, desk: Page) -> None:

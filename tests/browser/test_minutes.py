@@ -82,6 +82,9 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(summary).to_have_value("เรื่อง\tมติ\nแหล่งน้ำ\tเห็นพ้อง ให้เร่งรัด")
         assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 60, "one line for a row"
         assert flaws(page) == []
+        for width in (360, 1280):
+            page.set_viewport_size({"width": width, "height": 800})
+            assert said.first.get_by_label("ผู้ให้ความเห็น").bounding_box()["width"] > 220
         page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         with page.expect_navigation():
