@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, Route, expect
 
-from tests.support.browser import served, sign_in
+from tests.support.browser import look, served, sign_in
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
 
@@ -85,4 +85,32 @@ def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_pat
         desk.click("[role=alert] a[href$='/away']")
         expect(desk.locator(day)).to_have_value("27")
         expect(desk.locator("[data-brought-back] textarea")).to_have_value("27")
+    product.close()
+
+
+def test_who_signed_out_in_another_tab_is_told_what_is_left_to_do(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
+    product = Product(sqlite_url, tmp_path)
+    key, planner = to_the_draft(product), product.holder(PLANNER).actor
+    task = product.task(key, "draft").id
+    product.engine.claim(task, planner)
+    told, state, upload = (desk.locator(one) for one in ("#messages", ".draft-state", "form[data-upload]"))
+    with served(product.app) as address:
+        sign_in(desk, address, person=planner.id)
+        desk.goto(f"{address}/tasks/{task}")
+        desk.context.clear_cookies()
+
+        desk.fill("[name='v:comment']", "พิมพ์หลังออกจากระบบ")
+        expect(state).to_have_text("ยังไม่ได้บันทึก")
+        upload.evaluate("form => form.closest('details').open = true")
+        upload.locator("[type=file]").set_input_files({"name": "ก.pdf", "mimeType": "application/pdf", "buffer": b"%"})
+        with desk.expect_response(lambda answer: "multipart" in answer.request.headers.get("content-type", "")):
+            upload.locator("[type=submit]").click()
+        expect(told).to_contain_text("ท่านไม่ได้อยู่ในระบบแล้ว")
+        expect(told.get_by_role("link")).to_have_attribute("href", "/sign-in")
+        look(desk, "signed-out")
+
+        sign_in(desk.context.new_page(), address, person=planner.id)
+        desk.evaluate("window.dispatchEvent(new Event('focus'))")
+        expect(state).to_contain_text("บันทึกร่างแล้ว")
+        expect(told).to_contain_text("ยังไม่ได้รับไฟล์หรือรายการที่ส่งครั้งล่าสุด")
     product.close()

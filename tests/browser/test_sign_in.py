@@ -99,12 +99,14 @@ def test_a_form_that_came_too_late_is_sent_after_signing_in_again(office: Office
     other.wait_for_url(HOME)
     other.close()
     desk.bring_to_front()
-    desk.evaluate("window.dispatchEvent(new Event('focus'))")
+    complaints = Complaints(desk)
+    desk.evaluate("window.dispatchEvent(new Event('focus')); document.dispatchEvent(new Event('visibilitychange'))")
     expect(send).to_be_enabled()
     send.click()
 
     expect(desk.get_by_text("เลขอ้างอิง")).to_be_visible()
     assert office.engine.task(task.id).state == "completed"
+    assert complaints.serious() == []
 
 
 def test_one_signs_another_device_out(office: Office, address: str, desk: Page, phone: Page) -> None:

@@ -85,3 +85,5 @@ def test_a_plan_that_waits_for_a_vacant_position_says_whom_to_ask(bodies: Bodies
     told = text_of(desk.get(address).text, "//*[@data-vacant]")
 
     assert f"{administrator} (ผู้ดูแลระบบ" in told
+    own = text_of(bodies.browser(ADMIN).get(address).text, "//*[@data-vacant]")
+    assert ("ได้เองในฐานะผู้ดูแลระบบ" in own, "โปรดติดต่อ" in own) == (True, False)

@@ -200,6 +200,24 @@ def test_a_rejected_plan_is_called_so_and_editions_are_listed_newest_first(bodie
     ]
 
 
+def test_offices_that_work_side_by_side_do_not_follow_each_other_and_end_the_collection(bodies: Bodies) -> None:
+    bodies.open_cycle("TH-52")
+    bodies.do("decide_review", {"meeting_no": "1/2569"}, "revise", unit="TH-52")
+    bodies.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit="TH-52")
+    closing = bodies.task("close_collection", "TH-52")
+    first, *others = bodies.engine.tasks(business_key=bodies.key("TH-52"), element_id="return_data")
+    bodies.product.clock.advance(minutes=1)
+
+    bodies.send(first, {"v:summary": "ข้อมูล", "v:source": "สำรวจ"})
+    told = text_of(bodies.page(first).text, "//*[@id='messages']")
+    for task in others:
+        bodies.engine.complete(task.id, {"summary": "ข้อมูล"}, bodies.product.holder(task.candidate_groups[0]).actor)
+
+    assert others
+    assert told.endswith(f"เลขอ้างอิง {first.id}")
+    assert text_of(bodies.page(closing).text, "//*[@data-withdrawn]").endswith("ที่รออยู่แล้ว: “ครบทุกหน่วยงาน”")
+
+
 def test_a_withdrawn_task_says_what_has_ended_it(bodies: Bodies) -> None:
     bodies.open_cycle("TH-52")
     bodies.do("decide_review", {"meeting_no": "1/2569"}, "revise", unit="TH-52")

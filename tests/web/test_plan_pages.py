@@ -162,7 +162,7 @@ def test_the_first_sentence_says_what_is_waited_for_from_whom_since_when_and_unt
     page = as_(drafting, PLANNER).get(LAMPANG).text
 
     assert answer_of(page) == (  # Makha Bucha was a holiday among these days
-        "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง ดำเนินการ “ส่งข้อมูลให้กลุ่มจังหวัด” มาแล้ว 6 วันทำการ ครบกำหนดวันพุธที่ 1 เมษายน 2569"
+        "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง ในขั้นตอน “ส่งข้อมูลให้กลุ่มจังหวัด” มาแล้ว 6 วันทำการ ครบกำหนดวันพุธที่ 1 เมษายน 2569"
     )
     assert "ขั้นต่อไป: รับฟังความคิดเห็น" in words(page)
     assert "เปิดงาน" in page
@@ -192,10 +192,10 @@ def test_who_may_not_do_the_task_is_not_led_to_it(drafting: Product) -> None:
 @pytest.mark.parametrize(
     ("stage", "whom"),
     [
-        (ReviewStage.ARRIVED, "รอทีมบูรณาการกลาง ดำเนินการ “ผลการกลั่นกรอง”"),
-        (ReviewStage.SCREENED, "รอฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือ ดำเนินการ “ผลพิจารณาระดับภาค”"),
-        (ReviewStage.REGIONAL, "รอฝ่ายเลขานุการ ก.น.บ. ดำเนินการ “มติ ก.น.บ.”"),
-        (ReviewStage.POLICY, "รอสำนักเลขาธิการคณะรัฐมนตรี ดำเนินการ “มติคณะรัฐมนตรี”"),
+        (ReviewStage.ARRIVED, "รอทีมบูรณาการกลาง ในขั้นตอน “ผลการกลั่นกรอง”"),
+        (ReviewStage.SCREENED, "รอฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือ ในขั้นตอน “ผลพิจารณาระดับภาค”"),
+        (ReviewStage.REGIONAL, "รอฝ่ายเลขานุการ ก.น.บ. ในขั้นตอน “มติ ก.น.บ.”"),
+        (ReviewStage.POLICY, "รอสำนักเลขาธิการคณะรัฐมนตรี ในขั้นตอน “มติคณะรัฐมนตรี”"),
     ],
 )
 def test_a_plan_in_the_national_review_names_the_body(drafting: Product, stage: ReviewStage, whom: str) -> None:
@@ -258,7 +258,7 @@ def test_a_cluster_names_the_provinces_whose_input_is_missing(drafting: Product)
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
 
     assert "ยังขาดข้อมูล 1 จังหวัด: ลำพูน" in page
-    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ดำเนินการ “ข้อมูลจากจังหวัด”" in page
+    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ในขั้นตอน “ข้อมูลจากจังหวัด”" in page
     assert "เส้นทางท่องเที่ยว" in page
 
 

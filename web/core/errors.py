@@ -60,9 +60,9 @@ TEXTS: dict[int, ErrorText] = {
         _l("Go back, load the page again and repeat the last step."),
     ),
     401: ErrorText(
-        _l("Your session has ended."),
+        _l("You are no longer signed in."),
         _l("What you typed is still in this window."),
-        _l("Sign in again in another window, then come back here: saving goes on by itself."),
+        _l("Sign in again in another window, then come back: drafts are saved then; send anything else again."),
     ),
     403: ErrorText(
         _l("In your present capacity you may not do this."),

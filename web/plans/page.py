@@ -273,7 +273,7 @@ def render_page(
         "plans/plan.html",
         circular=circulars[-1] if circulars else None,
         objection=open_objection(read, view.page),
-        vacant=vacant_in(read, view.waits),
+        vacant=vacant_in(read, view.waits, current_user.person_id),
         answerers=answerers_in(read.session, document) if "observations" in codes else None,
         view=view,
         plan=view.page.summary,

@@ -21,9 +21,10 @@ class Vacant:
 
     positions: frozenset[str]
     ask: tuple[str, ...]
+    own: str  # the position in which the reader can fill them; then nobody needs to be asked
 
 
-def vacant_in(read: Reading, waits: Iterable[Wait]) -> Vacant | None:
+def vacant_in(read: Reading, waits: Iterable[Wait], reader: str) -> Vacant | None:
     """Return what is vacant of all that a plan waits for; None where nothing is."""
     awaited = {group for wait in waits for group in wait.groups}
     vacant = frozenset(awaited - filled(read.session, awaited, read.now)) if awaited else frozenset()
@@ -33,4 +34,5 @@ def vacant_in(read: Reading, waits: Iterable[Wait]) -> Vacant | None:
     found = holders_of_any(read.session, {ADMIN, *heads}, read.now)
     named = sorted(found, key=lambda one: (one.position == ADMIN, one.position, one.name))[:_NAMED]
     title = directory().capacity_title
-    return Vacant(vacant, tuple(f"{one.name} ({title(read.session, one.capacity)})" for one in named))
+    own = next((title(read.session, one.capacity) for one in found if one.person == reader), "")
+    return Vacant(vacant, tuple(f"{one.name} ({title(read.session, one.capacity)})" for one in named), own)

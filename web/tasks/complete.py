@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
+from dataclasses import replace
 
 import structlog
 from flask import flash, redirect, render_template, request, url_for
@@ -30,10 +31,9 @@ from web.core.route_guards import signed_in
 from web.core.visibility import task_filter, visible_task
 from web.task_forms import BoundForm, TaskForm
 from web.tasks import drafts
-from web.tasks.confirmation import confirmation
+from web.tasks.confirmation import LOOKED_AT, confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.foreseen import foreseen
-from web.tasks.holders import NAMED
 from web.tasks.kept import UNSENT, told_end
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
 from web.tasks.other_window import Met, meet
@@ -89,7 +89,7 @@ def _finish(
     sends = chosen_edition(bound)
     said, words = (bound.reason, bound.words) if bound else (None, None)
 
-    def finish(uow: UnitOfWork) -> bool:
+    def finish(uow: UnitOfWork) -> tuple[Task, bool]:
         if decides or sends is not None:
             with suppress(TaskNotActive):  # what was sent twice has its answer, and who was slower is told
                 mark = request.form.get("shown", "")
@@ -97,16 +97,16 @@ def _finish(
                 ensure_told(uow, task, decides, mark)
                 if sends is not None and not decides:
                     ensure_seen(uow, task, sends, mark)
-        uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
+        done = uow.tasks.complete(task_id, values, outcome=outcome, comment=said, words=words)
         if MARK in request.form and form:  # it may be taken back: then what was typed is there again
             by = {"person_id": current_user.person_id, "version": version, "force": True, "now": uow.now}
             drafts.save_draft(uow.session, task_id, form.keep_declared(typed), **by)
         else:
             drafts.drop_draft(uow.session, task_id)
-        return bool(uow.happened)  # nothing does where the same form has come before
+        return replace(task, ended_at=done.ended_at), bool(uow.happened)  # nothing does where the form has come before
 
     try:
-        is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
+        task, is_new = transact_shown(finish, task_id=task_id, idempotency_key=_once(task_id))
     except NotShown as unseen:
         return _not_finished(task_id, bound, version, effects=unseen.effects)
     except (StateConflict, TaskNotFound, NotAuthorized) as conflict:
@@ -119,7 +119,7 @@ def _finish(
         log.info("complete_refused", task_id=task_id, code=refused.code)
         return _refused(task_id, bound, version, refused), status_of(refused)
     with reading() as read:
-        read.tasks.ask_open_in_ahead(task.instance_id, limit=NAMED)
+        read.tasks.ask_open_in_ahead(task.instance_id, limit=LOOKED_AT)
         following = _to_next(read)
         chosen = labels.outcome_word({"outcome": outcome, "words": words}) if is_new else None
         flash(confirmation(read, task, decides, chosen), "done")

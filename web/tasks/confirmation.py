@@ -23,6 +23,7 @@ from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, CALEN
 from workflows.plans.verdicts import last_rejection
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
+LOOKED_AT: Final = 100  # open tasks of one run; more are only counted
 _MENDING: Final = "draft"  # the stage in which a unit corrects its plan; it answers a rejection in that of the review
 
 
@@ -31,7 +32,7 @@ def confirmation(read: Reading, task: Task, decided: Sequence[Shown], outcome: s
 
     Args:
         read: Where it looks for what comes next.
-        task: What is finished.
+        task: What is finished, with the time of its end.
         decided: The editions on which it has decided.
         outcome: The word that was chosen; None where the form was sent before, maybe with another.
     """
@@ -78,14 +79,17 @@ def _asked_again(read: Reading, task: Task) -> str:
 
 
 def _next_tasks(read: Reading, task: Task) -> str:
-    own = going_on_from(read, task)
-    following = read.tasks.open_in(task.instance_id, limit=NAMED) if own is None else own[:NAMED]
-    holders = holders_of(read, following, reader=present_user())
-    named = [f"{other.name} ({holders[other.id]})" for other in following]
-    if own is not None:
-        more = len(own) - NAMED
-        return ", ".join([*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named)
-    return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
+    """Return the tasks that follow; one that was open before runs beside the finished one."""
+    following = going_on_from(read, task)
+    if following is None:
+        opened = read.tasks.open_in(task.instance_id, limit=LOOKED_AT)
+        following = [one for one in opened if one.created_at >= (task.ended_at or read.now)]
+    holders = holders_of(read, following[:NAMED], reader=present_user())
+    named = [f"{other.name} ({holders[other.id]})" for other in following[:NAMED]]
+    if len(following) == LOOKED_AT:
+        return with_the_rest(read, named, TaskFilter(instance_id=task.instance_id))
+    more = len(following) - NAMED
+    return ", ".join([*named, ngettext("and %(num)d more", "and %(num)d more", more)] if more > 0 else named)
 
 
 def _back_in_units(read: Reading, task: Task, decided: Sequence[Shown]) -> list[str]:

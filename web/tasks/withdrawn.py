@@ -6,12 +6,13 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import HistoryEntry, Task, TaskState
+from engine import EventKind, HistoryEntry, Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.history_lines import read_lines
 
 _WITHDRAWN: Final = "task_cancelled"
 _RUN_ENDED: Final = "instance_cancelled"
+_ENTERED: Final = "element_entered"
 _KINDS: Final = (_WITHDRAWN, _RUN_ENDED, "task_completed", "message_received", "signal_received", "timer_fired")
 
 
@@ -24,6 +25,8 @@ def why_withdrawn(read: Reading, task: Task) -> str:
         return str(reason)
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
         told = _ended(read, task)
+    elif all_in := _all_in(read, task, before, after):
+        told = _("What it waited for has come: “%(step)s”.", step=all_in)
     else:
         told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
     return told or _("The process has gone on without it.")
@@ -34,6 +37,20 @@ def _ended(read: Reading, task: Task) -> str:
     for line in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
         ended = _("The whole process was ended.")
         return f"{ended} “{reason}”" if (reason := line.details.get("reason")) else ended
+    return ""
+
+
+def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: HistoryEntry | None) -> str:
+    """Return the name of the end that a step of many has reached beside the task: who was last is not its cause."""
+    process = read.deployments.process(task.definition_id)
+    own = process.elements.get(task.element_id)
+    for line in read.history.of_instance(task.instance_id, after=before.seq if before else 0, kinds=(_ENTERED,)):
+        end = process.elements.get(line.element_id or "")
+        if own is None or end is None or line.at != task.ended_at or (after is not None and line.seq > after.seq):
+            continue
+        if end.scope == own.scope and any(event.kind is EventKind.TERMINATE for event in end.events):
+            steps = [process.elements[process.flows[flow].source] for flow in end.incoming]
+            return " ".join((end.name or "").split()) if all(step.multi_instance for step in steps) else ""
     return ""
 
 

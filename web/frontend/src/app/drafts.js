@@ -39,6 +39,7 @@ export function startDrafts() {
     const next = following.get(form);
     if (!event.detail.successful) {
       kept.delete(form); // a beacon has fared no better
+      tellFailed(form);
       following.delete(form); // the page stays, with what is typed and why it was not saved
       next?.other.closest("dialog")?.close();
       return;
@@ -143,4 +144,9 @@ function tellUnsaved(form) {
   const state = form.querySelector(".draft-state");
   if (!state || state.querySelector("[role=alert]") || state.textContent === state.dataset.unsaved) return;
   state.textContent = state.dataset.unsaved;
+}
+
+function tellFailed(form) {
+  const state = form.querySelector(".draft-state");
+  if (state && state.textContent === state.dataset.unsaved) state.textContent = document.documentElement.dataset.notSaved;
 }
