@@ -68,7 +68,7 @@ class DraftRows:
             raise DraftNotEditable(
                 f"Expected a draft that is {' or '.join(states)}, but it is {row.state}.", state=row.state
             )
-        if row.revision != revision and not (files and self._are_since(draft_id, files, revision)):
+        if row.revision != revision and not (files and self.are_since(draft_id, files, revision)):
             raise DraftChanged(revision=row.revision, by=row.changed_by, at=row.changed_at)
         return row
 
@@ -145,9 +145,11 @@ class DraftRows:
         statement = select(_F.name, _F.content).where(_F.draft_id == draft_id, ~_F.taken_out).order_by(_F.name)
         return {row.name: bytes(row.content) for row in self._tx.connection.execute(statement)}
 
-    def _are_since(self, draft_id: int, files: Collection[str], revision: int) -> bool:
-        """Tell whether files are as they were in a revision; one that was taken out since is not."""
-        changed = select(_F.name).where(_F.draft_id == draft_id, _F.name.in_(files), _F.revision > revision)
+    def are_since(self, draft_id: int, files: Collection[str] | None, revision: int) -> bool:
+        """Tell whether some files, or all, are as they were in a revision; one that was taken out since is not."""
+        changed = select(_F.name).where(_F.draft_id == draft_id, _F.revision > revision)
+        if files is not None:
+            changed = changed.where(_F.name.in_(files))
         return self._tx.connection.execute(changed.limit(1)).first() is None
 
     def put_files(self, draft_id: int, changes: Changes, revision: int) -> None:

@@ -252,6 +252,10 @@ class Drafts:
         )
         return self.get(draft_id)
 
+    def is_edited_since(self, draft_id: int, revision: int) -> bool:
+        """Tell whether a file was written since a revision; proposing makes a revision, too, but writes none."""
+        return not self._rows.are_since(draft_id, None, revision)
+
     def can_undo(self, draft_id: int) -> bool:
         """Tell whether the latest change of a draft can be undone."""
         return self._past.latest(draft_id, self._rows.files(draft_id)) is not None

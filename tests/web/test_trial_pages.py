@@ -135,10 +135,16 @@ def test_a_changed_draft_repeats_the_steps_as_far_as_they_go(admin: Browser, off
     trial.act("/answer", task="0:draft", examples="1")
     key = int(trial.address.split("/")[3])
     with office.engine.unit_of_work() as uow:
+        uow.proposals.withdraw(key, revision=uow.proposals.propose(key, revision=1, note="เสนอ").revision)
+    assert "ร่างถูกแก้ไขหลังจากเริ่มทดลอง" not in trial.page()
+    with office.engine.unit_of_work() as uow:
+        uow.drafts.save(key, {"more.form": b'{"id": "more", "components": []}'}, revision=3)
+    assert "ร่างถูกแก้ไขหลังจากเริ่มทดลอง" in trial.page()
+    with office.engine.unit_of_work() as uow:
         (name,) = (name for name in uow.drafts.files(key) if name.endswith(".bpmn"))
         drawn = uow.drafts.files(key)[name].replace(b'"draft"', b'"other"')
         drawn = drawn.replace(b'formId="other"', b'formId="draft"')
-        uow.drafts.save(key, {name: drawn}, revision=1)
+        uow.drafts.save(key, {name: drawn}, revision=4)
 
     assert "มี 1 ขั้นที่ทำซ้ำกับร่างฉบับปัจจุบันไม่ได้" in trial.page()
 

@@ -131,7 +131,7 @@ def trial_page(read: Reading, draft: Draft, kept: Kept, trial: Trial, *, day: Bo
         now=trial.now,
         run=run,
         is_over=trial.is_over,
-        is_changed=draft.revision != kept.revision,
+        is_changed=read.drafts.is_edited_since(draft.id, kept.revision),
         standing=standing,
         steps=steps,
         tasks=[_task_line(read, trial, answer, task, holders[task.id]) for answer, task in waiting],
