@@ -89,6 +89,10 @@ def _the_canvas(desk: Page) -> None:
         desk.keyboard.insert_text(typed)
         desk.keyboard.press("Enter")
         expect(desk.locator(f'.selected[data-element-id="{step}"]')).to_be_in_viewport()
+        found, palette = (desk.locator(one).bounding_box() for one in (".djs-shape.selected", ".djs-palette"))
+        assert found is not None
+        assert palette is not None
+        assert found["x"] > palette["x"] + palette["width"]
 
 
 def _control_f_in_thai(desk: Page) -> None:

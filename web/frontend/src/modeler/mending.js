@@ -2,6 +2,7 @@
 import { getBusinessObject, is } from "bpmn-js/lib/util/ModelUtil";
 import { extensionOf, writeExtension } from "./extensions.js";
 import { redrawer } from "./redrawing.js";
+import { besidePalette } from "./view.js";
 
 const TURNS = 25;
 const ASKING = ["field", "mapping", "change", "again", "otherwise", "calls"]; // change nothing themselves
@@ -22,7 +23,9 @@ export function mender(modeler, again) {
 
   const show = (shape) => {
     get("selection").select(shape === root() ? null : shape);
-    if (shape !== root()) get("canvas").scrollToElement(shape, 120);
+    if (shape === root()) return;
+    get("canvas").scrollToElement(shape, 120);
+    besidePalette(modeler, shape);
   };
 
   const acts = {

@@ -1,12 +1,12 @@
 // The buttons above the diagram: undo, zoom, the whole window, finding, and taking the drawing along as a file.
 import { findSteps } from "./finding.js";
-import { isBusy, showShape, showWhole } from "./view.js";
+import { isBusy, resized, showShape, showWhole } from "./view.js";
 
 export function startTools(modeler, place, file) {
   const stack = modeler.get("commandStack");
   const stem = file.replace(/\.[^.]+$/, "");
   const whole = place.querySelector('[data-editor-act="window"]');
-  new ResizeObserver(() => modeler.get("canvas").resized()).observe(modeler.get("canvas").getContainer()); // it remembers its size
+  new ResizeObserver(() => resized(modeler)).observe(modeler.get("canvas").getContainer()); // it remembers its size
   const acts = {
     window: () => takeWindow(place, whole),
     find: findSteps(modeler),

@@ -22,6 +22,20 @@ export function openView(modeler) {
   canvas.scrollToElement(first, { top: 100, left: leftOf(canvas), bottom: 100, right: 200 });
 }
 
+/** Move a shape that is in sight out from under the palette. */
+export function besidePalette(modeler, shape) {
+  const canvas = modeler.get("canvas");
+  canvas.scrollToElement(shape, { left: leftOf(canvas) });
+}
+
+/** Tell the canvas that it has another size; where it then moves to what is selected, that stays beside the palette. */
+export function resized(modeler) {
+  const [canvas, [shape]] = [modeler.get("canvas"), modeler.get("selection").get()];
+  const { x } = canvas.viewbox();
+  canvas.resized();
+  if (shape && canvas.viewbox().x !== x) besidePalette(modeler, shape);
+}
+
 /** Select a shape and bring it into sight, also where it lies in a folded sub-process. */
 export function showShape(modeler, id) {
   const shape = modeler.get("elementRegistry").get(id);
