@@ -12,11 +12,12 @@ from engine.validation import Known, validate
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.broken_rules import E, S
 from tests.support.browser import edit_new_draft, look
-from tests.support.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, examples
+from tests.support.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, THREE_WAYS, examples
 from tests.support.web import Office
 from web.processes.editor.remedies import REMEDIES, with_remedies
 from web.processes.text.findings import told_all
 from workflows.definitions import ORDER, messages
+from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.gate import DOMAIN_RULES, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.install import rules
@@ -67,6 +68,10 @@ def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
     if rule in {"result_gone", "answer_gone"}:
         in_force = validate(IN_FORCE).definitions[0].processes[0], BESIDE
         return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
+    if rule == "step_on_one_way":
+        now, old = (one.definitions[0].processes[0] for one in (result, validate({"p.bpmn": THREE_WAYS})))
+        assert now.elements["g"].default_flow == "g_t"  # wherever it leads
+        return [*result.problems, *steps_on_one_way(None, "a.bpmn", now, old)]
     with office.engine.reading() as read:
         return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
 

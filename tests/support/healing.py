@@ -71,7 +71,13 @@ IN_FORCE = {
     )
 }  # fmt: skip
 """The version with which an example is compared."""
+THREE_WAYS = bpmn_file(
+    S + E + '<bpmn:exclusiveGateway id="g" default="g_t"/><bpmn:manualTask id="a"/><bpmn:manualTask id="b"/><bpmn:manualTask id="t"/>'
+    + line("s", "g", "t", "e") + flow("g", "a", "=true") + flow("g", "b", "=false") + line("b", "t") + line("a", "t")
+)  # fmt: skip
+"""The version before a task was put on one of its three ways to a step."""
 OF_THE_DOMAIN: list[tuple[str, str | None, bytes]] = [
+    ("step_on_one_way", "x", THREE_WAYS.replace(line("a", "t").encode(), (f'<bpmn:userTask id="x">{ext(WHOLE)}</bpmn:userTask>' + line("a", "x", "t")).encode())),
     ("unknown_role", "x", settings("userTask", _for("king@TH") + FORM)),
     ("unknown_office", "x", settings("userTask", _for("governor@TH-XX") + FORM)),
     ("role_without_tasks", "x", settings("userTask", _for("auditor@TH") + FORM)),

@@ -106,6 +106,12 @@ AGAINST_THE_LAW = {
     .otherwise()
     .to("sign"),
 }
+DONE_TO_THE_STEP = {
+    **dict.fromkeys(EXEMPTING, "เปลี่ยนเงื่อนไขว่าเมื่อใดต้องมี “มติ”"),
+    **dict.fromkeys(("required_step_gone", "required_step_avoided"), "ตัดหรือข้าม “มติ”"),
+    "required_step_moved": "ย้ายลำดับของ “",
+    "required_step_unit": "เปลี่ยนผู้รับผิดชอบของ “ลงนาม”",
+}
 
 
 def _sent(files: dict[str, bytes]) -> dict[str, object]:
@@ -139,7 +145,7 @@ def test_no_rule_is_without_an_example() -> None:
 
     assert rules(Act.FILES) == {*FAULTY, *NEVER_IN_A_DRAFT, "start_event_value"}
     assert rules(Act.LAW) == set(AGAINST_THE_LAW)
-    assert rules(Act.NONE) == {"too_many_problems", "too_many_warnings", "step_with_basis_gone", "step_on_one_way"}
+    assert rules(Act.NONE) == {"too_many_problems", "too_many_warnings", "step_with_basis_gone"}
 
 
 @pytest.mark.parametrize("rule", FAULTY)
@@ -198,6 +204,8 @@ def test_a_named_and_confirmed_change_of_the_law_heals(product: Product, admin: 
     address = admin.deploy(*files.items(), grounds="พ.ร.ฎ. (ฉบับที่ 2) มาตรา 3").location
     draft, asked = int(address.rpartition("/")[2]), second.get(address).text
     assert _found(product, draft) == {rule}
+    top, decision = asked.partition('id="changes-title"')[0], asked.partition('id="decide"')[2]
+    assert (DONE_TO_THE_STEP[rule] in top, "มาตรา 3" in top, DONE_TO_THE_STEP[rule] in decision) == (True, True, True)
     confirmed = re.findall(r'name="confirmed"[^>]* value="([^"]+)"', asked)
     second.post(f"{address}/approve", {**revision(asked), "confirmed": confirmed})
 

@@ -12,10 +12,16 @@ def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:
     with office.engine.reading() as read:
         version = read.deployments.latest("plan")
 
-    office.browser("admin").post("/processes/drafts", {"definition": version.id})
+    admin = office.browser("admin")
+    first, second = (admin.post("/processes/drafts", {"definition": version.id}, follow_redirects=True) for _ in "12")
 
     with office.engine.reading() as read:
-        assert [draft.title for draft in read.drafts.find()] == ["จัดทำแผน (ร่างแก้ไขจากรุ่น 1)"]
+        assert [draft.title for draft in read.drafts.find()] == [
+            "จัดทำแผน (ร่างแก้ไขจากรุ่น 1 ชุดที่ 2)",
+            "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)",
+        ]
+    assert "มีร่างของกระบวนการนี้ค้างอยู่" not in first.text
+    assert "มีร่างของกระบวนการนี้ค้างอยู่ คือ “จัดทำแผน (ร่างแก้ไขจากรุ่น 1)”" in second.text
 
 
 def test_a_field_without_a_label_is_called_by_its_kind(office: Office) -> None:

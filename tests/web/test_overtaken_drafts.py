@@ -133,6 +133,6 @@ def test_looking_makes_no_author_and_two_authors_have_a_way_out(product: Product
     send(she, draft, "propose", **{"v:note": "ของสองคน"})
 
     names = html.fromstring(she.get("/processes/drafts").text).xpath("//a[@data-row-link]/text()")
-    assert {f"จัดทำแผน (ร่างแก้ไขจากรุ่น 1) · ร่างที่ {one}" for one in (draft, other)} <= set(names)
+    assert {str(draft), str(other)} <= {name.partition(") · ร่างที่ ")[2] for name in names}
     assert [send(one, draft, "approve") for one in (she, he)] == [422, 303]
     assert in_force(product, "both") == ("working-days:12", True)

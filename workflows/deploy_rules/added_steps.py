@@ -34,13 +34,15 @@ def steps_on_one_way(_session: Session | None, file: str, process: Process, in_f
     for step in added:
         sources, targets = (beside(step.id, process, both, ahead=way) for way in (False, True))
         split = {target for source, target in before - now if source in sources and target in targets}
-        others = (
+        others = [
             (source, target)
             for source, target in sorted(before & now)
             if target in split and not process.elements[target].kind.endswith(("Event", "Gateway"))
             if source in ways.reached(ways.leaving(step.id) | ways.leaving(target))
-        )
-        if way := next(others, None):
-            facts = {"source": way[0], "target": way[1]}
+        ]
+        if others:
+            around = [way for way in others if way[1] == others[0][1]]
+            flows = (flow.id for flow in process.flows.values() if (flow.source, flow.target) in around)
+            facts = {"source": ", ".join(way[0] for way in around), "target": around[0][1], "flows": ", ".join(flows)}
             found.append(STEP_ON_ONE_WAY.problem(element_id=step.id, file=file, line=step.line, **facts))
     return found

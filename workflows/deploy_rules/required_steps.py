@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Collection, Iterator, Mapping
+from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, Problem, Rule, Severity
@@ -115,7 +116,7 @@ def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[
     for step in laws:
         before, now = in_force.elements[step], process.elements.get(step)
         if now is None or step not in kept or _nature(now) != _nature(before):
-            found[step] = REQUIRED_STEP_GONE, {}
+            found[step] = REQUIRED_STEP_GONE, {"how": _how_gone(before, now)}
         elif _units(now) != _units(before) and (fixed_to_a_unit(now) or not fixed_to_a_unit(before)):
             found[step] = REQUIRED_STEP_UNIT, {}
         elif not is_shipped and (way := way_around(step)):
@@ -130,6 +131,14 @@ def _broken(laws: Collection[str], in_force: Process, process: Process) -> dict[
         elif not is_shipped and not moved and (source := Exemptions(step, old, new, laws).out_of_turn()):
             found[step] = REQUIRED_STEP_DECIDED_ANEW, {"source": source}
     return found
+
+
+def _how_gone(before: Element, now: Element | None) -> str:
+    """Return whether a step is taken `out`, has another `doer` and is the same besides, or is changed `otherwise`."""
+    if now is None:
+        return "out"
+    same_doer = replace(now, user_task=before.user_task)
+    return "doer" if _nature(same_doer) == _nature(before) != _nature(now) else "otherwise"
 
 
 def _an_end(process: Process) -> str:

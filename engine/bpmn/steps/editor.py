@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from typing import Final, NoReturn
 
 from lxml import etree
@@ -17,7 +17,7 @@ from engine.bpmn.steps.lanes import put_into_lanes
 from engine.bpmn.steps.messages import message_settings, write_message
 from engine.bpmn.steps.piece import read_piece
 from engine.bpmn.steps.settings import list_result, write_setting
-from engine.bpmn.steps.step import Step, inner_lanes, steps_in
+from engine.bpmn.steps.step import Step, forward_ways_to, inner_lanes, steps_in
 from engine.bpmn.vocabulary import (
     ACTIVITIES,
     BPMN,
@@ -39,6 +39,7 @@ _ENDING: Final = (
     '<bpmn:endEvent id="end" /><bpmn:sequenceFlow id="way" sourceRef="start" targetRef="end" />'
     "</bpmn:process></bpmn:definitions>"
 ).encode()
+_JOINS: Final = (bpmn("parallelGateway"), bpmn("inclusiveGateway"), bpmn("complexGateway"))
 _START, _END, _BOUNDARY = bpmn("startEvent"), bpmn("endEvent"), bpmn("boundaryEvent")
 
 
@@ -48,7 +49,7 @@ class DiagramSteps:
     A change that cannot be made raises `ChangeRefused` and leaves the file as it was; its `why` is one of
     `unknown` (no such step or way), `start` (nothing leads to it, and it stays where it is), `end` (nothing follows
     it), `several` (more than one way leads on), `apart` (not in the same sub-process), `itself`, and `twice`
-    (connected already), `event` (nothing can happen meanwhile, as it takes no time).
+    (connected already), `event` (nothing can happen meanwhile, as it takes no time), `join` (it waits for its ways).
     """
 
     def __init__(self, data: bytes, file: str = "", limits: Limits = _DEFAULT_LIMITS) -> None:
@@ -123,6 +124,21 @@ class DiagramSteps:
         self._draw(drawn, fits=self._tie(drawn, new.block, new.block.entry, behind=source, on=flow, onward=new.onward))
         return new.block.entry
 
+    def insert_before(self, piece: bytes, step: str, *, name: str = "") -> str:
+        """Put a piece before a step, as `insert` does: all ways that lead there go through it, but for ways back."""
+        joins, ways = self._step(step).tag in _JOINS, forward_ways_to(step, self.steps())
+        if not ways or (joins and len(ways) > 1):
+            _refuse("join" if ways else "start")
+        entry = self.insert(piece, ways.pop(), name=name)
+        self._lead(ways, entry)
+        return entry
+
+    def redirect(self, ways: Collection[str], target: str) -> None:
+        """Let ways lead to another step; each keeps its name, and when it is taken."""
+        for way in ways:
+            self._check_new_way(reference(self._way(way).get("sourceRef")), target)
+        self._lead(ways, target)
+
     def move(self, step: str, place: str) -> None:
         """Put a step with what hangs at it on another way, or behind another step; the ways before it lead past it."""
         xml = self._step(step)
@@ -169,19 +185,9 @@ class DiagramSteps:
 
     def connect(self, source: str, target: str) -> str:
         """Let a step lead to another one, and return the id of that way."""
-        one, other = self._step(source), self._step(target)
-        if one is other:
-            _refuse("itself")
-        if one.tag == _END:
-            _refuse("end")
-        if other.tag in (_START, _BOUNDARY):
-            _refuse("start")
-        if one.getparent() is not other.getparent():
-            _refuse("apart")
-        if any(reference(flow.get("targetRef")) == target for flow in self._ways(source)[1]):
-            _refuse("twice")
+        self._check_new_way(source, target)
         drawn = Drawn.around(self._document.root, source)
-        way = self._document.join(one, target)
+        way = self._document.join(self._step(source), target)
         self._draw(drawn, fits=drawn is not None and drawn.board.connect(way, source, target))
         return way
 
@@ -272,6 +278,26 @@ class DiagramSteps:
     def _way(self, way: str) -> etree._Element:
         xml = self._document.flow(way)
         return _refuse("unknown") if xml is None else xml
+
+    def _check_new_way(self, source: str, target: str) -> None:
+        one, other = self._step(source), self._step(target)
+        if one is other:
+            _refuse("itself")
+        if one.tag == _END:
+            _refuse("end")
+        if other.tag in (_START, _BOUNDARY):
+            _refuse("start")
+        if one.getparent() is not other.getparent():
+            _refuse("apart")
+        if any(reference(flow.get("targetRef")) == target for flow in self._ways(source)[1]):
+            _refuse("twice")
+
+    def _lead(self, ways: Iterable[str], target: str) -> None:
+        for way in ways:
+            flow, drawn = self._way(way), Drawn.around(self._document.root, target)
+            self._document.lead(flow, target)
+            source = reference(flow.get("sourceRef"))
+            self._draw(drawn, fits=drawn is not None and drawn.board.connect(way, source, target))
 
     def _place(self, place: str) -> tuple[etree._Element, etree._Element | None]:
         """Return the step behind which something is put, and the way on which, where there is one already."""

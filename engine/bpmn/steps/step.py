@@ -22,6 +22,7 @@ from engine.bpmn.vocabulary import (
     SEQUENCE_FLOW,
     reference,
 )
+from engine.bpmn.walks import walk_from
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,6 +71,16 @@ def steps_in(root: etree._Element) -> tuple[Step, ...]:
         inside = [child for child in xml.iterchildren(*NODE_KINDS) if child.get("id")]
         waiting += [(child, depth + 1) for child in reversed(_ordered(inside, ways))]
     return tuple(found)
+
+
+def forward_ways_to(step: str, steps: Sequence[Step]) -> list[str]:
+    """Return the ways by which a run can come to a step for the first time, in the order of the steps."""
+    after = {one.id: [way.target for way in one.ways] for one in steps}
+    for one in steps:
+        after.get(one.attached_to, []).append(one.id)
+    first = after.keys() - {target for targets in after.values() for target in targets}
+    before = set(walk_from(first, lambda one: () if one == step else after.get(one, ()))) - {step}
+    return [way.id for one in steps if one.id in before for way in one.ways if way.target == step]
 
 
 def inner_lanes(process: etree._Element) -> list[etree._Element]:

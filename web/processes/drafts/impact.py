@@ -51,6 +51,16 @@ def touched_by(read: Reading, draft: Draft) -> list[Touched]:
     return [_touched(read, bundle, versions) for bundle in bundles]
 
 
+def left_behind(read: Reading, versions: Sequence[ProcessDefinition]) -> list[RunsOfVersion]:
+    """Return the versions before these by which runs still go on, the newest first."""
+    return [
+        RunsOfVersion(earlier, count)
+        for version in versions
+        for definition_id, count in sorted(under_way(read, version.key).items(), reverse=True)
+        if (earlier := read.deployments.get(definition_id)).version < version.version
+    ]
+
+
 def under_way(read: Reading, process_id: str | None = None) -> Mapping[int, int]:
     """Return how many runs go on, or will go on, by each version that has any."""
     going = (InstanceState.ACTIVE, InstanceState.SUSPENDED)

@@ -21,10 +21,10 @@ from web.core.composition import Reading, directory, reading
 from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
 from web.processes.drafts.forms import proposal_form
-from web.processes.drafts.impact import Touched, touched_by
+from web.processes.drafts.impact import RunsOfVersion, Touched, left_behind, touched_by
 from web.processes.drafts.overtaken import Meanwhile, meanwhile_of
 from web.processes.drafts.presence import editors_of
-from web.processes.drafts.words import EVENTS, STATES
+from web.processes.drafts.words import EVENTS, STATES, law_words
 from web.processes.text.decision_tables import told_decisions
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import ToldProblem, told_all
@@ -45,6 +45,7 @@ class DraftPage:
     draft: Draft
     base: ProcessDefinition | None
     came_of_it: Sequence[ProcessDefinition]  # versions, once it is in force
+    left_behind: Sequence[RunsOfVersion]  # the versions before those, by which runs still go on
     names: dict[str, str]
     events: Sequence[DraftEvent]
     problems: Sequence[ToldProblem]
@@ -82,9 +83,9 @@ class DraftPage:
         return any(problem.refuses and not problem.needs_grounds for problem in self.problems)
 
     @property
-    def against_the_law(self) -> dict[str, str]:
-        """The steps that the law asks for and it goes without, by name, each with that law."""
-        return {one.facts["name"]: one.facts["law"] for one in self.problems if one.needs_grounds}
+    def against_the_law(self) -> dict[str, ToldProblem]:
+        """The steps that the law asks for and it touches, by name, each with its finding."""
+        return {one.facts["name"]: one for one in self.problems if one.needs_grounds}
 
 
 def list_page(refused: str = "") -> str:
@@ -120,10 +121,12 @@ def draft_page(
     problems = told_all(read.drafts.problems(draft_id), files)
     names = directory().names_of(read.session, {*people, current_user.person_id})
     processes = [bundle.process for bundle in read.drafts.bundles(draft_id)]
+    came_of_it = read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else ()
     page = DraftPage(
         draft=found,
         base=read.deployments.get(found.base_id) if found.base_id else None,
-        came_of_it=read.deployments.find(deployment_id=found.deployment_id) if found.deployment_id else (),
+        came_of_it=came_of_it,
+        left_behind=left_behind(read, came_of_it),
         names=names,
         events=events,
         problems=problems,
@@ -146,6 +149,7 @@ def draft_page(
         page=page,
         states=STATES,
         events=EVENTS,
+        law_words=law_words,
         form=page.form,
         refused=refused,
         note=note,

@@ -32,6 +32,7 @@ from web.processes.drafts.approvers import adopt
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
 from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.others import others_open, own_title
 from web.processes.drafts.overtaken import catch_up
 from web.processes.drafts.page import draft_page, list_page
 from web.processes.drafts.uploads import drawn_in, read_upload
@@ -83,9 +84,7 @@ def begin_draft() -> Response | tuple[str, int]:
         if base_id is None:
             return uow.drafts.create(new_diagram(title or str(_("New process"))), title=title or str(_("New process")))
         definition = uow.deployments.get(base_id)
-        name = (definition.name or definition.key)[:160]
-        called = title or _("%(name)s (draft from version %(number)s)", name=name, number=definition.version)
-        begun = uow.drafts.begin_from(base_id, title=called)
+        begun = uow.drafts.begin_from(base_id, title=title or own_title(uow, definition))
         take_over_scenarios(uow, begun)
         return begun
 
@@ -93,6 +92,9 @@ def begin_draft() -> Response | tuple[str, int]:
         draft = transact(begin)
     except (InvalidArgument, LimitExceeded):
         return list_page(str(_NO_DIAGRAM)), 422
+    with reading() as read:
+        for words in others_open(read, draft):
+            flash(words, "due")
     return redirect(url_for("processes.edit_draft", draft_id=draft.id), code=303)
 
 

@@ -18,6 +18,7 @@ from engine import (
 )
 from web.processes.drafts.approvers import approves_alone
 from web.processes.drafts.comments import CommentsOpen
+from web.processes.text.findings import ToldProblem
 from web.processes.trials.scenarios import ScenariosChanged
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.trials.scenarios import SET_ASIDE
@@ -56,6 +57,23 @@ _MISSING: Final[dict[str, LazyString]] = {
     "keep": _l("Nothing is changed yet: choose whose change is kept, and confirm what is undone."),
     "read": _l("Nothing is changed yet: confirm that you have read all changes of the draft."),
 }
+_WITHOUT: Final = _l("goes without “%(step)s”")
+_BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
+_TO_THE_STEP: Final[dict[str, LazyString]] = {
+    "out": _WITHOUT,
+    "required_step_avoided": _WITHOUT,
+    "doer": _BY_ANOTHER,
+    "required_step_unit": _BY_ANOTHER,
+    "required_step_moved": _l("moves “%(step)s” to another place"),
+    "otherwise": _l("changes the nature of “%(step)s”"),
+}
+_WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
+
+
+def law_words(finding: ToldProblem) -> str:
+    """Return what a draft does to a step that the law asks for, as a part of a sentence."""
+    words = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
+    return str(words) % {"step": finding.facts["name"]}
 
 
 def refusal_words(refused: Exception) -> str:

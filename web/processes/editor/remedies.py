@@ -58,6 +58,7 @@ _CODE: Final = _field("errorCode", "escalationCode", "errorRef", "escalationRef"
 _SCRIPT: Final = Remedy(Act.MEND, ("script",), then=("scriptExpression",))
 _BY_PLACE: Final = Remedy(Act.FIELD, part="place")
 _OWN_WAY: Final = Remedy(Act.DRAW, ("outcome",))
+_OTHER_WAYS: Final = Remedy(Act.DRAW, ("gather",))
 _BY_ROW: Final = Remedy(Act.FIELD, part="row")
 
 
@@ -252,7 +253,7 @@ REMEDIES: Final[Mapping[str, Remedy]] = {
     "required_step_moved": Remedy(Act.LAW),
     "required_step_unit": Remedy(Act.LAW),
     "step_with_basis_gone": Remedy(Act.NONE),  # a remark for who approves
-    "step_on_one_way": Remedy(Act.NONE),  # it may be meant
+    "step_on_one_way": _OTHER_WAYS,
     "unit_fixed": _field("unit", "role"),
     "result_shared": _FORM,
     "answer_may_be_blank": _FORM,
@@ -329,6 +330,8 @@ def _button(problem: ToldProblem, found: Remedy) -> dict[str, object]:
             act, of = Act.MAPPING, (kind, target, "source") if target else (kind, facts.get("text", ""), "target")
     elif found is _BY_ROW:
         of = (f"role-{facts.get('row')}", "role")
+    elif found is _OTHER_WAYS:
+        of = (*of, *facts["flows"].split(", "))
     elif found.part:
         of = (_SETTINGS.get(said := facts.get(found.part, ""), said),)
     elif found is _OWN_WAY:

@@ -37,7 +37,8 @@ OURS: Final = (
     "What starts by itself belongs to no unit: choose the unit at each task.",
     "Find an office by its name", "The search does not answer now. Type again in a moment.",
     "The step then always goes to this one office, also for the plans of all other provinces.",
-    "It reads only the plans of its own province, and those from their consultation on.",
+    "While it has the task, it reads the plan and the edition sent to it, never a working copy.",
+    "Lead that way here, too",
     "Add a lane", "Whose lane it is", "Let {role} do it", "See it in the diagram",
     "“{step}” stands in the lane “{lane}” now. Shall {role} do it?",
 )  # fmt: skip

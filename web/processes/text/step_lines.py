@@ -39,6 +39,9 @@ TAKES_TIME: Final = frozenset(KINDS) - {
     ElementKind.COMPLEX_GATEWAY, ElementKind.EVENT_BASED_GATEWAY,
 }  # fmt: skip
 """Kinds of steps during which something else can happen."""
+BEFORE: Final = "before:"
+"""What stands before the id of a step where something is put before it."""
+_JOINING: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
 _BRANCHING: Final = CHOOSING | {
     ElementKind.PARALLEL_GATEWAY,
     ElementKind.EVENT_BASED_GATEWAY,
@@ -110,6 +113,14 @@ def places_after(line: StepLine) -> list[Choice]:
     if is_open(line.step):
         found.append({"value": line.step.id, "label": _("on a new way")})
     return found
+
+
+def places_before(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:
+    """Return the place before a step; there is none where no way leads to it, or where it waits for several."""
+    coming = sum(way.target == line.step.id for one in lines for way in one.step.ways)
+    if not coming or (coming > 1 and line.step.kind in _JOINING):
+        return []
+    return [{"value": BEFORE + line.step.id, "label": _("before this step, on all ways to it but ways back")}]
 
 
 def places_for(line: StepLine, lines: Sequence[StepLine]) -> list[Choice]:

@@ -133,9 +133,24 @@ class VersionWords:
             Change(ChangeKind.ADDED, flow.id, "sequenceFlow", source=flow.source, target=flow.target)
             for flow in self._process.flows.values()
             if not (flow.source in old and flow.target in old)
-            if len(self._after(flow.source)) > 1
+            if (len(self._after(flow.source)) > 1 and not self._is_led_over(flow.id, other))
             or (flow.target in old and not self._goes_on(flow.target, flow.source, other))
         ]
+
+    def _is_led_over(self, flow_id: str, other: VersionWords) -> bool:
+        """Tell whether a way is one of another version, taken as it was, that now leads over new steps."""
+        flow = self._process.flows[flow_id]
+        return any(
+            self.over(old.source, old.target, other) == flow.target and other._taken(old.id) == self._taken(flow_id)
+            for old in other._process.flows.values()
+            if old.source == flow.source and old.target not in self._after(flow.source)
+        )
+
+    def _taken(self, flow_id: str) -> tuple[bool, str]:
+        flow = self._process.flows[flow_id]
+        return self._process.elements[
+            flow.source
+        ].default_flow == flow_id, flow.condition.text if flow.condition else ""
 
     def _goes_on(self, target: str, new: str, other: VersionWords) -> bool:
         """Tell whether a new step leads to where the way led into which it was put."""

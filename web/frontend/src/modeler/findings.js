@@ -1,6 +1,6 @@
 // What the server's check finds: drawn on the shapes and listed; each entry has a button that opens the field or mends it.
 const WORDS = { field: "Open the field", mapping: "Open the field", change: "Choose another kind", remove: "Take it out", draw: "Mend it", clean: "Mend it", mend: "Mend it", files: "To the files", law: "Name the change of the law" };
-const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Draw the end", start: "Draw the beginning", "way out": "End instead of going round", twin: "Make one of the two", dissolve: "Take it out", outcome: "Draw its way" };
+const DRAWN = { to: "Draw a line to …", from: "Draw a line from …", end: "Let it end here", ends: "Draw the end", start: "Draw the beginning", "way out": "End instead of going round", twin: "Make one of the two", dissolve: "Take it out", outcome: "Draw its way", gather: "Lead that way here, too" };
 
 /** Make `show(problems, file)`; without `mend` the draft can only be looked at, and there are no buttons. */
 export function startFindings({ modeler, place, mend, draft, files }) {

@@ -71,6 +71,19 @@ export function redrawer(modeler, flows) {
     step: (scope) => put(inside(scope), made("bpmn:ManualTask")),
     to: (shape, other) => connect(shape, other),
     from: (shape, other) => connect(other, shape),
+    // Ways that went past a step lead to it; each keeps its name and when it is taken.
+    gather(shape, ...ways) {
+      const { x } = middle(shape);
+      const passes = (one, next) => next?.y === one.y && (one.x - x) * (next.x - x) < 0 && (one.y < shape.y || one.y > shape.y + shape.height);
+      for (const flow of ways.map((id) => get("elementRegistry").get(id)).filter(Boolean)) {
+        const points = flow.waypoints.map((point) => ({ x: point.x, y: point.y }));
+        const last = points.findIndex((one, place) => passes(one, points[place + 1]));
+        leadTo(flow, shape);
+        if (last < 0) continue;
+        const { y } = points[last]; // it turns in where it passed above or below
+        modeling.updateWaypoints(flow, [...points.slice(0, last + 1), { x, y }, { x, y: y < shape.y ? shape.y : shape.y + shape.height }]);
+      }
+    },
     // The flow that closes the ring leads to an end instead.
     "way out"(shape) {
       const seen = new Set([shape]);

@@ -39,7 +39,7 @@ export function whoFields(element, translate, { choices, levels, offices }, valu
       label: "Find an office by its name",
       about: [
         translate("The step then always goes to this one office, also for the plans of all other provinces."),
-        translate("It reads only the plans of its own province, and those from their consultation on."),
+        translate("While it has the task, it reads the plan and the edition sent to it, never a working copy."),
       ].join(" "),
       kind: "office",
       url: offices.url,

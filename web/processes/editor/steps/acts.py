@@ -26,6 +26,7 @@ from web.processes.editor.pieces import EVENTS, PIECES
 from web.processes.editor.steps.page import open_page, seal_of
 from web.processes.editor.views import chosen_diagram
 from web.processes.text.lanes import lanes_by_role
+from web.processes.text.step_lines import BEFORE
 from web.task_forms import BoundForm
 from web.task_forms.values import clean_text
 from web.text.typed_text import whole
@@ -41,6 +42,7 @@ REFUSALS: Final[dict[str, LazyString]] = {
     "itself": _l("A step cannot follow itself."),
     "twice": _l("There is such a way already."),
     "event": _l("Only at something that takes time can something else happen meanwhile."),
+    "join": _l("This step waits for several ways. Put the new step behind it, or on one of those ways."),
     "roles": _l("No task has a role yet. First say who does the tasks."),
 }
 
@@ -58,7 +60,10 @@ def _add(steps: DiagramSteps, sent: Sent) -> str:
     piece = PIECES.get(sent.get("piece", ""))
     if piece is None:
         raise ChangeRefused(why="unknown")
-    return steps.insert(piece.content, sent.get("place", ""), name=whole(sent.get("name", "").strip(), LONGEST_NAME))
+    place, name = sent.get("place", ""), whole(sent.get("name", "").strip(), LONGEST_NAME)
+    if place.startswith(BEFORE):
+        return steps.insert_before(piece.content, place.removeprefix(BEFORE), name=name)
+    return steps.insert(piece.content, place, name=name)
 
 
 def _move(steps: DiagramSteps, sent: Sent) -> str:
@@ -68,6 +73,11 @@ def _move(steps: DiagramSteps, sent: Sent) -> str:
 
 def _connect(steps: DiagramSteps, sent: Sent) -> str:
     steps.connect(sent.get("step", ""), sent.get("target", ""))
+    return sent.get("step", "")
+
+
+def _redirect(steps: DiagramSteps, sent: Sent) -> str:
+    steps.redirect(sent.get("ways", "").split(", "), sent.get("target", ""))
     return sent.get("step", "")
 
 
@@ -112,6 +122,7 @@ ACTS: Final[dict[str, Act]] = {
     "add": Act(_add, _l("Added. Now say what has to be known of it.")),
     "move": Act(_move, _l("Moved.")),
     "connect": Act(_connect, _l("The way is there.")),
+    "redirect": Act(_redirect, _l("The way leads there now. Its name and its condition are as they were.")),
     "part": Act(_part, _l("The way is gone.")),
     "remove": Act(_remove, _l("Taken out. What came before it leads on to what came after it.")),
     "attach": Act(_attach, _l("Added. Now say what has to be known of it.")),

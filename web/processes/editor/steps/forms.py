@@ -169,7 +169,7 @@ def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str
     unit = _picker("unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan it is."))
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),
-        _("It reads only the plans of its own province, and those from their consultation on."),
+        _("While it has the task, it reads the plan and the edition sent to it, never a working copy."),
         _("Left empty, it is the office for which a matter is started; a plan has none."),
     ]
     office = office_field("office", _("Find an office by its name"), hint=" ".join(hints), required=False)

@@ -22,7 +22,16 @@ from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.known_values import KnownValue, KnownValues, known_in
 from web.processes.text.lanes import lane_choices, lanes_of
 from web.processes.text.result_roles import results_in
-from web.processes.text.step_lines import CHOOSING, TAKES_TIME, WAITING, StepLine, places_after, places_for, step_lines
+from web.processes.text.step_lines import (
+    CHOOSING,
+    TAKES_TIME,
+    WAITING,
+    StepLine,
+    places_after,
+    places_before,
+    places_for,
+    step_lines,
+)
 from web.task_forms import BoundForm, DifferentLine
 from web.text.formatting import date_time
 from workflows.deploy_rules.required_steps import laws_of
@@ -132,7 +141,7 @@ class StepsPage:
             sent=sent or {},
             lanes=lane_choices(self.lanes, self.choices),
             kinds={_("Single steps"): STEPS, _("Ready to run"): READY},
-            after=places_after(line),
+            beside=[*places_after(line), *places_before(line, self.lines)],
             places=places_for(line, self.lines),
             targets=[one for one in self.lines if one.step.scope == line.step.scope and one is not line],
             chooses=line.step.kind in CHOOSING,
