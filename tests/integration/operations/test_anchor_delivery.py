@@ -238,7 +238,9 @@ def test_an_outsider_finds_a_changed_line_and_a_changed_anchor(exported: Path) -
     lines = history.read_bytes().splitlines(keepends=True)
     history.write_bytes(b"".join([lines[0], lines[1].replace(b'"system"', b'"eve"', 1), *lines[2:]]))
     assert lines[1] != history.read_bytes().splitlines(keepends=True)[1]
-    assert outsider(exported).returncode == 1
+    altered = outsider(exported)
+    assert (altered.returncode, altered.stdout.count("was altered")) == (1, 1)
+    assert "\n0 lines were erased" in altered.stdout
     history.write_bytes(b"".join(lines[:-1]))
     assert outsider(exported).returncode == 1
     history.write_bytes(b"".join(lines))
