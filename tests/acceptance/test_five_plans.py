@@ -173,6 +173,7 @@ def _the_first_bundle(year: Year) -> None:
     for unit in (RETURNED, REJECTED, POSTPONED):
         year.nation("screen", unit, "approve")
     year.nation("close_intake", outcome="close")
+    year.clerks.product.clock.advance(minutes=1)
     back = {"decision": "return", "comment": "งบประมาณไม่ตรงกับโครงการ"}
     year.meets("regional_review", {REJECTED: agreed, RETURNED: back, POSTPONED: agreed})
     year.meets("policy_resolution", {REJECTED: agreed, POSTPONED: {"decision": "defer", "comment": "รอผลการศึกษา"}})
@@ -332,3 +333,17 @@ def test_a_cluster_and_its_provinces_hear_of_each_others_national_results(
 def test_nobody_is_told_of_the_results_of_a_neighbour(year: Year) -> None:
     assert "ขัดกับแผนระดับชาติ" in year.told(f"governor@{REJECTED}")
     assert "ขัดกับแผนระดับชาติ" not in year.told(f"governor@{RETURNED}")
+
+
+def test_the_audit_report_tells_of_a_missed_intake_and_names_who_has_circulated_and_announced(year: Year) -> None:
+    late, in_time = (year.clerks.read("auditor@TH", f"/audit/plans/{CYCLE}/{unit}") for unit in (LATE, RETURNED))
+
+    assert words(late, "//*[@id='missed-intake']").startswith("แผนนี้ส่งถึงส่วนกลางหลังปิดรับแผนแล้ว")
+    assert not in_time.xpath("//*[@id='missed-intake']")
+    *_, circular, announcement = (
+        words(one, ".") for one in late.xpath("//*[@aria-labelledby='decisions-title']/ol/li")
+    )
+    for said, office in ((circular, NESDC), (announcement, drafters(LATE))):
+        assert year.clerks.product.holder(office).name in said
+    assert "https://example.go.th/plan" in announcement
+    assert words(in_time, f"//li[starts-with(normalize-space(), '{OF_CABINET}')]").count("ยังไม่ได้ตอบ") == 1

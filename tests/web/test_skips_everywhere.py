@@ -2,23 +2,28 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
+from flask import get_template_attribute
 from lxml import html
 from sqlalchemy import select
 
 from engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.bpmn import process
-from tests.support.drafting import LAMPANG
+from tests.support.drafting import CYCLE, LAMPANG
 from tests.support.product import Product
 from tests.support.repairs import WHY
 from tests.web.for_two.test_authority_for_two import AUDITOR
 from tests.web.test_left_out_pages import BASIS, BOTH, FIRST, _skip, _stage, _to_invitation, _token
 from tests.web.test_plan_pages import upload, words
+from tests.web.test_skips_in_messages import skip
 from web.core import composition
 from web.core.variables import ValueKind
 from workflows.organization.models import ActingOrder
 from workflows.plans import consultations
 from workflows.plans.queries import CellState, board
+from workflows.plans.queries.dossiers import dossiers_of
 
 NOT_NEEDED, PLANNER, DEPUTY = "ไม่ต้องดำเนินการแล้ว", "demo-th52-planner", "demo-th52-deputy"
 FORM = b'{"id": "f", "type": "default", "components": [{"type": "textfield", "key": "note", "label": "Note"}]}'
@@ -132,3 +137,28 @@ def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Produ
     assert "ใช้ข้อมูล “must_consult” การแก้ไขนี้จึงไม่เปลี่ยนเส้นทางของเรื่อง" in unread
     assert "ระบบจะบันทึกข้อมูลนี้ใหม่" in written
     assert "ไม่เปลี่ยนเส้นทางของเรื่อง" not in written
+
+
+def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(drafting: Product) -> None:
+    run, admin = _to_invitation(drafting), drafting.browser(FIRST)
+    skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution")
+    address = f"/processes/runs/{run}/repair"
+    move = {"act": "move", "token": _token(drafting, run, "sign_submission"), "to": "await_outcome", "do": "preview"}
+    for answer in (admin.get(address), admin.post(address, move | {"times": "restart"})):
+        (order,) = html.fromstring(answer.text).xpath("//*[@data-lawful-way]//a/@href")
+    assert "ข้ามขั้นตอนนั้นได้เฉพาะเมื่อกฎหมายหรือระเบียบให้ทำได้" in words(answer.text)
+    assert html.fromstring(admin.get(order.partition("#")[0]).text).xpath('//details[@id="order"]/@open')
+
+    preview = _skip(drafting, run, "sign_submission", basis=BASIS)
+
+    assert "แผนฉบับที่ 1 จะส่งถึงส่วนกลางทันที โดยไม่มีการลงนาม" in preview
+    assert re.search(r"เอกสารที่ยังขาด[^:]*: [^:]*รายงานผลการสำรวจ", preview)
+    drafting.engine.work()
+    skip(drafting, CYCLE, "screen")
+    with drafting.engine.reading() as read:
+        (before_the_next,) = dossiers_of(read.session, {LAMPANG: 2}, "governor", {})
+    assert before_the_next.changes is not None
+    assert not before_the_next.changes.by_invitation
+    with drafting.app.test_request_context():
+        told = words(get_template_attribute("plans/_dossier.html", "whole")(before_the_next, {}))
+    assert f"เทียบกับฉบับที่ 1 ซึ่งไม่มีผู้ใดพิจารณา (ทีมบูรณาการกลาง: {BOTH})" in told

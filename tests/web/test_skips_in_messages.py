@@ -41,7 +41,15 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution", "sign_submission")
     skip(drafting, CYCLE, "screen")
     drafting.act(CYCLE, "close_intake", {"comment": "ปิดรับ"})
-    skip(drafting, CYCLE, "regional_review", "policy_resolution", "cabinet_resolution")
+    passed_over = ["ลงนามหนังสือเชิญประชุม", "ก.บ.จ.", "ผู้ว่าราชการจังหวัด", NATIONAL[0]]
+    for step, body in zip(("regional_review", "policy_resolution", "cabinet_resolution"), NATIONAL[1:], strict=True):
+        task = drafting.task(CYCLE, step)
+        reader = drafting.holder(task.candidate_groups[0]).actor.id
+        agenda = html.fromstring(drafting.browser(reader).get(f"/tasks/{task.id}").text)
+        unfolded = agenda.xpath(f'//details[contains(@class, "dossier-fold")]/../p[span/strong = "{BOTH}"]')
+        assert [one.text_content().partition(":")[0].strip() for one in unfolded] == passed_over, step
+        skip(drafting, CYCLE, step)
+        passed_over.append(body)
     head = words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
     drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
     planner = drafting.browser("demo-th52-planner")
@@ -56,7 +64,12 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert "ผลคือ" not in told
     assert [body for body in NATIONAL if f"{body} · {BOTH}" not in history] == []
     assert f"มีผลใช้แล้ว · ประกาศแผน: {BOTH}" in words(planner.get(f"/plans/{LAMPANG}").text)
-    assert not {"differences", "unfounded"} & report(drafting).keys()
+    audited = report(drafting)
+    assert not {"differences", "unfounded"} & audited.keys()
+    assert f"{BOTH} · ส่งโดยไม่มี: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ" in audited["letters"]
+    assert "ฉบับที่ 1 แต่ ก.บ.จ. ไม่ได้มีมติเห็นชอบ" in audited["decisions"]
+    assert f"ประกาศแผน: {BOTH}" in audited["decisions"]
+    assert "หลังปิดรับ" not in audited["lateness"]
     assert f"คณะรัฐมนตรี: {BOTH} · " in head
 
     board = html.fromstring(planner.get(f"/cycles/{CYCLE}").text)

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import gettext as _
@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
 from web.audit.histories import told
+from web.audit.lines import lines_of
 from web.audit.results import Found
 from web.audit.unfounded import unfounded_decisions, unsigned_letters
 from web.core.composition import Reading, composition
@@ -21,6 +22,7 @@ from web.core.skipped_tasks import people_of, skipped_outcome
 from web.text import labels
 from web.text.formatting import date_time
 from workflows.files.intact import Damage, damage_of
+from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.models import Document, LeftOutStep
 from workflows.plans.papers import DECIDED, SENT
 from workflows.plans.queries import LeftOutView, PlanPage
@@ -28,10 +30,8 @@ from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
 from workflows.plans.values import day, mapping, rows, text
 
-_AT_ONCE: Final = 200
 _REPAIRED: Final = "instance_repaired"
 _BY_HAND: Final = (_REPAIRED, "variables_set", "instance_migrated", "migration_undone")
-_SIGNINGS: Final = frozenset({"sign_submission", "sign_unchanged"})
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,11 +62,11 @@ class Compared:
 def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     """Compare the decisions, skips and files of a plan with its history and with the stored bytes."""
     key, cycle = document.plan_key, page.summary.cycle
-    naming = _lines(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
+    naming = lines_of(read, (DECIDED,), {key: "", cycle: json.dumps(key, ensure_ascii=False)})
     decided = [one for one in naming if one.details.get("plan") == key]
     by_id = {number: one for one in decided if isinstance(number := one.details.get("decision"), int)}
     wrong = dict(_decisions(read, page.decisions, by_id))
-    own = _lines(read, _BY_HAND, {key: ""})
+    own = lines_of(read, _BY_HAND, {key: ""})
     by_hand = [one for one in (*own, *_of_cycle(read, document, cycle)) if one.actor != SYSTEM.id]
     by_hand.sort(key=lambda one: one.at)
     repairs = told(read, by_hand)
@@ -74,8 +74,8 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
     damaged = dict(_damaged({file.sha256 for file in files}))
     broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
-    done = _lines(read, ("task_completed",), {key: ""})
-    acts = [*done, *_lines(read, ("task_completed",), {cycle: ""})]
+    done = lines_of(read, ("task_completed",), {key: ""})
+    acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
     unfounded = list(unfounded_decisions(read.session, document, page, acts, by_hand))
     return Compared(
         differences=[*wrong.values(), *skips, *_editions(page, decided), *broken],
@@ -94,19 +94,9 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     )
 
 
-def _lines(read: Reading, kinds: Collection[str], keys: Mapping[str, str]) -> list[HistoryEntry]:
-    """Return all lines of these kinds, the oldest first."""
-    wanted = HistoryFilter(kinds=kinds, business_keys=keys)
-    found: list[HistoryEntry] = []
-    while page := read.history.search(wanted, limit=_AT_ONCE):
-        found += page
-        wanted = replace(wanted, before=(page[-1].at, int(page[-1].instance_id), page[-1].seq))
-    return found[::-1]
-
-
 def _of_cycle(read: Reading, document: Document, cycle: str) -> list[HistoryEntry]:
     """Return what was done by hand in the runs of the cycle, but for skips that concern only other plans."""
-    lines = _lines(read, _BY_HAND, {cycle: ""})
+    lines = lines_of(read, _BY_HAND, {cycle: ""})
     plans = select(Document.plan_key).where(Document.cycle_id == document.cycle_id)
     skips = select(LeftOutStep.business_key, LeftOutStep.instance_id, LeftOutStep.at)
     found = read.session.execute(skips.where(LeftOutStep.business_key.in_(plans))).all() if lines else ()
@@ -225,5 +215,5 @@ def _damaged(hashes: Collection[str]) -> Iterator[tuple[str, str]]:
 def _letters(done: Sequence[HistoryEntry]) -> Iterator[Letter]:
     for line in done:
         said = mapping(line.details.get("variables"))
-        if line.element_id in _SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
+        if line.element_id in SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
             yield Letter(text(said, "document_number"), day(said, "document_date"), line.at)

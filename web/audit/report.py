@@ -8,6 +8,7 @@ from flask import render_template
 from flask_login import current_user
 from sqlalchemy import func, select
 
+from web.audit.centre import missed_intake, unsigned_submissions
 from web.audit.comparing import compare
 from web.audit.course import course_of
 from web.audit.proof import proof_of
@@ -37,17 +38,21 @@ def report(cycle: str, unit: str) -> str:
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
         view = build_view(read, current_user, document)
         moved_by = {change.actor for due in view.dates for change in due.reissues}
+        course = course_of(read, view.page)
+        between = {one.actor for turn in course for one in turn.followed if one.actor}
         return render_template(
             "audit/report.html",
             view=view,
-            course=course_of(read, view.page),
+            course=course,
+            unsigned=unsigned_submissions(read, view.page),
+            missed=missed_intake(read, document, view.page),
             unresolved=sent_unresolved(view.page),
             invitations=[one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN],
             compared=compare(read, document, view.page),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,
             names=directory().names_then(
-                read.session, {current_user.person_id, *(one.person_id for one in readers), *moved_by}
+                read.session, {current_user.person_id, *(one.person_id for one in readers), *moved_by, *between}
             ),
             proof=proof_of(read),
         )

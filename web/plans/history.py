@@ -109,7 +109,7 @@ def _decisions(page: PlanPage) -> Iterator[Happening]:
 def _circulars(circulars: Iterable[Circular]) -> Iterator[Happening]:
     for one in circulars:
         text = _("Cabinet's resolution was made known by circular %(number)s", number=one.number)
-        yield Happening(at=one.at, icon="send", text=str(text), weighty=True)
+        yield Happening(at=one.at, icon="send", text=str(text), actor=one.actor, capacity=one.capacity, weighty=True)
 
 
 def _inputs(page: PlanPage) -> Iterator[Happening]:

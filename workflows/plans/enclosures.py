@@ -34,6 +34,8 @@ class SendingStep(NamedTuple):
 
 
 SIGNING: Final = "sign_submission"
+SIGNINGS: Final = frozenset({SIGNING, "sign_unchanged"})
+"""The signatures after which the centre hears from a unit."""
 COMMITTEE: Final = "committee_resolution"
 INVITING: Final = "sign_invitation"
 DECIDING: Final = frozenset({INVITING, COMMITTEE, SIGNING})

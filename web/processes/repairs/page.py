@@ -28,6 +28,7 @@ from web.processes.migrations.views import Pick
 from web.processes.migrations.words import CHOICES
 from web.processes.repairs.forms import TIME, TypedRun
 from web.processes.repairs.preview import MOST_SHOWN, Told, told
+from web.processes.repairs.signatures import Signer, awaited_signers
 from web.processes.repairs.skipped_answers import Unsaid, unsaid_at
 from web.processes.repairs.values import RunValues, ValueLine
 from web.processes.text.repairs import ACTS, place_words
@@ -69,6 +70,7 @@ class RepairPage:
     asks_second: bool
     is_alone: bool  # and there is none to ask
     decided: Sequence[str]  # the names of steps where it stands at which somebody decides
+    signers: Sequence[Signer]
 
 
 @blueprint.app_template_global()
@@ -109,6 +111,7 @@ def repair_page(read: Reading, instance_id: str, typed: TypedRun, verdict: Repai
         revision=verdict.revision if verdict is not None else 0,
         asks_second=verdict is not None and needs_second(read.session, typed.plan(instance_id)),
         is_alone=acts_alone(read),
+        signers=awaited_signers(read, instance_id),
         decided=[
             names[one] for one in sorted(deciding_steps(read, instance_id) & {token.element_id for token in tokens})
         ],

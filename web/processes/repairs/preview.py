@@ -13,6 +13,7 @@ from flask_babel import gettext as _
 from engine import (
     Instance,
     InstanceState,
+    ObstacleCode,
     RepairAct,
     RepairPlan,
     RepairStep,
@@ -22,6 +23,7 @@ from engine import (
 from web.core.composition import Reading, composition, directory
 from web.core.run_words import element_names
 from web.processes.migrations.words import told_times
+from web.processes.repairs.signatures import Signer, awaited_signers, goes_unsigned
 from web.processes.repairs.unaffected import left_as_it_is
 from web.processes.repairs.values import RunValues
 from web.processes.text.repairs import obstacle_words, place_words, waiting_words
@@ -42,6 +44,8 @@ class Told:
     data: Sequence[str]
     ends: bool  # the whole run
     stays: Sequence[str] = ()  # what was taken from a value that is corrected
+    unsigned: Sequence[str] = ()  # what leaves the unit without a signature
+    signers: Sequence[Signer] = ()  # whom it would pass over
 
 
 def preview(plan: RepairPlan) -> RepairVerdict:
@@ -56,6 +60,8 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
     groups = {group for one in (*verdict.ended, *verdict.opened) for group in _groups(one)}
     who = directory().group_titles(read.session, groups) if groups else {}
     times = {time.element_id for time in verdict.times}
+    leaves_out = any(step.act is RepairAct.LEAVE_OUT for step in plan.steps)
+    passes_over = leaves_out or any(one.code is ObstacleCode.DECIDED_THERE for one in verdict.obstacles)
 
     def waits(one: Waiting, due: dt.datetime | None) -> str:
         return " · ".join(
@@ -74,6 +80,8 @@ def told(read: Reading, plan: RepairPlan, verdict: RepairVerdict) -> Told:
         data=[words for step in plan.steps for words in _data(read, run, step, verdict)],
         ends=not verdict.obstacles and str(verdict.state) in {"completed", "cancelled"},
         stays=what_stays(read, plan),
+        unsigned=goes_unsigned(read, run, {one.element_id for one in verdict.ended}) if leaves_out else (),
+        signers=awaited_signers(read, run.id) if passes_over else (),
     )
 
 

@@ -56,8 +56,8 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NOTHING_TO_RETRY: _l("There is nothing left to try again."),
     ObstacleCode.IS_CALLED: _l("To end it, end the run that it is part of."),
     ObstacleCode.DECIDED_THERE: _l(
-        "A body decides at “%(step)s”, or the law asks for it. If the plan has to go on without it, skip that step "
-        "itself."
+        "A body decides at “%(step)s”, or the law asks for it. Leave it to those whose step it is, or to somebody "
+        "who acts for them by an order. Only where a law or rule allows it can that step itself be skipped."
     ),
     ObstacleCode.DECIDED_ON: _l(
         "A repair does not change who decides, whether, or on which plan or edition. Send the plan back to the step in "

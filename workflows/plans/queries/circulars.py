@@ -24,6 +24,8 @@ class Circular:
     at: dt.datetime
     number: str
     outcome: str  # of which it told
+    actor: str = ""  # who has recorded it, where that was asked for
+    capacity: str = ""
 
 
 def circulars_to(read: UnitOfWork, instance_id: str | None) -> tuple[Circular, ...]:

@@ -8,11 +8,12 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from sqlalchemy import func, select
+from sqlalchemy import exists, func, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.documents import signer_of
 from workflows.plans.doubles import rival_books
+from workflows.plans.enclosures import INVITING
 from workflows.plans.files import with_successors
 from workflows.plans.models import (
     Attendance,
@@ -21,6 +22,7 @@ from workflows.plans.models import (
     Document,
     Edition,
     Invitation,
+    LeftOutStep,
     Opinion,
     PlanFile,
     Sending,
@@ -59,6 +61,7 @@ class Changes:
     removed: tuple[str, ...]
     by_invitation: bool = False  # it was seen when the invitation to its consultation was signed
     step: str = ""  # the added step that has seen it, in the place of a body
+    skipped: DecisionView | None = None  # nobody has looked at it: this stands instead
 
 
 class _Look(NamedTuple):
@@ -69,6 +72,7 @@ class _Look(NamedTuple):
     edition: int
     by_invitation: bool
     step: str = ""
+    skipped: DecisionView | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,6 +116,12 @@ class Dossier:
                 found.append(checks.pop(0))
             found.append(decision)
         return [*found, *checks]
+
+    @property
+    def skipped(self) -> tuple[DecisionView, ...]:
+        """The skips that no later decision of the same body has made up for."""
+        last = {one.body: one for one in self.decisions}
+        return tuple(one for one in self.decisions if one.outcome == Outcome.SKIPPED and last[one.body] is one)
 
     @property
     def is_objected(self) -> bool:
@@ -253,7 +263,13 @@ def _invited(session: Session, ids: Sequence[int], signer: str) -> dict[int, lis
     """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
     by = (Consultation.id, Consultation.document_id, Consultation.edition_number)
     signed = select(*by, func.min(Invitation.invited_at)).join(Invitation, Invitation.consultation_id == by[0])
-    signed = signed.where(Consultation.document_id.in_(ids)).group_by(*by).order_by(Consultation.id)
+    skipped = exists().where(
+        LeftOutStep.business_key == Document.plan_key,
+        Document.id == Consultation.document_id,
+        LeftOutStep.instance_id == Consultation.process_instance_id,
+        LeftOutStep.element_id == INVITING,
+    )
+    signed = signed.where(Consultation.document_id.in_(ids), ~skipped).group_by(*by).order_by(Consultation.id)
     found: dict[int, list[_Look]] = defaultdict(list)
     for _round, document, edition, at in session.execute(signed.limit(MOST_OF_A_PLAN * len(ids))):
         if edition is not None:
@@ -270,10 +286,15 @@ def _changes(
 ) -> Changes | None:
     """Compare with the other edition that this body saw last; where it saw none, with the last that any decided on."""
     decided = [
-        _Look(one.at, one.body, one.edition, by_invitation=False) for one in decisions if one.edition is not None
+        _Look(
+            one.at, one.body, one.edition, by_invitation=False, skipped=one if one.outcome == Outcome.SKIPPED else None
+        )
+        for one in decisions
+        if one.edition is not None
     ]
     others = sorted((one for one in (*looks, *decided) if one.edition != number), key=lambda one: one.at)
-    before = next(reversed([one for one in others if one.body == body] or others), None)
+    seen = [one for one in others if one.skipped is None]
+    before = next(reversed([one for one in seen if one.body == body] or seen or others), None)
     if before is None:
         return None
     was, now = ({(file.role, file.name): file.sha256 for file in files[one]} for one in (before.edition, number))
@@ -285,4 +306,5 @@ def _changes(
         removed=tuple(key[1] for key in was if key not in now),
         by_invitation=before.by_invitation,
         step=before.step,
+        skipped=before.skipped,
     )
