@@ -38,6 +38,7 @@ def workbook(
     hidden: str = "",
     sheet: str = "รายชื่อ",
     more: Mapping[str, Rows] | None = None,
+    hidden_sheets: Sequence[str] = (),
 ) -> bytes:
     """Return a workbook of Excel."""
     book = Workbook()
@@ -52,6 +53,7 @@ def workbook(
         page.column_dimensions[column].hidden = True
     for name, others in (more or {}).items():
         other = book.create_sheet(name)
+        other.sheet_state = "hidden" if name in hidden_sheets else "visible"
         for row in others:
             other.append(row)
     written = io.BytesIO()

@@ -80,10 +80,19 @@ _NUMBERS: Final[Mapping[str, LazyString]] = {
 }
 _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.AREA_GUESSED: _l("“%(text)s” was taken for the area with the nearest name; please check it."),
+    Code.BESIDE_YEAR: _l(
+        "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
+        "please check them."
+    ),
     Code.COLUMN_UNUSED: _l("Nothing was taken from column %(column)s (%(text)s)."),
     Code.DUPLICATE: _l("The same person stands here and in %(other)s."),
+    Code.HEADING_GUESSED: _l(
+        "“%(text)s” was taken for the heading of the rows below it; "
+        "if it is a line of the list, fill in its other cells."
+    ),
     Code.HIDDEN: _l("Column %(column)s is hidden; it was left out."),
     Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
+    Code.HIDDEN_SHEET: _l("The sheet “%(sheet)s” is hidden and was left out; if it belongs to the list, unhide it."),
     Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
     Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
     Code.MISSING: _l("“%(field)s” is missing."),
@@ -99,6 +108,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     ),
     Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
     Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
+    Code.UNCOMPUTED: _l(
+        "The formulas in %(text)s were saved without their values and read as empty. "
+        "Open the file in Excel, save it, and send it again."
+    ),
     Code.UNKNOWN_AREA: _l("It is not clear which district or tambon “%(text)s” is; check its name and the province."),
     Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
     Code.VACANT: _l("Nobody is named for this position: %(text)s"),
@@ -108,6 +121,10 @@ _TWICE: Final[Mapping[str | None, LazyString]] = {
     "indicator": _l("The same indicator, area and year stand here and in %(other)s."),
 }
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
+_IN_MEASURE: Final = _l(
+    "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; "
+    "if it is none, take it out of the heading."
+)
 _IN_TEXT: Final = _l("“%(field)s” held %(numbers)s; they were left out.")
 
 
@@ -117,13 +134,19 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     if error.reason is Reason.NO_TABLE:
         wrong, remedy = _NONE_FOUND.get(error.facts.get("kind"), (wrong, remedy))
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
-    return [str(wrong) % {"file": file, **limits}, str(remedy), _("Nothing has been changed.")]
+    remedies = [*map(_cause_words, error.causes), str(remedy)]
+    return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
+
+
+def _cause_words(cause: Finding) -> str:
+    return f"{place_words(cause.at)}: {finding_words(cause)}" if cause.at else finding_words(cause)
 
 
 def finding_words(finding: Finding) -> str:
     """Return what was found in one sentence, without its place."""
     facts = {
         "other": place_words(finding.other) if finding.other else "",
+        "sheet": finding.sheet or "",
         "column": finding.column or "",
         "field": _field_words(finding.field or ""),
         "difference": baht(finding.difference),
@@ -135,6 +158,8 @@ def finding_words(finding: Finding) -> str:
         words = _TWICE.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
+    elif finding.code is Code.BESIDE_YEAR and finding.kind:
+        words = _IN_MEASURE
     return str(words) % facts
 
 

@@ -15,6 +15,8 @@ SATANG: Final = 100
 
 _NUMBER: Final = re.compile(r"(?P<minus>[-\u2212(])?\s*(?P<digits>\d[\d, ]*(?:\.\d+)?|\.\d+)\s*(?:\.-|%|\))?")
 _GROUPS: Final = re.compile(r"\d+|\d{1,3}(?:[, ]\d{3})+")
+GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
+"""A number whose point may part the thousands."""
 _TIMES: Final = {"ร้อย": 100, "พัน": 1_000, "หมื่น": 10_000, "แสน": 100_000, "ล้าน": 1_000_000}
 _SCALE: Final = re.compile(rf"(?P<times>(?:{'|'.join(_TIMES)})+)?\s*(?:บาท|บ\.|฿|baht|thb)?(?:ถ้วน)?", re.IGNORECASE)
 _IN_HEADING: Final = re.compile(

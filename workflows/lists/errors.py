@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from enum import StrEnum
 
 from workflows.errors import DomainError
+from workflows.lists.findings import Finding
 
 
 class Reason(StrEnum):
@@ -24,6 +26,8 @@ class FileUnreadable(DomainError):
     """Expected a list, but the file cannot be read as one; nothing has changed."""
 
     code = "list_unreadable"
+    causes: Sequence[Finding] = ()
+    """What the file holds that was not read, and may be the list."""
 
     def __init__(self, message: str | None = None, *, reason: Reason, **facts: object) -> None:
         super().__init__(message, reason=reason, **facts)
@@ -46,10 +50,13 @@ def not_a_list(kind: str) -> FileUnreadable:
     )
 
 
-def no_table(kind: str) -> FileUnreadable:
-    """Return the refusal of a spreadsheet without any `projects` or `indicators`."""
-    return FileUnreadable(
+def no_table(kind: str, causes: Sequence[Finding], **facts: object) -> FileUnreadable:
+    """Return the refusal of a spreadsheet without any `people`, `projects` or `indicators`."""
+    error = FileUnreadable(
         f"Expected a list of {kind} below its headings, but there is none in the file.",
         reason=Reason.NO_TABLE,
         kind=kind,
+        **facts,
     )
+    error.causes = causes
+    return error

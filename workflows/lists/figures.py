@@ -10,10 +10,11 @@ from itertools import pairwise
 from typing import Final, TypeVar
 
 from workflows.lists.amounts import read_number, says_nothing
+from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.left_out import columns_left_out, row_findings
+from workflows.lists.left_out import columns_left_out, file_findings, row_findings
 from workflows.lists.merging import filled_down
-from workflows.lists.opening import open_sheets
+from workflows.lists.opening import open_file
 from workflows.lists.other_rows import is_note, is_signature
 from workflows.lists.pasted import DITTO
 from workflows.lists.personal_numbers import find_number, without_number
@@ -74,16 +75,20 @@ def read_figures(
     is_enough: Callable[[Collection[str]], bool],
     labels: Collection[str],
     read: Callable[[Sheet, list[Table], list[Finding]], Iterable[Line]],
+    *,
+    kind: str,
 ) -> tuple[list[Line], list[Finding]]:
     """Return what `read` takes from the tables of each sheet; other sheets and figures above all headings are told.
 
     Raises:
-        FileUnreadable: The file is none that can be read.
+        FileUnreadable: The file is none that can be read, or has nothing of this kind.
     """
     known = cache(lambda text: field_of(plain_heading(text)))
     lines: list[Line] = []
     findings: list[Finding] = []
-    for sheet in open_sheets(content):
+    opened = open_file(content)
+    unread = file_findings(opened)
+    for sheet in opened.sheets:
         is_line = _lines_of(sheet, known)
         tables = find_tables(sheet, field_of, is_enough, is_line, labels=labels)
         if tables:
@@ -97,7 +102,9 @@ def read_figures(
         lines += found
         if sheet.rows and not found:
             findings.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
-    return lines, findings
+    if not lines:
+        raise no_table(kind, unread)
+    return lines, [*unread, *findings]
 
 
 def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
@@ -112,7 +119,9 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
         elif years and years not in headings:
             fields = [field_of(text) for value in row.values if any(map(str.isalpha, text := shown(value)))]
             is_named = any(field and not field.startswith(OF_YEAR) for field in fields)
-            steps = [abs(after - before) == 1 for before, after in pairwise(years)]
+            named = (field_of(shown(value)) or "" for value in row.values)  # also those with words: 2566 (p)
+            every = [int(field.removeprefix(OF_YEAR)) for field in named if field.startswith(OF_YEAR)]
+            steps = [abs(after - before) == 1 or (after == before and not fields) for before, after in pairwise(every)]
             follow = 2 * sum(steps) >= len(steps) and (not fields or (bool(steps) and years[0] > _SHORT_YEARS))
             if (is_named and follow) or ((is_named or follow) and (is_titled or not has_years)):
                 headings.add(years)
@@ -135,10 +144,11 @@ def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
     return tuple(years)
 
 
-def unused_row(at: Place, texts: Collection[str]) -> Finding:
-    """Return that nothing is taken from a row, with how it begins."""
+def unused_row(at: Place, texts: Collection[str], code: Code = Code.ROW_UNUSED) -> Finding:
+    """Return that a row is no line, with how it begins."""
     text = " ".join(texts)
-    return Finding(code=Code.ROW_UNUSED, at=at, text="…" if find_number(text) else text[:_MOST_TOLD])
+    begun = text if len(text) <= _MOST_TOLD else f"{text[:_MOST_TOLD]}…"
+    return Finding(code=code, at=at, text="…" if find_number(text) else begun)
 
 
 @dataclass(frozen=True, slots=True)

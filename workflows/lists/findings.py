@@ -10,12 +10,15 @@ class Code(StrEnum):
     """What was found."""
 
     AREA_GUESSED = "area_guessed"  # a place, `text`, is spelt a little otherwise than the area it was taken for
+    BESIDE_YEAR = "beside_year"  # words, `text`, beside a year were left out; of the `kind` `measure`: named one
     COLUMN_UNUSED = "column_unused"  # nothing is taken from a column; `text` is its heading
     DUPLICATE = "duplicate"  # the same person or thing twice: `at` the first time, `other` again
+    HEADING_GUESSED = "heading_guessed"  # a lone `text` was taken for the heading of the rows below it
     HIDDEN = "hidden"  # a hidden column, which is not taken over
     HIDDEN_ROWS = "hidden_rows"  # rows that a filter hides: they were read; `text` names them
+    HIDDEN_SHEET = "hidden_sheet"  # it has something in it, and was left out
     JOINED = "joined"  # a row was taken as a part of the line at `other`
-    JUMP = "jump"  # a value, `text`, is about ten times those beside it, or a tenth
+    JUMP = "jump"  # a value, `text`, is many times more or less than those beside it
     MISSING = "missing"  # a line without what it cannot be without
     NO_MONEY = "no_money"  # a project without money in any year
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
@@ -27,6 +30,7 @@ class Code(StrEnum):
     SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
     TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows
+    UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
     UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
     UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there
     VACANT = "vacant"  # a position that nobody has: `text`

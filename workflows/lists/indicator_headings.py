@@ -21,10 +21,10 @@ from workflows.lists.figures import (
     YEAR,
     field_finder,
 )
-from workflows.lists.findings import Code
+from workflows.lists.findings import Code, Finding
 from workflows.lists.measures import is_unit, split_mark, split_unit
 from workflows.lists.other_rows import TOTAL
-from workflows.lists.sheets import Value, shown
+from workflows.lists.sheets import Value, letters, shown
 from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
 from workflows.lists.years import split_years
 from workflows.thai import canonical
@@ -52,6 +52,9 @@ field_of: Final = field_finder(
 
 _SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|values?|")
 _ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
+_REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
+"""Beside a year it names no measure."""
+_ENDS_IN_LETTER: Final = re.compile(r"\S [a-z]$", re.IGNORECASE)
 _LOOKED_AT: Final = 60  # cells by which a column is known
 _OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
 
@@ -65,6 +68,8 @@ class Figures:
     year: int | None = None
     area: str | None = None
     mark: str | None = None
+    beside: str = ""
+    """The words of the measure that stand in one cell with the year."""
 
 
 def is_enough(fields: Collection[str]) -> bool:
@@ -83,6 +88,7 @@ class Layout:
         self.counts: set[int] = set()
         """The columns of figures that are surely no numbers of persons."""
         self.has_tambons = False
+        self.findings: list[Finding] = []
         if any(column.field == _OF_PROJECTS for column in table.columns):
             return
         headed = {column.at: column for column in table.columns}
@@ -92,6 +98,7 @@ class Layout:
                 cells = [row[at] for row in rows if at < len(row) and row[at] is not None][:_LOOKED_AT]
                 self._add(headed.get(at, Column(at, "", None)), [cell for cell in cells if not says_nothing(cell)])
         self._settle()
+        self._settle_words(table.sheet.name)
 
     def _add(self, column: Column, cells: list[Value]) -> None:
         numbers = [number for cell in cells if (number := read_number(split_mark(shown(cell))[0])) is not None]
@@ -129,8 +136,11 @@ class Layout:
             text, unit = split_unit(canonical(level))
             unmarked, mark = split_mark(text)
             years, rest = split_years(unmarked)
-            if len(years) == 1:
-                found = replace(found, year=years[0], mark=mark)
+            if not years and _ENDS_IN_LETTER.search(text):  # วิตามิน E
+                rest, mark = text, None
+            elif years and not mark:  # (p) 2566
+                rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
+            found = replace(found, year=years[0] if len(years) == 1 else found.year, mark=mark or found.mark)
             plain = plain_heading(rest)
             named = self._areas.by_name(rest, (DISTRICT, PROVINCE)) if plain else None
             if field_of(plain) in (YEAR, *LABELS) and not unit:
@@ -141,23 +151,46 @@ class Layout:
                 found = replace(found, area=named.area)
             elif not _SAYS_NOTHING.fullmatch(plain):
                 words.append(rest)
+                found = replace(found, beside=rest) if len(years) == 1 else found
             found = replace(found, unit=unit or found.unit)
         return replace(found, measure=" ".join(words))
 
     def _settle(self) -> None:
-        """Leave out sums over the years, and words that tell no column from another; a total of areas is the whole."""
+        """Leave out sums over the years; a total of areas is the whole."""
         figures = self.figures
         if YEAR not in self.labels and any(one.year for one in figures.values()):
             figures = {at: one for at, one in figures.items() if one.year}
         if any(one.area for one in figures.values()):
             figures = {
-                at: replace(one, area=self._areas.whole, measure="") if TOTAL.fullmatch(one.measure) else one
+                at: replace(one, area=self._areas.whole, measure="", beside="") if TOTAL.fullmatch(one.measure) else one
                 for at, one in figures.items()
             }
         units = {one.measure: one.unit for one in figures.values() if one.unit}  # named above one year for all
-        figures = {at: replace(one, unit=one.unit or units.get(one.measure)) for at, one in figures.items()}
-        bare = {
-            at: replace(one, measure=" ".join(word for word in one.measure.split() if not _ROLE.fullmatch(word)))
-            for at, one in figures.items()
-        }
-        self.figures = bare if max(Counter(bare.values()).values(), default=1) == 1 else figures
+        self.figures = {at: replace(one, unit=one.unit or units.get(one.measure)) for at, one in figures.items()}
+
+    def _settle_words(self, sheet: str | None) -> None:
+        """Leave out roles and remarks that tell no column from another; tell them, and doubtful words beside years."""
+        figures = self.figures
+        parted = {at: _parted(one) for at, one in figures.items()}
+        keys = {at: (parted[at][0], one.unit, one.year, one.area) for at, one in figures.items()}
+        counts = Counter(keys.values())
+        needed = {parted[at][1] for at, key in keys.items() if counts[key] > 1}
+        has_others = MEASURE in self.labels or any(not one.beside for one in figures.values())
+        years = {one.year for one in figures.values()}
+        for at, one in figures.items():
+            measure, stray = parted[at]
+            told = Finding(code=Code.BESIDE_YEAR, sheet=sheet, column=letters(at))
+            is_once = len(years) > 1 and sum(other.beside == one.beside for other in figures.values()) == 1
+            if stray and stray not in needed:
+                figures[at] = replace(one, measure=measure)
+                self.findings.append(replace(told, text=stray))
+            elif one.beside and (stray or has_others or is_once):
+                self.findings.append(replace(told, text=one.beside, kind=MEASURE))
+
+
+def _parted(figures: Figures) -> tuple[str, str]:
+    """Return the words of a column that name a measure, and the others: `เป้าหมาย`, or `(r)` beside the year."""
+    remark = figures.beside if _REMARK.fullmatch(figures.beside) else ""
+    words = "".join(figures.measure.rsplit(remark, 1) if remark else figures.measure).split()
+    roles = [word for word in words if _ROLE.fullmatch(word)]
+    return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

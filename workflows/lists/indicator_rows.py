@@ -3,19 +3,19 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from decimal import Context, Decimal
 from typing import Final
 
-from workflows.lists.amounts import read_number, says_nothing
+from workflows.lists.amounts import GROUPED_BY_POINT, read_number, says_nothing
 from workflows.lists.areas import DISTRICT, PROVINCE, TAMBON, Areas, Named
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, YEAR, Cells, Rows, unused_row
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicator_headings import MEASURE, OF_AREAS, STATUS, UNIT, Figures, Layout
 from workflows.lists.measures import Title, provisional, read_titles, split_mark, split_unit
 from workflows.lists.other_rows import TOTAL, is_note
-from workflows.lists.sheets import Sheet
+from workflows.lists.sheets import Sheet, letters
 from workflows.lists.tables import Table
 from workflows.lists.years import split_years
 from workflows.thai import canonical
@@ -23,7 +23,6 @@ from workflows.thai import canonical
 _PART: Final = re.compile(r"(?:เพศ)?(?:ชาย|หญิง)|รวม|เป้าหมาย|ค่าเป้าหมาย|ผล|ผลการดำเนินงาน|(?:ใน|นอก)เขต.*|อื่น ?ๆ")
 """Words that name no measure without the title above them."""
 _DECIMAL_COMMA: Final = re.compile(r"[\d.]+,\d\d?")
-_GROUPED: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 _AS_SHOWN: Final = Context(prec=15)
 """The digits that Excel keeps: those behind them are the noise of its arithmetic."""
 _WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|ทั้ง(?:จังหวัด|อำเภอ).*|จังหวัด")
@@ -72,12 +71,14 @@ class FigureReader:
         self._title = replace(of_sheet, unit=of_sheet.unit or read_titles(notes).unit)
         self._whole = self._areas.by_name(self._sheet.name or "", (DISTRICT,)).area or self._whole
         first = self._title
+        titles = {text for table in tables for text in table.above}
         for table, layout, rows in read:
             self._begin(table, first)
+            self._findings += layout.findings
             texts = (cells.texts.get(at, "") for cells in rows for at in layout.figures)
             self._has_decimal_commas = any(map(_DECIMAL_COMMA.fullmatch, texts))
             for cells in rows:
-                if not self._is_heading(cells, layout):
+                if not self._is_heading(cells, layout, titles):
                     yield from self._of_row(cells, layout, marks)
 
     def _begin(self, table: Table, of_sheet: Title) -> None:
@@ -95,7 +96,7 @@ class FigureReader:
                 self._whole = named.area if named.area.isdecimal() or self._areas.is_own(named.area) else self._whole
         self._district = self._whole if len(self._whole) == DISTRICT else self._district
 
-    def _is_heading(self, cells: Cells, layout: Layout) -> bool:
+    def _is_heading(self, cells: Cells, layout: Layout, titles: Collection[str]) -> bool:
         """Take a row that only names the district, year, measure or unit of those below; tell whether it was one."""
         texts = {at: text for at, text in cells.texts.items() if at not in layout.labels.get(NUMBER, ())}
         texts = texts or dict(cells.texts)
@@ -106,8 +107,9 @@ class FigureReader:
         if at in layout.figures and not (title.unit or (title.measure and len(cells.texts) == 1)):
             return False
         named = self._areas.by_name(text, (DISTRICT,))
+        is_among_areas = any(at in layout.labels.get(field, ()) for field in OF_AREAS)
         if named.area and not named.doubt:
-            is_row = not layout.has_tambons and any(at in layout.labels.get(field, ()) for field in OF_AREAS)
+            is_row = not layout.has_tambons and is_among_areas
             self._district = self._district if is_row or len(named.area) != DISTRICT else named.area
             return not is_row and len(named.area) != TAMBON
         if layout.has_tambons and self._areas.by_name(text, (TAMBON,), self._district).doubt is None:
@@ -118,6 +120,8 @@ class FigureReader:
         self._group = Title(title.measure or known.measure, title.unit or known.unit, title.year or known.year)
         if title.measure and MEASURE in layout.labels and any(map(str.isalpha, text)):
             self._findings.append(unused_row(cells.at, [text]))
+        elif title.measure and not title.unit and is_among_areas and text not in titles:
+            self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         return True
 
     def _said(self, cells: Cells, layout: Layout) -> dict[str, str]:
@@ -143,12 +147,15 @@ class FigureReader:
         said = self._said(cells, layout)
         has_areas = any(field in layout.labels for field in OF_AREAS)
         typed, row_mark = split_mark(canonical(said.get(YEAR, "")))
-        years = split_years(typed)[0]
+        years, beside = split_years(typed)
         is_named = any(field in said for field in OF_AREAS) or not has_areas
         if not said or not is_named or (YEAR in layout.labels and len(years) != 1):
             if any(not says_nothing(cells.values.get(at)) for at in layout.figures) or said:
                 self._findings.append(unused_row(cells.at, cells.texts.values()))
             return
+        if any(map(str.isalpha, beside)):
+            of_years = letters(layout.labels[YEAR][0])
+            self._findings.append(replace(unused_row(cells.at, [beside], Code.BESIDE_YEAR), column=of_years))
         place, named, is_total = self._area(said, layout)
         if named.doubt:
             self._findings.append(Finding(code=named.doubt, at=cells.at, field="area", text=place))
@@ -218,7 +225,7 @@ class FigureReader:
         if isinstance(value, str):
             value, mark = split_mark(value.strip())
             value = value.removesuffix(unit or "").removeprefix("ร้อยละ")
-        is_unclear = self._has_decimal_commas and isinstance(value, str) and _GROUPED.fullmatch(value)
+        is_unclear = self._has_decimal_commas and isinstance(value, str) and GROUPED_BY_POINT.fullmatch(value)
         number = None if is_unclear else read_number(value)
         if number is None and not says_nothing(cells.values.get(at)):
             self._findings.append(

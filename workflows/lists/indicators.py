@@ -7,7 +7,6 @@ from dataclasses import dataclass
 from decimal import Decimal
 
 from workflows.lists.areas import Areas
-from workflows.lists.errors import no_table
 from workflows.lists.figures import read_figures
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicator_checks import Series, odd_values
@@ -56,9 +55,8 @@ def read_indicators(content: bytes, *, province: str, members: Collection[str] =
         is_enough,
         LABELS,
         lambda sheet, tables, told: FigureReader(sheet, areas, told).figures(tables),
+        kind="indicators",
     )
-    if not figures:
-        raise no_table("indicators")
     series = _series(figures, findings)
     findings += [Finding(code=Code.MISSING, at=one[0].at, field=MEASURE) for one in series if one[0].measure is None]
     by_year = [sorted(one, key=lambda figure: figure.year) for one in series]

@@ -5,9 +5,9 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from typing import Final
 
-from workflows.lists.findings import Code, Finding
+from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.personal_numbers import Kind, find_number, kind_of_heading
-from workflows.lists.sheets import letters, shown
+from workflows.lists.sheets import Opened, letters, shown
 from workflows.lists.tables import Table, plain_heading
 
 _MOST_NAMED: Final = 20
@@ -50,7 +50,22 @@ def row_findings(table: Table) -> Iterator[Finding]:
     """Yield that rows of a list are hidden, as a filter leaves them: they are read all the same."""
     hidden = [str(row.number) for row in table.rows if row.number in table.sheet.hidden_rows]
     if hidden:
-        yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=", ".join(hidden[:_MOST_NAMED]))
+        yield Finding(code=Code.HIDDEN_ROWS, sheet=table.sheet.name, text=_listed(hidden))
+
+
+def file_findings(opened: Opened) -> list[Finding]:
+    """Return what a file holds that is not read: hidden sheets, and formulas that were saved without their values."""
+    findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
+    for sheet in opened.sheets:
+        if cells := [(row, at) for row, at in sheet.uncomputed if at not in sheet.hidden_columns]:
+            named = _listed([f"{letters(at)}{row}" for row, at in cells])
+            findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, cells[0][0]), text=named))
+    return findings
+
+
+def _listed(names: Sequence[str]) -> str:
+    more = len(names) - _MOST_NAMED
+    return ", ".join(names[:_MOST_NAMED]) + (f" … (+{more})" if more > 0 else "")
 
 
 def _columns(table: Table) -> dict[int, list[str]]:

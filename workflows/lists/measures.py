@@ -10,6 +10,7 @@ from typing import Final
 from workflows.lists.areas import is_province
 from workflows.lists.offices import is_office
 from workflows.lists.other_rows import is_note
+from workflows.lists.sheets import narrow
 from workflows.lists.years import split_years
 from workflows.thai import canonical
 
@@ -38,7 +39,6 @@ _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวช
 _DIVIDED: Final = re.compile(r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|ราย(?:อำเภอ|ตำบล|ปี)|\(ต่อ\)|ข้อมูล ณ).*")
 _OF_AREA: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
 _UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
-_NARROW: Final = str.maketrans("（）：", "():")
 _LONGEST: Final = 500
 ALWAYS: Final = "p"
 """The mark that needs no note to mean provisional."""
@@ -55,7 +55,7 @@ class Title:
 
 def split_unit(text: str) -> tuple[str, str | None]:
     """Return a text without the unit that it names, `(บาท)` or `หน่วย: ไร่`, and this."""
-    found = _UNIT.search(text[:_LONGEST].translate(_NARROW))
+    found = _UNIT.search(narrow(text[:_LONGEST]))
     if found is None:
         return text, None
     return " ".join(f"{text[: found.start()]} {text[found.end() :]}".split()), found["called"] or found["known"]

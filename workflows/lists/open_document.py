@@ -8,7 +8,7 @@ from workflows.files.watching import Attributes
 from workflows.lists.errors import FileUnreadable, Reason, not_a_list
 from workflows.lists.number_formats import Shows, as_shown, written_moment
 from workflows.lists.packages import LocalNames, Package
-from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Row, Sheet, Value
+from workflows.lists.sheets import MOST_COLUMNS, MOST_ROWS, Area, Collector, Opened, Row, Sheet, Value
 
 _CONTENT: Final = "content.xml"
 _MANIFEST: Final = "META-INF/manifest.xml"
@@ -18,8 +18,8 @@ _LONGEST_NUMBER: Final = 9
 _BREAKS: Final = {"line-break": "\n", "tab": "\t"}
 
 
-def read_document(package: Package) -> list[Sheet]:
-    """Return the sheets that people see.
+def read_document(package: Package) -> Opened:
+    """Return its sheets.
 
     Raises:
         FileUnreadable: It is locked by a password, broken or too large.
@@ -27,7 +27,7 @@ def read_document(package: Package) -> list[Sheet]:
     _refuse_others(package)
     parser = _Parser()
     package.parse(_CONTENT, parser.start, parser.end, parser.text)
-    return parser.sheets
+    return Opened(parser.sheets, list(parser.hidden))
 
 
 def _refuse_others(package: Package) -> None:
@@ -47,6 +47,7 @@ def _refuse_others(package: Package) -> None:
 class _Parser:
     def __init__(self) -> None:
         self.sheets: list[Sheet] = []
+        self.hidden: dict[str, None] = {}
         self._names, self._collector = LocalNames(), Collector()
         self._invisible: set[str] = set()  # styles of hidden sheets
         self._style = ""
@@ -67,6 +68,7 @@ class _Parser:
     def _begin(self, name: str) -> None:
         self._name, self._rows, self._merged = name, list[Row](), list[Area]()
         self._hidden_columns, self._hidden_rows = set[int](), set[int]()
+        self._uncomputed: list[tuple[int, int]] = []
         self._number, self._column = 1, 0
         self._values: list[Value] = []
         self._cell: Attributes = {}
@@ -134,6 +136,7 @@ class _Parser:
                     merged=self._merged,
                     hidden_columns=self._hidden_columns,
                     hidden_rows=self._hidden_rows,
+                    uncomputed=self._uncomputed,
                 )
             )
 
@@ -148,6 +151,10 @@ class _Parser:
         if value is not None and value != "":
             self._values.extend([None] * (self._column - len(self._values)))
             self._values.extend([value] * min(times, MOST_COLUMNS + 1))
+        elif "formula" in said and "value-type" not in said and not self._paragraphs:
+            self._uncomputed.append((self._number, self._column))
+        if not self._is_visible and (self._values or self._uncomputed):
+            self.hidden[self._name] = None
         wide, high = _count(said.get("number-columns-spanned")), _count(said.get("number-rows-spanned"))
         if wide > 1 or high > 1:
             self._merged.append(Area(self._number, self._column, self._number + high - 1, self._column + wide - 1))

@@ -7,17 +7,17 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.files.watching import Attributes
-from workflows.lists.errors import not_a_list, old_format
+from workflows.lists.errors import FileUnreadable, not_a_list, old_format
 from workflows.lists.number_formats import Shows, shows
 from workflows.lists.open_xml_cells import TRUE, Book, SheetParser, small_number, unescaped
 from workflows.lists.packages import LocalNames, Package, broken, local
-from workflows.lists.sheets import Collector, Sheet
+from workflows.lists.sheets import Collector, Opened
 
 _OTHERS: Final = {"word": "document", "ppt": "slides", "visio": "picture"}
 
 
-def read_workbook(package: Package) -> list[Sheet]:
-    """Return the sheets that people see.
+def read_workbook(package: Package) -> Opened:
+    """Return its sheets.
 
     Raises:
         FileUnreadable: It is broken or too large.
@@ -36,19 +36,48 @@ def read_workbook(package: Package) -> list[Sheet]:
             book.texts = _texts(package, target)
         elif kind == "styles" and target in package:
             book.formats = _formats(package, target)
-    book.since_1904 = named.since_1904
+    book.since_1904, book.is_to_compute = named.since_1904, named.is_to_compute
+    return _opened(package, book, named, related)
+
+
+def _opened(package: Package, book: Book, named: _Named, related: dict[str, tuple[str, str]]) -> Opened:
     collector = Collector()
-    sheets = []
-    for name, key in named.visible:
+    sheets, hidden = [], []
+    for name, key, is_visible in named.sheets:
         kind, target = related.get(key, ("", ""))
-        if kind == "worksheet":  # others hold charts
+        if kind != "worksheet":  # others hold charts
+            continue
+        if is_visible:
             sheets.append(SheetParser(book, collector).read(package, target, name))
-    return sheets
+        elif _has_content(package, target):
+            hidden.append(name)
+    return Opened(sheets, hidden)
+
+
+class _Found(Exception):
+    """Ends the parsing of a part."""
+
+
+def _has_content(package: Package, part: str) -> bool:
+    """Tell whether a sheet may have anything in it; it is read up to its first value, so its size refuses no file."""
+    names = LocalNames()
+
+    def start(name: str, _said: Attributes) -> None:
+        if names[name] in ("v", "is", "f"):
+            raise _Found
+
+    try:
+        package.parse(part, start)
+    except (_Found, FileUnreadable):
+        return True
+    return False
 
 
 @dataclass(slots=True)
 class _Named:
-    visible: list[tuple[str, str]] = field(default_factory=list)
+    sheets: list[tuple[str, str, bool]] = field(default_factory=list)
+    """Name, id of the part, and whether people see it."""
+    is_to_compute: bool = False
     since_1904: bool = False
 
 
@@ -56,8 +85,11 @@ def _sheets(package: Package, main: str) -> _Named:
     names, found = LocalNames(), _Named()
 
     def start(name: str, said: Attributes) -> None:
-        if names[name] == "sheet" and said.get("state", "visible") == "visible":
-            found.visible.append((said.get("name", ""), local(said, "id") or ""))
+        if names[name] == "sheet":
+            is_visible = said.get("state", "visible") == "visible"
+            found.sheets.append((said.get("name", ""), local(said, "id") or "", is_visible))
+        elif names[name] == "calcPr":
+            found.is_to_compute = said.get("fullCalcOnLoad") in TRUE
         elif names[name] == "workbookPr":
             found.since_1904 = said.get("date1904") in TRUE
 

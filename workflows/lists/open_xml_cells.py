@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -27,6 +28,8 @@ class Book:
     texts: list[str] = field(default_factory=list)
     formats: list[Shows] = field(default_factory=list)
     since_1904: bool = False
+    is_to_compute: bool = False
+    """It asks Excel to compute it when it is opened, as programs do that write 0 for the value of each formula."""
 
 
 class SheetParser:
@@ -45,6 +48,10 @@ class SheetParser:
         self._is_hidden = self._takes = self._reads_aloud = False
         self._type, self._style = "n", "0"
         self._pieces: list[str] = []
+        self._is_formula = self._has_value = False
+        self._uncomputed: list[tuple[int, int]] = []
+        self._zeros: set[tuple[int, int]] = set()  # formulas, as long as none has another value
+        self._may_be_zeros = book.is_to_compute
 
     def read(self, package: Package, part: str, name: str) -> Sheet:
         """Return the sheet in a part.
@@ -53,12 +60,15 @@ class SheetParser:
             FileUnreadable: It is broken or too large.
         """
         package.parse(part, self._start, self._end, self._text)
+        zeros = self._zeros if self._may_be_zeros else set()
+        rows = _without(self._rows, zeros) if zeros else self._rows
         return Sheet(
             name=name,
-            rows=sorted(self._rows, key=lambda row: row.number),
+            rows=sorted(rows, key=lambda row: row.number),
             merged=self._merged,
             hidden_columns=self._hidden_columns,
             hidden_rows=self._hidden_rows,
+            uncomputed=sorted([*self._uncomputed, *zeros]),
         )
 
     def _start(self, name: str, said: Attributes) -> None:
@@ -67,8 +77,11 @@ class SheetParser:
             place = said.get("r")
             self._column = self._column_of(place.rstrip(_DIGITS)) if place else self._column + 1
             self._type, self._style = said.get("t", "n"), said.get("s", "0")
+            self._is_formula = self._has_value = False
         elif kind in ("v", "t"):
-            self._takes = not self._reads_aloud
+            self._takes, self._has_value = not self._reads_aloud, True
+        elif kind == "f":
+            self._is_formula = True
         elif kind == "row":
             place = said.get("r")
             self._number = small_number(place) or self._number + 1
@@ -84,6 +97,8 @@ class SheetParser:
     def _end(self, name: str) -> None:
         kind = self._names[name]
         if kind == "c":
+            if self._is_formula:
+                self._end_of_formula("".join(self._pieces))
             if self._pieces:
                 value = self._value("".join(self._pieces))
                 self._pieces.clear()
@@ -101,6 +116,15 @@ class SheetParser:
                 self._hidden_rows.add(self._number)
         elif kind == "rPh":
             self._reads_aloud = False
+
+    def _end_of_formula(self, text: str) -> None:
+        """Note a formula without its value; an empty text is one."""
+        if not text and not (self._has_value and self._type in ("str", "inlineStr")):
+            self._uncomputed.append((self._number, self._column))
+        elif text == "0" and self._type == "n":
+            self._zeros.add((self._number, self._column))
+        else:
+            self._may_be_zeros = False
 
     def _text(self, piece: str) -> None:
         if self._takes:
@@ -148,6 +172,14 @@ class SheetParser:
             self._merged.append(
                 Area(int(found[2]), self._column_of(found[1]), int(found[4]), self._column_of(found[3]))
             )
+
+
+def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Row]:
+    emptied = (
+        Row(row.number, [None if (row.number, at) in cells else value for at, value in enumerate(row.values)])
+        for row in rows
+    )
+    return [row for row in emptied if any(value is not None for value in row.values)]
 
 
 def small_number(text: str | None) -> int | None:

@@ -10,7 +10,7 @@ from workflows.lists.open_document import read_document
 from workflows.lists.open_xml import read_workbook
 from workflows.lists.packages import Package
 from workflows.lists.separated import read_text
-from workflows.lists.sheets import LARGEST, Sheet, too_large
+from workflows.lists.sheets import LARGEST, Opened, Sheet, too_large
 from workflows.lists.web_tables import is_web_page, read_web_page
 
 _ARCHIVE: Final = b"PK\x03\x04"
@@ -26,7 +26,12 @@ _XML_OF_2003: Final = b"urn:schemas-microsoft-com:office:spreadsheet"
 
 
 def open_sheets(content: bytes) -> list[Sheet]:
-    """Return the sheets of a file that people see.
+    """Return the sheets of a file that people see; it refuses what `open_file` does."""
+    return open_file(content).sheets
+
+
+def open_file(content: bytes) -> Opened:
+    """Return what a file holds.
 
     Raises:
         FileUnreadable: It is none that can be read; `reason` says why, `kind` among the facts what it is.
@@ -34,7 +39,7 @@ def open_sheets(content: bytes) -> list[Sheet]:
     text = text_of(content)
     if text is None:
         return _of_package(Package(content))
-    return read_web_page(text) if is_web_page(text) else [read_text(text)[0]]
+    return Opened(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
 
 
 def text_of(content: bytes) -> str | None:
@@ -53,7 +58,7 @@ def text_of(content: bytes) -> str | None:
     return decode(content)
 
 
-def _of_package(package: Package) -> list[Sheet]:
+def _of_package(package: Package) -> Opened:
     if "content.xml" in package:
         return read_document(package)
     return read_workbook(package)

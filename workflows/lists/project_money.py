@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from typing import Final
 
 from workflows.lists import project_headings as heads
-from workflows.lists.amounts import named_scale, read_money, says_nothing
+from workflows.lists.amounts import GROUPED_BY_POINT, named_scale, read_money, says_nothing, scale_of
 from workflows.lists.figures import YEAR, Cells
 from workflows.lists.sheets import Value, shown
 from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
@@ -16,7 +16,6 @@ from workflows.lists.years import CALLED, split_years
 from workflows.thai import canonical
 
 _NO_MONEY: Final = re.compile(r"เป้าหมาย|ผลผลิต|ตัวชี้วัด|ปริมาณ|หน่วยนับ|จำนวน(?!เงิน)|ร้อยละ|เบิกจ่าย|ระยะเวลา|target")
-_GROUPED_BY_POINT: Final = re.compile(r"[1-9]\d{0,2}\.\d{3}")
 _PIECE: Final = re.compile(
     rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{CALLED} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
     rf"(?: ?(?:[-–]|ถึง) ?(?:{CALLED} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
@@ -68,7 +67,6 @@ class MoneyColumns:
                 by_year.setdefault(year, []).append(column)
         self._columns = {year: _sum_or_parts(columns) for year, columns in by_year.items()}
         self.headings = {column.at: column.heading for columns in self._columns.values() for column in columns}
-        self.of_years = table.of_field(YEAR)[:1]
         of_titles = [split_years(text)[0] for text in (*table.above, table.sheet.name or "") if "ปี" in text]
         self._year_of_all = next((years for years in of_titles if len(years) == 1), [])
 
@@ -118,7 +116,7 @@ def _sum_or_parts(columns: Sequence[Column]) -> Sequence[Column]:
 
 def _amount(value: Value, heading: str) -> int | None:
     """Return money that is not negative; `2.500` baht is none, as its point may part the thousands."""
-    if isinstance(value, str) and (named_scale(heading) or 1) == 1 and _GROUPED_BY_POINT.fullmatch(canonical(value)):
+    if isinstance(value, str) and scale_of(heading) == 1 and GROUPED_BY_POINT.fullmatch(canonical(value)):
         return None
     amount = read_money(value, heading=heading)
     return amount if amount is not None and amount >= 0 else None

@@ -137,6 +137,9 @@ class ProjectReader:
         if group is None and (heads.SET in self._columns or is_last):
             self._findings.append(unused_row(cells.at, cells.texts.values()))
             return True
+        is_counted = at == name and is_numbered  # as the projects are, whatever word it begins with
+        if (group is None or is_counted) and cells.at not in self._above_parts:
+            self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
         level, named = group or (heads.SET, text)
         self._begin(level, named)
         if money.is_told:

@@ -6,7 +6,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 
 from workflows.lists.areas import Areas
-from workflows.lists.errors import no_table
 from workflows.lists.figures import read_figures
 from workflows.lists.findings import Finding
 from workflows.lists.project_headings import ACTIVITY, TEXTS, field_of, is_enough
@@ -44,11 +43,10 @@ def read_projects(content: bytes, *, province: str, members: Collection[str] = (
         is_enough,
         (*TEXTS, ACTIVITY),
         lambda sheet, tables, told: ProjectReader(sheet, areas, told).lines(tables),
+        kind="projects",
     )
-    if not lines:
-        raise no_table("projects")
     repeated = _summaries(lines) or repeated_sheets(
-        (line.at, (line.name, line.place, *line.money.items())) for line in lines
+        (line.at, (line.name, line.place, tuple(line.money.items()) or line.total)) for line in lines
     )
     lines = [line for line in lines if line.at.sheet not in repeated]
     return ProjectList(lines, [*dict.fromkeys(without_sheets(findings, repeated)), *pairs(lines, areas)])

@@ -9,7 +9,7 @@ from typing import Final
 
 from workflows.lists.findings import Code, Finding, Place
 
-OF_ALL: Final = re.compile("รวม|สรุป|ทั้งหมด|all|summary", re.IGNORECASE)
+OF_ALL: Final = re.compile("รวม|สรุป|ทั้งหมด|(?<![a-z])(?:over)?all(?![a-z])|summary", re.IGNORECASE)
 """In the name of such a sheet."""
 _FEWEST: Final = 3  # lines of a sheet that can repeat others
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
 from typing import Final
@@ -16,6 +17,8 @@ LARGEST: Final = 60_000_000
 """Bytes of a file; of a packed one also those of all parts that are read, unpacked."""
 ERRORS: Final = frozenset({"#N/A", "#REF!", "#VALUE!", "#NAME?", "#DIV/0!", "#NULL!", "#NUM!"})
 """What a formula shows that has failed."""
+_WIDE: Final = re.compile("[\uff01-\uff5e]")
+_WIDER_BY: Final = 0xFEE0
 
 Value = str | int | float | dt.date | None
 """What a cell shows: 12.5 where it shows 12.5 %, a moment where it has a time of the day."""
@@ -48,6 +51,16 @@ class Sheet:
     merged: Sequence[Area] = ()
     hidden_columns: Collection[int] = field(default=frozenset())  # from 0
     hidden_rows: Collection[int] = field(default=frozenset())  # from 1
+    uncomputed: Sequence[tuple[int, int]] = ()
+    """Row and column of the formulas that were saved without their values: they are empty."""
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """The sheets of a file that people see, and the names of the hidden ones that have anything in them."""
+
+    sheets: list[Sheet]
+    hidden: Sequence[str] = ()
 
 
 class Collector:
@@ -57,7 +70,7 @@ class Collector:
         self._count = 0
 
     def row(self, number: int, values: Sequence[Value], into: list[Row]) -> None:
-        """Keep a row, unless it is empty.
+        """Keep a row, unless it is empty; digits and signs of full width become the ordinary ones.
 
         Raises:
             FileUnreadable: The file has too many rows or columns.
@@ -68,7 +81,12 @@ class Collector:
         self._count += 1
         if self._count > MOST_ROWS or width > MOST_COLUMNS:
             raise too_large()
-        into.append(Row(number, values))
+        into.append(Row(number, [narrow(value) if isinstance(value, str) else value for value in values]))
+
+
+def narrow(text: str) -> str:
+    """Return a text with ordinary digits, letters and signs for those of full width."""
+    return _WIDE.sub(lambda found: chr(ord(found[0]) - _WIDER_BY), text)
 
 
 def _is_blank(value: Value) -> bool:

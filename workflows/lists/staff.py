@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.errors import no_table
 from workflows.lists.findings import Finding
-from workflows.lists.opening import open_sheets
+from workflows.lists.left_out import file_findings
+from workflows.lists.opening import open_file
 from workflows.lists.repeats import repeated_sheets, without_sheets
 from workflows.lists.staff_headings import by_content, field_of, is_enough, is_person
 from workflows.lists.staff_lines import StaffLine
@@ -40,7 +41,9 @@ def read_staff(content: bytes, *, province: str, name: str = "") -> StaffList:
     """
     lines: list[StaffLine] = []
     findings: list[Finding] = []
-    for sheet in open_sheets(content):
+    opened = open_file(content)
+    unread = file_findings(opened)
+    for sheet in opened.sheets:
         tables = find_tables(sheet, field_of, is_enough, is_person)
         if not tables and (guessed := by_content(sheet)) is not None:
             tables = [guessed]
@@ -49,12 +52,7 @@ def read_staff(content: bytes, *, province: str, name: str = "") -> StaffList:
             lines += reader.lines()
             findings += reader.findings
     if not lines:
-        raise FileUnreadable(
-            "Expected a list of people with their names and positions, but there is none in the file.",
-            reason=Reason.NO_TABLE,
-            name=name,
-            province=province,
-        )
+        raise no_table("people", unread, name=name, province=province)
     repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)
     lines = [line for line in lines if line.at.sheet not in repeated]
-    return StaffList(lines, [*without_sheets(findings, repeated), *pairs(lines)])
+    return StaffList(lines, [*unread, *without_sheets(findings, repeated), *pairs(lines)])

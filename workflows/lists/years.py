@@ -6,7 +6,7 @@ import re
 from typing import Final
 
 from workflows.lists.dates import BUDDHIST_FROM
-from workflows.lists.sheets import Value, shown
+from workflows.lists.sheets import Value, narrow, shown
 from workflows.thai import BUDDHIST_ERA, canonical, whole_year
 
 _YEAR: Final = re.compile(
@@ -48,6 +48,6 @@ def split_years(text: str) -> tuple[list[int], str]:
         years.extend(range(first, max(first, last or first) + 1))
         return " "
 
-    text = _GROUPED.sub("", canonical(text))
+    text = _GROUPED.sub("", canonical(narrow(text)))
     rest = _WITHIN.sub(take, f"ปี{text}" if _SHORT.fullmatch(text) else text)
     return list(dict.fromkeys(years)), " ".join(rest.replace("( )", " ").split())

@@ -46,6 +46,8 @@ FORMS = {
     "columns reversed": lambda: quoted(*(row[::-1] for row in INDICATORS)),
     "other words": lambda: quoted(("รายการ", "หน่วย", "พื้นที่", "ปี ๖๘", "ค.ศ. 2026"), *ROWS),
     "unknown words": lambda: quoted(("เรื่อง", "วัดเป็น", None, "ปี 2568", "ปี 2569"), *ROWS),
+    "full width": lambda: quoted((*HEADS[:3], "２５６８", "ปี ２５６９"), (*ROWS[0][:3], "２，５６０", 2571), *ROWS[1:]),
+    "unknown words, a marked year": lambda: quoted(("เรื่อง", "วัดเป็น", None, 2568, "2569 (p)"), *ROWS),
     "years of two digits": lambda: quoted((*HEADS[:3], 68, 69), *ROWS),
     "years with commas, noise of arithmetic": lambda: quoted(
         (*HEADS[:3], "2,568", "2,569"), *ROWS[:2], (*ROWS[2][:3], "65.40000000000001", 66), ROWS[3]
@@ -113,6 +115,8 @@ def test_a_total_is_the_line_of_its_area_and_units_are_not_converted(rows) -> No
     [
         ("2569*", 5, "หมายเหตุ: * ข้อมูลเบื้องต้น", [2026]),
         ("2569*", 5, "* ปรับวิธีสำรวจ ** ประมาณการ", []),
+        ("2569 (p)", 5, "", [2026]),
+        ("(p) 2569", 5, "", [2026]),
         ("2569p", 5, "", [2026]),
         ("2569 (เบื้องต้น)", 5, "", [2026]),
         (2569, "5*", "* ตัวเลขเบื้องต้น", [2026]),
@@ -146,6 +150,30 @@ def test_what_is_odd_or_left_out_is_told() -> None:
     found = read(quoted(YEARS, ("งาว", 1, 2), ("หาดใหญ่", 3, 4), (None, 5, 6), ("งาว", 7, 8)))
     assert [(line.area, line.place) for line in found.lines] == [("5205", None), (None, "หาดใหญ่"), ("5205", None)]
     assert odd(found)[:4] == ["unknown_area 3 area", "row_unused 4", "duplicate 2", "missing 2 measure"]
+
+
+@pytest.mark.parametrize(
+    ("heads", "measures", "findings"),
+    [
+        (("2568 (r)", "ปี 2569 เป้าหมาย"), [INCOME], [("B", "(r)", None), ("C", "เป้าหมาย", None)]),
+        ((2569, "ปี 2569 เป้าหมาย"), [INCOME, f"{INCOME} เป้าหมาย"], [("C", "เป้าหมาย", "measure")]),
+        ((2568, "2569 ปรับปรุง"), [INCOME, "ปรับปรุง"], [("C", "ปรับปรุง", "measure")]),
+    ],
+)
+def test_a_stray_word_beside_a_year_is_told_with_what_became_of_it(heads, measures, findings) -> None:
+    found = read(quoted(NAMED[:1], ("อำเภอ", *heads), ("งาว", 4, 5)))
+
+    assert [line.measure for line in found.lines] == measures
+    assert [(one.column, one.text, one.kind) for one in found.findings if one.code == "beside_year"] == findings
+
+
+def test_words_in_rows_and_marks_in_headings_of_their_own_are_not_lost() -> None:
+    assert odd(read(quoted(NAMED[:1], ("ปี", "งาว"), (2568, 4), ("2569 เป้าหมาย", 5)))) == ["beside_year 4 A"]
+    assert odd(read(quoted(NAMED[:1], YEARS, ("หาดใหญ่",), ("งาว", 4, 5)))) == ["heading_guessed 3"]
+
+    found = read(quoted(("อำเภอ", "วิตามิน E", "ไอโอดีน (เบื้องต้น)"), (None, 2569, 2569), ("งาว", 4, 5)))
+
+    assert [(line.measure, line.provisional) for line in found.lines] == [("วิตามิน E", []), ("ไอโอดีน", [2026])]
 
 
 def test_values_that_look_like_years_are_no_headings() -> None:

@@ -74,6 +74,7 @@ FORMS = {
         ("ลำดับที่", "กลุ่มโครงการ", "โครงการ/กิจกรรม", "หน่วยงานที่รับผิดชอบ", "สถานที่ดำเนินการ", "ปี ๗๑", "ปีงบประมาณ พ.ศ. ๒๕๗๒", "2571 - 2572"),
         *PROJECTS,
     ),
+    "full width": lambda: workbook((*HEADS[:5], "２５７１", "ปี ２５７２", "รวม"), *PROJECTS),
     "English": lambda: quoted(("No.", "Set", "Project name", "Agency", "Location", "FY2028", "FY 2029", "Total"), *PROJECTS),
     "typed money": lambda: quoted(HEADS, *with_money(("๒,๕๐๐,๐๐๐", "-", "2.5 ล้านบาท"), ("100,000.-", "฿1,100,000.00", "1.2 ลบ."))),
     "millions in merged headings": lambda: workbook(*TWO_ROWS, *MILLIONS, merged=["F1:H1", "A1:A2", "C1:C2"]),
@@ -241,6 +242,19 @@ def test_nothing_is_left_out_in_silence() -> None:
         "unreadable 3 money.2028",
     ]
     assert odd(read(quoted(HEADS, *MILLIONS))) == ["small_amounts"]
+
+
+@pytest.mark.parametrize("row", [("ปลูกป่า",), (None, "ปลูกป่า"), (1, "แนวทางปลูกป่า")])
+def test_a_lone_text_that_may_be_a_project_is_told(row) -> None:
+    found = read(quoted(SHORT, row, *UNSET))
+
+    assert (len(found.lines), odd(found), found.findings[0].text) == (2, ["heading_guessed 2"], row[-1])
+
+
+def test_sheets_with_other_totals_repeat_none() -> None:
+    one, other = ([("โครงการ", "งบประมาณ"), *((name, baht) for name in "กขค")] for baht in (5_000, 6_000))
+
+    assert len(read(workbook(*one, more={"Small": other})).lines) == 6
 
 
 def test_a_file_without_projects_is_refused() -> None:
