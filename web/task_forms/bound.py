@@ -54,6 +54,7 @@ class Control:
     lookup: Lookup | None = None  # of a search
     filled: Filled | None = None  # of a list into which lines were just pasted
     asked: bool = False  # the error is a question: the answer may be right
+    about_record: bool = False  # the error is about the record that is chosen in another field
     nearest: dt.date | None = None  # of a date beyond its limits: the day that would be taken
     base: Mapping[str, object] = dataclasses.field(default_factory=dict)  # of a row: what it began with
     needed: bool = False  # by what stands beside the form, although the form itself does not ask for it

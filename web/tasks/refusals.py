@@ -41,6 +41,7 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
     if form is None or control is None or control.error:
         return lines
     mark(form, control, " ".join(lines))
+    control.about_record = isinstance(refused, EnclosuresMissing) or {"why", "edition"} <= refused.facts.keys()
     return []
 
 

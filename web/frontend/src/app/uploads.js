@@ -52,7 +52,12 @@ export function startUploads(htmx) {
   });
 
   document.addEventListener("change", ({ target }) => {
-    if (target.matches("select[data-reference][aria-invalid]") && target.value) withdrawError(target);
+    if (!target.matches("select[data-reference]") || !target.value) return;
+    if (target.hasAttribute("aria-invalid")) withdrawError(target);
+    for (const error of target.form.querySelectorAll("[data-about-record]")) {
+      const field = document.getElementById(error.id.replace(/-error$/, ""));
+      if (field) withdrawError(field);
+    }
   });
 
   // Response header HX-Trigger: {"reference-added": {"kind": "edition", "value": "2", "label": "…"}}
@@ -75,15 +80,15 @@ export function startUploads(htmx) {
 }
 
 // What was said of the choice before is not said of this one.
-function withdrawError(select) {
-  const id = `${select.id}-error`;
+function withdrawError(field) {
+  const id = `${field.id}-error`;
   document.getElementById(id)?.remove();
-  select.removeAttribute("aria-invalid");
-  const others = (select.getAttribute("aria-describedby") ?? "").split(" ").filter((one) => one && one !== id);
-  if (others.length > 0) select.setAttribute("aria-describedby", others.join(" "));
-  else select.removeAttribute("aria-describedby");
-  select.closest(".field")?.classList.remove("has-error", "has-question");
-  const link = document.querySelector(`.error-summary li a[href="#${CSS.escape(select.id)}"]`);
+  field.removeAttribute("aria-invalid");
+  const others = (field.getAttribute("aria-describedby") ?? "").split(" ").filter((one) => one && one !== id);
+  if (others.length > 0) field.setAttribute("aria-describedby", others.join(" "));
+  else field.removeAttribute("aria-describedby");
+  field.closest(".field")?.classList.remove("has-error", "has-question");
+  const link = document.querySelector(`.error-summary li a[href="#${CSS.escape(field.id)}"]`);
   if (!link) return;
   const summary = link.closest(".error-summary");
   link.replaceWith(Object.assign(document.createElement("s"), { textContent: link.textContent }));
