@@ -83,7 +83,7 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
 
 
 def _read(file: Path, province: str | None) -> tuple[StaffList, str]:
-    from web.text.lists import refusal_words
+    from web.text.lists import notices_of, refusal_words
     from workflows.lists.errors import FileUnreadable
     from workflows.lists.staff import read_staff
     from workflows.organization.geography import provinces
@@ -95,6 +95,8 @@ def _read(file: Path, province: str | None) -> tuple[StaffList, str]:
         read = read_staff(file.read_bytes(), province=province or "", name=file.name)
     except FileUnreadable as error:
         raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+    for notice in notices_of(read.findings):
+        click.echo(notice, err=True)
     home = province or province_named(line.unit for line in read.lines if line.unit)
     if home is None:
         raise click.UsageError("Expected a list whose offices name their province, but they do not: add --province.")

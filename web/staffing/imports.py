@@ -37,11 +37,10 @@ from web.staffing.import_words import STATES, why_words
 from web.staffing.models import KeptList
 from web.staffing.views import blueprint
 from web.text.areas import area_choices, area_name
-from web.text.lists import finding_words, place_words, refusal_words
+from web.text.lists import notices_of, place_words, refusal_words
 from web.text.template_texts import language
 from web.text.typed_text import whole
 from workflows.lists.errors import FileUnreadable
-from workflows.lists.findings import Code
 from workflows.lists.staff import StaffList, read_staff
 from workflows.organization.geography import provinces
 from workflows.organization.staff_lists.people import written_name
@@ -52,8 +51,6 @@ from workflows.organization.staff_lists.taking import ListChanged, Seen, compare
 MOST_LINES: Final = 5_000
 """Lines of one list: more are no province's."""
 _NO_FILE: Final = _l("Choose a file first.")
-_NOTICED: Final = frozenset({Code.HIDDEN, Code.PERSONAL_DATA, Code.VACANT})
-"""What is told of the file as a whole; the rest is told at its line."""
 LONGEST_REASON: Final = 1_000
 MOST_NAMED: Final = 100
 """People who are named below the sum of a list."""
@@ -252,7 +249,6 @@ def _page(read: Reading, kept: KeptList) -> str:
             may_invite=may_open(current_app, "inviting.show", current_user),
         )  # fmt: skip
     choice, found = choice_of(kept), _compare(read, kept)
-    noticed = [one for one in content_of(kept).findings if one.code in _NOTICED]
     return render_template(
         "staffing/list_review.html",
         kept=kept,
@@ -260,7 +256,7 @@ def _page(read: Reading, kept: KeptList) -> str:
         elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
         shown=review(found, choice, show=request.args.get("show", ""), page=request.args.get("page", 1, type=int)),
         states=STATES,
-        notices=[f"{place_words(one.at)}: {finding_words(one)}" if one.at else finding_words(one) for one in noticed],
+        notices=notices_of(content_of(kept).findings),
         remarks=[
             f"{place_words(line.at)}, {written_name(line)}: {words}"
             for line in found.lines

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Final
 
 from flask_babel import LazyString
@@ -134,11 +134,17 @@ def refusal_words(error: FileUnreadable, file: str) -> list[str]:
     if error.reason is Reason.NO_TABLE:
         wrong, remedy = _NONE_FOUND.get(error.facts.get("kind"), (wrong, remedy))
     limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
-    remedies = [*map(_cause_words, error.causes), str(remedy)]
+    remedies = [*map(_with_place, error.causes), str(remedy)]
     return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
 
 
-def _cause_words(cause: Finding) -> str:
+def notices_of(findings: Iterable[Finding]) -> list[str]:
+    """Return what an import tells of the file as a whole; the rest is told at its line."""
+    of_file = (Code.HIDDEN, Code.HIDDEN_SHEET, Code.UNCOMPUTED, Code.PERSONAL_DATA, Code.VACANT)
+    return [_with_place(one) for one in findings if one.code in of_file]
+
+
+def _with_place(cause: Finding) -> str:
     return f"{place_words(cause.at)}: {finding_words(cause)}" if cause.at else finding_words(cause)
 
 

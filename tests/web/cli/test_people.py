@@ -43,6 +43,14 @@ def test_what_is_not_taken_is_told_and_written(prepared: Command, tmp_path: Path
     assert returned.stat().st_size
 
 
+def test_a_formula_without_its_value_is_told(prepared: Command, staff: Path) -> None:
+    staff.write_bytes(workbook(GOOD[0], (*GOOD[1][:-1], "=TODAY()")))
+
+    answer = prepared("people", "import", str(staff), "--dry-run")
+
+    assert "saved without their values and read as empty" in answer.stderr
+
+
 def test_a_list_is_not_taken_into_another_province(prepared: Command, staff: Path) -> None:
     prepared("people", "import", str(staff))
 
