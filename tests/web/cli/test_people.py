@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support import list_files
 from tests.support.command import Command
 from tests.web.test_staff_list_pages import GOOD, UNCLEAR, workbook
 
@@ -44,7 +45,7 @@ def test_what_is_not_taken_is_told_and_written(prepared: Command, tmp_path: Path
 
 
 def test_a_formula_without_its_value_is_told(prepared: Command, staff: Path) -> None:
-    staff.write_bytes(workbook(GOOD[0], (*GOOD[1][:-1], "=TODAY()")))
+    staff.write_bytes(list_files.workbook(list_files.HEADS, GOOD[0], (*GOOD[1][:-1], "=TODAY()")))
 
     answer = prepared("people", "import", str(staff), "--dry-run")
 
