@@ -200,7 +200,8 @@ def test_what_a_check_sends_back_in_its_own_words_needs_a_reason(product: Produc
         later, cycle = read.now + dt.timedelta(days=30), story.key(LAMPANG).partition("/")[0]
         (row,) = board(read.session, cycle, now=later, working_days=lambda *_between: 17).rows
     late = [(cell.stage, cell.task_name) for cell in row.cells if cell.state == "late"]
-    assert (row.standing, row.worst, late) == ("late", 17, [("draft", "ตรวจข้อกฎหมาย")])
+    assert (row.standing, row.worst, late) == ("late", 17, [("consultation", "ตรวจข้อกฎหมาย")])
+    assert next(cell.state for cell in row.cells if cell.stage == "draft") == "done"
 
     send_back()
     assert [_told(story, "new_task")[PLANNER][fact] for fact in ("how", "reason")] == ["returned", "แก้บทที่ 3"]

@@ -134,14 +134,14 @@ def board(
         wanted = wanted.where((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
     units = session.scalars(wanted.order_by(CycleUnit.unit)).all()
     facts = read_facts(session, cycle, now, working_days, [unit.unit for unit in units])
-    rows = [_row(facts, unit) for unit in units]
+    rows = [_row(facts, unit, with_added=True) for unit in units]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, BOARD_STAGES, tuple(rows))
 
 
 def row_of(session: Session, cycle: Cycle, unit: CycleUnit, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
-    """Return what the board says of one unit; the page of its plan says the same."""
-    return _row(read_facts(session, cycle, now, working_days, [unit.unit]), unit)
+    """Return what the board says of one unit; the page of its plan says the same, and gives added steps a stage."""
+    return _row(read_facts(session, cycle, now, working_days, [unit.unit]), unit, with_added=False)
 
 
 def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
@@ -150,7 +150,7 @@ def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:
     return {standing: counted[standing] for standing in Standing}
 
 
-def _row(facts: Facts, unit: CycleUnit) -> BoardRow:
+def _row(facts: Facts, unit: CycleUnit, *, with_added: bool) -> BoardRow:
     document = facts.documents.get(unit.unit)
     own = {
         stage.code: stage
@@ -173,8 +173,8 @@ def _row(facts: Facts, unit: CycleUnit) -> BoardRow:
         ],
         ended=is_kept or (document is not None and document.state in FINAL_STATES),
     )
-    if added := next((one for one in pending if _is_added(one.stage)), None):
-        host = _begun_last(cells)
+    if with_added and (added := next((one for one in pending if _is_added(one.stage)), None)):
+        host = _coming(cells)
         if host not in pressing or pending.index(added) < pending.index(pressing[host]):
             cells = tuple(_active(facts, unit.unit, own[host], added) if one.stage == host else one for one in cells)
     if unit.level == Level.PROVINCE and unit.cluster in facts.closed:
@@ -199,11 +199,11 @@ def _is_added(stage: str) -> bool:
     return stage not in STAGE_NAMES and stage not in stages().values()
 
 
-def _begun_last(cells: Sequence[BoardCell]) -> str:
-    """Return the stage in which a step counts that administrators have added: the board has no column for it."""
+def _coming(cells: Sequence[BoardCell]) -> str:
+    """Return the stage in which a step counts that administrators have added: the next, which it holds up."""
     path = [cell for cell in cells if cell.state is not CellState.NONE and cell.stage != "cluster_inputs"]
     resting = (CellState.UPCOMING, CellState.RETURNED, CellState.REFUSED)
-    return next((cell for cell in reversed(path) if cell.state not in resting), path[0]).stage
+    return next((cell for cell in path if cell.state in resting), path[-1]).stage
 
 
 def _with_closed_inputs(cell: BoardCell) -> BoardCell:
