@@ -10,6 +10,8 @@ from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.web.test_what_is_signed import LAMPANG, add, refusal, words
 
+SAME_SUBSTANCE = "ไม่ได้จัดการรับฟังความคิดเห็น เนื่องจากหน่วยงานแจ้งว่าการทบทวนครั้งนี้ไม่มีการแก้ไขสาระสำคัญ"
+
 
 def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
     sqlite_url: str, tmp_path: Path
@@ -26,6 +28,8 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
     for unit in ("TH-50", LAMPANG):
         story.do("screen", {}, "approve", plan=unit)
+    for address in (f"/plans/{story.key(LAMPANG)}?tab=consultations", f"/audit/plans/{story.key(LAMPANG)}"):
+        assert SAME_SUBSTANCE in story.browser("auditor@TH").get(address).text, address
 
     for element, outcome in (
         ("regional_review", "agree"),
@@ -35,6 +39,7 @@ def test_each_body_is_shown_two_plan_books_and_is_refused_when_papers_have_come(
         task = story.task(element)
         story.post(task, "/claim", {})
         page = story.page(task)
+        assert words(page, "//*[@data-list-row]").count(SAME_SUBSTANCE) == 2
         warned = words(page, "//*[@data-rival-books][not(ancestor::details[not(@open)])]")
         assert (warned.count("เล่มแผนมากกว่าหนึ่งไฟล์"), "แผน.pdf, แผนใหม่.pdf โปรดตรวจสอบ" in warned) == (1, True)
         typed = bodies.MEETING | {f"v:outcomes:s{row}:decision": outcome for row in (0, 1)}

@@ -82,6 +82,7 @@ def test_a_consultation_that_is_skipped_before_it_began_stands_before_the_commit
 ) -> None:
     run, planner = drafting.task(LAMPANG, "draft").instance_id, drafting.browser(PLANNER)
     upload(planner)
+    assert "จะเริ่มเมื่อส่งร่างแผน" in words(planner.get(f"/plans/{LAMPANG}?tab=consultations").text)
     monkeypatch.setattr(consultations, "open_consultation", lambda *_all, **_named: 1 / 0)
     drafting.act(LAMPANG, "draft", {"edition": 1})
 
@@ -90,6 +91,9 @@ def test_a_consultation_that_is_skipped_before_it_began_stands_before_the_commit
     assert BOTH in _stage(drafting, "consultation")
     page = html.fromstring(planner.get(f"/tasks/{drafting.task(LAMPANG, 'committee_resolution').id}").text)
     assert f"รับฟังความคิดเห็น: {BOTH}" in page.xpath('normalize-space(//dd[contains(., "ข้ามโดย")])')
+    tab = words(planner.get(f"/plans/{LAMPANG}?tab=consultations").text)
+    assert "ไม่ได้จัดการรับฟังความคิดเห็นต่อแผนนี้" in tab
+    assert "จะเริ่มเมื่อส่งร่างแผน" not in tab
 
 
 def test_the_letter_says_that_a_deputy_has_signed(drafting: Product) -> None:

@@ -24,6 +24,7 @@ from workflows.notifications.dispatch import Parcel
 
 LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
 BARE = '//*[not(contains(@class, "visually-hidden"))]/text()[normalize-space() = "ข้าม" or . = "skipped"]'
+LACKS = "แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ"
 NATIONAL = ("ทีมบูรณาการกลาง", "อ.ก.น.บ. ภาค", "ก.น.บ.", "คณะรัฐมนตรี")
 
 
@@ -48,6 +49,10 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
         agenda = html.fromstring(drafting.browser(reader).get(f"/tasks/{task.id}").text)
         unfolded = agenda.xpath(f'//details[contains(@class, "dossier-fold")]/../p[span/strong = "{BOTH}"]')
         assert [one.text_content().partition(":")[0].strip() for one in unfolded] == passed_over, step
+        for one in unfolded:
+            assert f"{BOTH} (ในฐานะผู้ดูแลระบบ)" in one.text_content()
+            assert f"ฐานกฎหมาย: {BASIS}" in one.text_content()
+        assert agenda.xpath("normalize-space(//*[@data-missing-papers][not(ancestor::details)])").endswith(LACKS), step
         skip(drafting, CYCLE, step)
         passed_over.append(body)
     head = words(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
@@ -66,15 +71,24 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert f"มีผลใช้แล้ว · ประกาศแผน: {BOTH}" in words(planner.get(f"/plans/{LAMPANG}").text)
     audited = report(drafting)
     assert not {"differences", "unfounded"} & audited.keys()
-    assert f"{BOTH} · ส่งโดยไม่มี: แบบ จ.1 และแบบ จ.1-1, รายงานการประชุม, รายงานผลการสำรวจ" in audited["letters"]
+    assert f"{BOTH} · ส่งโดยไม่มี: {LACKS}" in audited["letters"]
+    banner = html.fromstring(drafting.browser(AUDITOR).get(f"/audit/plans/{LAMPANG}").text)
+    assert f"ไม่มีหนังสือนำส่ง ฉบับที่ 1 · {BOTH}" in banner.xpath('normalize-space(//*[@id="unresolved"])')
+    card = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=documents").text)
+    assert card.xpath('normalize-space(//*[@id="edition-1"]/*[@data-went-without])') == f"ส่งโดยไม่มี: {LACKS}"
     assert "ฉบับที่ 1 แต่ ก.บ.จ. ไม่ได้มีมติเห็นชอบ" in audited["decisions"]
     assert f"ประกาศแผน: {BOTH}" in audited["decisions"]
     assert "หลังปิดรับ" not in audited["lateness"]
-    assert f"คณะรัฐมนตรี: {BOTH} · " in head
+    assert f"คณะรัฐมนตรี: {BOTH} (ในฐานะผู้ดูแลระบบ) · " in head
 
     board = html.fromstring(planner.get(f"/cycles/{CYCLE}").text)
     cells = {one.get("href", "").partition("#stage-")[2]: one.text_content() for one in board.xpath(LEFT_OUT_CELLS)}
     assert cells == dict.fromkeys(("consultation", "committee", "submission", "review", "announcement"), BOTH)
+    listed = html.fromstring(planner.get("/plans").text)
+    for page, rows in ((board, "//tr/th"), (board, "//li"), (listed, "//li")):
+        (marked,) = page.xpath(f"{rows}[.//*[@data-skipped]]")
+        assert marked.xpath("a/@href") == [f"/plans/{LAMPANG}"]
+        assert marked.xpath("normalize-space(.//*[@data-skipped])") == BOTH
     admin, auditor = drafting.browser(FIRST), drafting.browser(AUDITOR)
     run = drafting.engine.instances(business_key=LAMPANG, process_id="provincial-plan")[0].id
     consultation = drafting.engine.instances(business_key=LAMPANG, process_id="consultation")[0].id

@@ -60,6 +60,12 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
     ]
 
 
+def still_unsigned(page: PlanPage, unsigned: Sequence[Unsigned]) -> Unsigned | None:
+    """Return the last of these, unless the plan was signed and handed in afterwards."""
+    signed = [one.at for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
+    return next((one for one in reversed(unsigned) if all(at <= one.skip.at for at in signed)), None)
+
+
 def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIntake | None:
     """Return when the desk closed an intake before a plan had first passed screening; None where it did not."""
     went = next((one.at for one in page.decisions if one.body in SIGNERS and one.outcome in _WENT_ON), None)

@@ -8,7 +8,7 @@ from flask import render_template
 from flask_login import current_user
 from sqlalchemy import func, select
 
-from web.audit.centre import missed_intake, unsigned_submissions
+from web.audit.centre import missed_intake, still_unsigned, unsigned_submissions
 from web.audit.comparing import compare
 from web.audit.course import course_of
 from web.audit.proof import proof_of
@@ -40,11 +40,13 @@ def report(cycle: str, unit: str) -> str:
         moved_by = {change.actor for due in view.dates for change in due.reissues}
         course = course_of(read, view.page)
         between = {one.actor for turn in course for one in turn.followed if one.actor}
+        unsigned = unsigned_submissions(read, view.page)
         return render_template(
             "audit/report.html",
             view=view,
             course=course,
-            unsigned=unsigned_submissions(read, view.page),
+            unsigned=unsigned,
+            still_unsigned=still_unsigned(view.page, unsigned),
             missed=missed_intake(read, document, view.page),
             unresolved=sent_unresolved(view.page),
             invitations=[one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN],

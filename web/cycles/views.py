@@ -13,6 +13,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading
 from web.core.route_guards import signed_in
+from web.core.skip_marks import skip_marks
 from web.core.visibility import sight
 from web.cycles.board import Wish, arrange, by_cluster
 from web.cycles.words import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
@@ -103,6 +104,7 @@ def show(code: str) -> str:
             view=view,
             say=CellWords(),
             present=present_words,
+            skipped=skip_marks(read, [row.plan_key for row in found.rows if row.plan_key]),
             set_back=SET_BACK,
             set_back_lines=set_back_lines(found.rows),
             active=ACTIVE,

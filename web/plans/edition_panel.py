@@ -9,7 +9,7 @@ from typing import Final
 from engine import Task
 from workflows.plans.enclosures import DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
-from workflows.plans.queries.registers import DecisionView, EditionView, SendingView
+from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
 from workflows.plans.states import SIGNERS, Body, Outcome, Subject
 
 _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
@@ -57,6 +57,12 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
 def sent_without(page: PlanPage, number: int) -> list[SendingView]:
     """Return where an edition went on, on its last way, without files that were asked for."""
     return [one for one in _last_way([one for one in page.sendings if one.edition == number]) if one.missing]
+
+
+def unsigned_without(page: PlanPage, edition: EditionView) -> tuple[str, ...]:
+    """Return the papers that an edition lacks whose signature was skipped: no signer has put them on record."""
+    last = last_word([one for one in page.decisions if one.edition == edition.number], SIGNERS)
+    return edition.missing if last is not None and last.outcome == Outcome.SKIPPED else ()
 
 
 def sent_unresolved(page: PlanPage) -> int | None:

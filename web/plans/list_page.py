@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from web.core.composition import Reading, directory
+from web.core.skip_marks import skip_marks
 from web.core.visibility import sight
 from web.task_forms.values import clean_text
 from web.text.areas import areas_asked, cluster_name, is_within, region_name
@@ -84,6 +85,7 @@ class Line:
     name: str
     whom: str
     working_days: int | None
+    skipped: str  # who let it go on without a step
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +106,7 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
     groups = {group for row in found.rows if row.waiting for group in row.waiting.groups}
     titles = people.group_titles(session, groups) if groups else {}
     count_days = people.day_counter(session, read.now)
+    marks = skip_marks(read, [row.plan.plan_key for row in found.rows])
     lines = []
     for row in found.rows:
         waiting = row.waiting
@@ -114,6 +117,7 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
                 name=pending_words(waiting) if waiting else "",
                 whom=", ".join(titles[group] for group in waiting.groups) if waiting else "",
                 working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
+                skipped=marks.get(row.plan.plan_key, ""),
             )
         )
     known = choices(session, seen)

@@ -20,7 +20,7 @@ from web.core.identity import SignedIn
 from web.core.signers import signature_of
 from web.core.visibility import sight_of
 from web.plans.at_the_centre import AtTheCentre, at_the_centre
-from web.plans.edition_panel import sent_without
+from web.plans.edition_panel import sent_without, unsigned_without
 from web.plans.findings import findings_of
 from web.plans.history import history_of
 from web.plans.rejections import answers_to_rejections, open_objection
@@ -117,6 +117,10 @@ class PlanView:
     def sent_without(self, edition: int) -> list[SendingView]:
         """Return where an edition went on without files, with the reason."""
         return sent_without(self.page, edition)
+
+    def unsigned_without(self, edition: EditionView) -> tuple[str, ...]:
+        """Return the papers without which an edition went on unsigned."""
+        return unsigned_without(self.page, edition)
 
     @property
     def usual_upload(self) -> Wanted:

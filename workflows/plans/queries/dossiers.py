@@ -18,6 +18,7 @@ from workflows.plans.files import with_successors
 from workflows.plans.models import (
     Attendance,
     Consultation,
+    Cycle,
     Decision,
     Document,
     Edition,
@@ -27,8 +28,16 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
+from workflows.plans.package import asked_in_package, missing_of
 from workflows.plans.queries.checks import Check
-from workflows.plans.queries.left_out import LeftOutView, RoundLeftOut, consultations_left_out, left_out_of_rounds
+from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
+from workflows.plans.queries.left_out import (
+    LeftOutView,
+    RoundLeftOut,
+    consultations_left_out,
+    left_out_by_key,
+    left_out_of_rounds,
+)
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
@@ -105,6 +114,8 @@ class Dossier:
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
+    missing: tuple[str, ...]  # the members of the package that it lacks, in Thai
+    unconsulted: Unconsulted  # says something only where there is no round
 
     @property
     def course(self) -> list[DecisionView | Check]:
@@ -159,13 +170,15 @@ def dossiers_of(
     for sending in session.scalars(sent.limit(MOST_OF_A_PLAN * len(ids))):
         said[sending.document_id].append(sending)
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
+    unconsulted, left_out = why_unconsulted(session, documents), _left_out(session, documents, versions)
+    asked = {level: asked_in_package(session, one) for level, one in {one.level: one for one in documents}.items()}
     invited = (
         _invited(session, [one.id for one in documents if signer_of(one) == body], body) if body in SIGNERS else {}
     )
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
-        decisions = _standing(versions[document.id])
+        decisions = _standing(versions[document.id], left_out.get(document.id, ()))
         checked = tuple(checks.get(document.plan_key, ()))
         looks = [_Look(one.at, "", one.edition, by_invitation=False, step=one.name) for one in checked if one.edition]
         found.append(
@@ -185,6 +198,8 @@ def dossiers_of(
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
                 rival_books=rival_books(own[number]),
+                missing=missing_of(asked[document.level], [*own[number], *own[None]]),
+                unconsulted=unconsulted[document.id],
             )
         )
     return found
@@ -231,8 +246,18 @@ def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[De
     return found
 
 
-def _standing(found: Sequence[Decision]) -> tuple[DecisionView, ...]:
-    return tuple(one for one in decision_views(found) if one.stands)
+def _standing(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
+    return tuple(one for one in decision_views(found, left_out) if one.stands)
+
+
+def _left_out(
+    session: Session, documents: Sequence[Document], decisions: Mapping[int | None, Sequence[Decision]]
+) -> dict[int, tuple[LeftOutView, ...]]:
+    """Return by plan what it and its cycle have gone on without, where one of its decisions was skipped."""
+    skipped = [one for one in documents if any(row.outcome == Outcome.SKIPPED for row in decisions[one.id])]
+    cycles = {cycle: session.get_one(Cycle, cycle).code for cycle in {one.cycle_id for one in skipped}}
+    found = left_out_by_key(session, [*cycles.values(), *(one.plan_key for one in skipped)])
+    return {one.id: (*found.get(one.plan_key, ()), *found.get(cycles[one.cycle_id], ())) for one in skipped}
 
 
 def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:

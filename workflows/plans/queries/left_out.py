@@ -60,10 +60,17 @@ def left_out_under(session: Session, keys: Collection[str]) -> tuple[LeftOutView
 
 def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return the whole consultations that some plans have gone on without, by their keys."""
-    wanted = select(LeftOutStep).where(LeftOutStep.business_key.in_(plan_keys), LeftOutStep.element_id == CONSULTING)
+    return left_out_by_key(session, plan_keys, LeftOutStep.element_id == CONSULTING)
+
+
+def left_out_by_key(
+    session: Session, keys: Collection[str], *only: ColumnElement[bool]
+) -> dict[str, tuple[LeftOutView, ...]]:
+    """Return what some plans and cycles have gone on without, by their keys."""
+    wanted = select(LeftOutStep).where(LeftOutStep.business_key.in_(keys), *only)
     found: dict[str, tuple[LeftOutView, ...]] = {}
-    for row in session.scalars(wanted.order_by(LeftOutStep.id)) if plan_keys else ():
-        found[row.business_key] = (*found.get(row.business_key, ()), _view(row))
+    for row in session.scalars(wanted.order_by(LeftOutStep.id)) if keys else ():
+        found[row.business_key] = (*found.get(row.business_key, ()), view_of(row))
     return found
 
 
@@ -134,10 +141,11 @@ def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict
 
 
 def _read(session: Session, wanted: ColumnElement[bool]) -> tuple[LeftOutView, ...]:
-    return tuple(map(_view, session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))))
+    return tuple(map(view_of, session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))))
 
 
-def _view(row: LeftOutStep) -> LeftOutView:
+def view_of(row: LeftOutStep) -> LeftOutView:
+    """Return a skip as pages show it."""
     return LeftOutView(
         tuple(row.task_id.split()), row.name, row.body, tuple(dict.fromkeys([row.asked_by, row.approved_by])),
         row.reason, row.legal_basis, row.at, row.instance_id, row.element_id,

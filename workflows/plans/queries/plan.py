@@ -14,6 +14,7 @@ from workflows.plans.models import Cycle, CycleUnit, Document, Step
 from workflows.plans.progress import WorkingDays
 from workflows.plans.queries.board import row_of
 from workflows.plans.queries.cycle import calendar_of
+from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
 from workflows.plans.queries.left_out import LeftOutView, left_out_of
 from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_added
 from workflows.plans.queries.registers import (
@@ -90,6 +91,7 @@ class PlanPage:
     observations: tuple[ObservationView, ...]
     remarks: RemarksOfPlan  # those of them that concern this plan
     consultations: tuple[ConsultationView, ...]
+    unconsulted: Unconsulted  # says something only where there is no round
     owed: tuple[OwedView, ...]
     inputs: tuple[InputView, ...]
     kept_inputs: tuple[InputView, ...]  # by earlier plans, for this one
@@ -159,6 +161,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
         observations=observations(session, document.unit),
         remarks=remarks_in(session, [plan_key])[0],
         consultations=consultations_of(session, document),
+        unconsulted=Unconsulted.NONE_HELD if row.is_kept else why_unconsulted(session, [document])[document.id],
         owed=owed_to(session, document),
         inputs=inputs_to(session, document) if document.level == Level.CLUSTER else (),
         kept_inputs=kept_for(session, document) if document.level == Level.CLUSTER else (),

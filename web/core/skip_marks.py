@@ -1,0 +1,23 @@
+"""What lists say beside a plan that has gone on without a step, in the same few questions however long they are."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, directory
+from workflows.plans.queries.gone_without import standing_skips
+
+
+def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:
+    """Return who has skipped steps of these plans, in the names that people had then, by the key of the plan."""
+    skips = standing_skips(read.session, plan_keys)
+    if not skips:
+        return {}
+    names = directory().names_then(read.session, {who for own in skips.values() for one in own for who in one.people})
+    marks = {}
+    for key, own in skips.items():
+        called = {who: names.at(who, one.at) or who for one in own for who in one.people}
+        marks[key] = str(_("Skipped by %(names)s", names=", ".join(called.values())))
+    return marks
