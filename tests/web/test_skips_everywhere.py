@@ -106,7 +106,7 @@ def test_the_letter_says_that_a_deputy_has_signed(drafting: Product) -> None:
 
     drafting.engine.complete(task, {"outcome": "sign"}, Actor(DEPUTY, capacity), outcome="sign")
 
-    assert "(สมมติ) ผู้ว่าราชการจังหวัดลำปาง (รักษาราชการแทน" in signature(drafting, task, "demo-th52-governor")
+    assert "รักษาราชการแทน ผู้ว่าราชการจังหวัดลำปาง" in signature(drafting, task, "demo-th52-governor")
 
 
 @pytest.mark.parametrize("called", ["between", '="between"'])
