@@ -155,7 +155,24 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
         assert (again.status_code, again.location) == (303, page)
         assert client.get(action).status_code == client.put(action, headers=opened).status_code == 405
     assert browser.get("/tasks/999999/complete", headers=opened).location == "/tasks"
+    assert "แล้วส่งอีกครั้ง" in form.text_content()
     assert browser.client.post(action, data=dict(form.form_values())).status_code == 303
+
+    hidden = dict.fromkeys([*form.xpath(".//input[@type='hidden']/@name"), "back_q", "sure_before", "v:a:row"], "ก 1")
+    date = {"v:on:day": "๒๖", "v:on:month": "12", "v:on:year": "69", "v:on:time": "9:30"}
+    fixed = {"v:fixed:day": "๑", "v:fixed:year": "๒๕๖๙"}
+    old = hidden | date | fixed | stale | {"v:year": "ปีหน้า"}
+    signed_out, finished = (
+        html.fromstring(client.post(action, data=old, headers=ours).text)
+        for client in (office.app.test_client(), browser.client)
+    )
+    shown = ["๒๖ ธันวาคม 69 9:30\n\nพิมพ์ไว้\n\nปีหน้า"]
+    assert signed_out.xpath("//textarea/text()") == finished.xpath("//*[@id='refused-typed']/text()") == shown
+    (kept,) = signed_out.xpath("//form[@data-session-ended]")
+    assert "draft_base" in hidden
+    assert {name for name, value in old.items() if kept.fields[name] != value} == {"csrf_token"}
+    (told,) = finished.xpath("//*[@data-refused]//li/text()")
+    assert ("ไม่มีแบบฟอร์มนั้นแล้ว" in told, "ส่งอีกครั้ง" in told) == (True, False)
 
 
 def test_a_form_that_is_too_large_to_be_read_comes_back_with_its_draft(

@@ -57,6 +57,7 @@ class Refusal:
     words: str
     fields: tuple[str, ...] = ()
     is_outdated: bool = False  # what the page showed has changed: that must be seen before it is overwritten
+    without_form: str = ""  # what is said in place of `words` on a page that has the form no more
 
 
 def fields_of(refused: DomainError) -> tuple[str, ...]:
@@ -85,7 +86,9 @@ def own_words(refused: DomainError | EngineError) -> str:
 def refusal_of(error: Exception, status: int) -> Refusal:
     """Return what is told of any refusal."""
     if isinstance(error, CSRFError):
-        return Refusal(f"{CSRF_TEXT.happened} {_('Look this page over, and send it again.')}")
+        again = _("Look this page over, and send it again.")
+        gone = _("The form is no longer on this page. Look at what stands now.")
+        return Refusal(f"{CSRF_TEXT.happened} {again}", without_form=f"{CSRF_TEXT.happened} {gone}")
     if isinstance(error, RequestEntityTooLarge):
         told = too_large()
         return Refusal(f"{told.happened} {told.safe} {told.todo}")

@@ -14,6 +14,7 @@ from wtforms import ValidationError
 
 from web.core.form_tokens import is_stale
 from web.core.preferences import local_address
+from web.text.formatting import month_names
 from workflows.thai import tidy
 
 PROOF = "proof"
@@ -35,6 +36,12 @@ _NOT_KEPT = frozenset(
     }
 )
 _ADDRESS_OR_NUMBER = re.compile(r"[^@]+@[^@]+\.\w+|https?://.+|[\d.]+/\d+")
+_OUR_OWN = re.compile(
+    r"draft_base|draft_version|once|shown|seen|effects|sure_before|next|back_\w+|was:.+"
+    r"|v:.+:(row|chosen|pasted-at|ticked|fill|unpaste|set-all|put-together)"
+)
+"""The names of hidden fields and buttons: they are sent again, but nobody has typed them."""
+_DATE = ("day", "month", "year", "time")
 _PASSWORDS = frozenset({"password", "new_password"})
 
 
@@ -48,7 +55,14 @@ class SentForm:
     @property
     def texts(self) -> list[str]:
         """What a person may want to copy."""
-        return [value for _name, value in self.entries if is_written(value)]
+        dates, texts, told = whole_dates(dict(self.entries)), [], set()
+        for name, value in self.entries:
+            if name not in dates:
+                texts.append(value if is_written(name, value) else "")
+            elif (field := name.rpartition(":")[0]) not in told:
+                told.add(field)
+                texts.append(dates[name])
+        return [text for text in texts if text]
 
     def place_of(self, text: str) -> int | None:
         """Return which of the entries holds a text: that which is nearest to it in length."""
@@ -56,8 +70,23 @@ class SentForm:
         return min(places, key=lambda at: abs(len(tidy(self.entries[at][1])) - length), default=None)
 
 
-def is_written(value: str) -> bool:
-    """Tell whether an entry reads as written by a person: no code of a choice, no token."""
+def whole_dates(entries: Mapping[str, str]) -> dict[str, str]:
+    """Return by the name of each part of a date the whole of it, as it was typed: "๒๖ ธันวาคม ๖๙"."""
+    fields = [name.removesuffix(":day") for name in entries if name.endswith(":day") and name != "v:day"]
+    months = {str(number): name for number, name in enumerate(month_names(), 1)} if fields else {}
+    dates: dict[str, str] = {}
+    for field in (one for one in fields if f"{one}:year" in entries):
+        day, month, year, time = (entries.get(f"{field}:{part}", "").strip() for part in _DATE)
+        whole = " ".join(filter(None, (day, months.get(month, month), year, time)))
+        is_fixed = f"{field}:month" not in entries  # a date that can only be read sends no month
+        dates |= {f"{field}:{part}": "" if is_fixed else whole for part in _DATE}
+    return dates
+
+
+def is_written(name: str, value: str) -> bool:
+    """Tell whether an entry reads as written by a person: no field of our own, no code of a choice, no token."""
+    if _OUR_OWN.fullmatch(name):
+        return False
     return " " in value.strip() or not value.isascii() or _ADDRESS_OR_NUMBER.fullmatch(value) is not None
 
 

@@ -16,14 +16,13 @@ from lxml.html import HtmlElement
 from web.core.form_tokens import is_stale
 from web.core.identity import Capacity
 from web.core.refusal_words import Refusal
-from web.core.sent_forms import CARRIED, SentForm, is_unread, is_written
+from web.core.sent_forms import CARRIED, SentForm, is_unread, is_written, whole_dates
 from web.text.typed_text import with_plain_lines
 
 _PARTS: Final = "refused.html"
 _UNWRITABLE: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")  # signs that no page can hold
 _TICKED: Final = frozenset({"checkbox", "radio"})
 _NOT_TYPED: Final = frozenset({"hidden", "submit", "button", "file", "password"})
-_DAY: Final = ("day", "month", "year")
 Controls = Mapping[str, Sequence[HtmlElement]]
 Entries = Mapping[str, Sequence[str]]
 
@@ -48,14 +47,16 @@ def refilled(
     entries: dict[str, list[str]] = defaultdict(list)
     for name, value in sent.entries:
         entries[name].append(_UNWRITABLE.sub("", with_plain_lines(value)))
-    form = _form_of(root, action, entries)
+    forms = _forms_to(root, action)
+    form = _form_of(forms, entries)
     controls = _controls(form) if form is not None else {}
     left = {name: said for name, said in entries.items() if not _put(controls.get(name, ()), said, refusal)}
     if entries and not refusal.is_outdated:
         _untick(controls, entries)
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
-    summary = _part("summary", refusal.words, field, list(_told(root, controls, entries, left)), files, way_on)
+    words = refusal.words if forms else refusal.without_form or refusal.words
+    summary = _part("summary", words, field, list(_told(root, controls, entries, left)), files, way_on)
     if is_stale():  # drafts.js saves what could not be saved
         summary.set("data-stale", "")
     if is_unread():  # unsent.js puts back what the browser has kept
@@ -79,13 +80,19 @@ def _keep_addresses(root: HtmlElement, address: str) -> None:
             form.set("action", address + form.get("action", ""))
 
 
-def _form_of(root: HtmlElement, action: str, entries: Entries) -> HtmlElement | None:
-    """Return the form that was sent; of several with one address, that whose own entries were sent."""
+def _forms_to(root: HtmlElement, action: str) -> list[HtmlElement]:
+    """Return the forms of a page that can be sent to an address."""
     wanted = urlsplit(action).path
 
     def goes_there(form: HtmlElement) -> bool:
         addresses = (form.get("action", ""), *(one.attrib["formaction"] for one in form.iterfind(".//*[@formaction]")))
         return form.get("method") == "post" and any(unquote(urlsplit(one).path) == wanted for one in addresses)
+
+    return [form for form in root.iter("form") if goes_there(form)]
+
+
+def _form_of(forms: Sequence[HtmlElement], entries: Entries) -> HtmlElement | None:
+    """Return the form that was sent; of several with one address, that whose own entries were sent."""
 
     def likeness(form: HtmlElement) -> tuple[int, int]:
         controls = _controls(form)
@@ -93,7 +100,6 @@ def _form_of(root: HtmlElement, action: str, entries: Entries) -> HtmlElement | 
         same = sum(one.get("value", "") in entries.get(name, ()) for name, one in own)
         return same, -len(controls.keys() ^ entries.keys())
 
-    forms = [form for form in root.iter("form") if goes_there(form)]
     ranked = sorted(((likeness(form), form) for form in forms), key=lambda one: one[0], reverse=True)
     is_sure = len(ranked) == 1 or (len(ranked) > 1 and ranked[0][0] != ranked[1][0])
     return ranked[0][1] if is_sure else None  # never into the form of a neighbour
@@ -209,16 +215,16 @@ def _reveal(element: HtmlElement) -> bool:
 def _told(root: HtmlElement, controls: Controls, entries: Entries, left: Entries) -> Iterator[tuple[str, str]]:
     """Yield what is left over, each with the label of its field; of a field that is gone, what a person wrote."""
     labels = {one.get("for"): " ".join(one.text_content().split()) for one in root.iterfind(".//label[@for]")}
-    days = {name.rpartition(":")[0] for name, said in left.items() if name.rpartition(":")[2] in _DAY and any(said)}
-    for day in sorted(days):
-        yield "", "/".join("".join(entries.get(f"{day}:{part}", ())) for part in _DAY)
+    dates = whole_dates({name: said[-1] for name, said in entries.items()})
+    days = {name.rpartition(":")[0]: dates[name] for name in left if dates.get(name)}
+    yield from (("", day) for day in days.values())
     for name, said in left.items():
         same = controls.get(name, ())
         options = {one.get("value"): one.text_content() for control in same for one in control.iter("option")}
         options |= {one.get("value"): labels.get(one.get("id"), "") for one in same if _kind(one) in _TICKED}
         label = labels.get(same[0].get("id"), "") if same and _kind(same[0]) not in _TICKED else ""
-        for value in said if name.rpartition(":")[0] not in days else ():
-            if value and (is_written(value) or (same and not options) or value in options):
+        for value in said if name not in dates else ():
+            if value and (is_written(name, value) or (same and not options) or value in options):
                 yield label, options.get(value) or value
 
 
