@@ -14,7 +14,7 @@ from engine import Actor
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
 from tests.web.test_shown_editions import A_PDF, GOVERNOR, PLANNER, mark_of, to_the_draft, upload
-from web.text.formatting import bangkok_date
+from web.text.formatting import bangkok_date, long_date
 from workflows.organization.acting import ActingKind
 from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import capacities_of
@@ -80,6 +80,7 @@ def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(produ
         assert words(shown, "//*[@data-kept]") == []
         (letter,) = words(shown, "//*[@data-letter]")
         assert [said for said in ("6 มีนาคม 2569 ณ หอประชุม", "ฉบับที่ 1", "เทศบาล") if said not in letter] == []
+        assert words(shown, "//*[@class='letter-sheet']//dd")[0] == long_date(product.engine.task(task).ended_at)
     assert "22 มีนาคม 2569 ณ ศาลากลาง" in words(governor.get(f"/tasks/{returned}").text, "//*[@data-letter]")[0]
     other = governor.post(f"/tasks/{task}/complete", sent | {"once": "c", "v:comment": "ข้อความใหม่"})
     assert words(other.text, "//*[@data-kept]//dd") == ["ข้อความใหม่"]
@@ -142,9 +143,10 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})
     plan_meeting(product, key, 10)
+    product.clock.advance(days=1)  # she signs on the 3rd a letter of the 2nd
     deputy, planner = product.holder("deputy_governor@TH-51"), at(product, PLANNER)
     away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "12/2569"}
-    at(product, GOVERNOR).post("/away", away | on("start", 2) | on("end", 6))
+    at(product, GOVERNOR).post("/away", away | on("start", 3) | on("end", 6))
     with product.engine.reading() as read:
         acting = {one.position: one for one in capacities_of(read.session, deputy.actor.id, read.now)}[GOVERNOR]
     hers, task = product.browser(deputy.actor.id, acting.capacity), product.task(key, "sign_invitation").id
@@ -160,10 +162,13 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
 
     for page in (before, hers.get(f"/tasks/{task}").text, printed):
         block = html.fromstring(page).xpath('//*[@class="letter-sheet"]/p[last()]/text()')
-        assert " ".join(block) == f"ขอแสดงความนับถือ {deputy.name} {IN_HIS_PLACE}"
+        assert " ".join(block) == f"ขอแสดงความนับถือ ({deputy.name}) {IN_HIS_PLACE}"
         (order,) = words(page, "//*[@class='letter-sheet']/following-sibling::*[@data-order]")
         assert "ตามคำสั่งที่ 12/2569 ออกคำสั่งในระบบโดย" in order
     assert words(printed, "//*[@class='letter-sheet']//dd")[:2] == ["ลพ 0017.2/1", "2 มีนาคม 2569"]
+    minutes = html.fromstring(planner.get(f"/tasks/{product.task(key, 'hold_meeting').id}").text)
+    (posted,) = minutes.xpath("//a[contains(., 'พิมพ์หนังสือเชิญ')]/@href")
+    assert words(planner.get(posted).text, "//*[@data-letter]") == words(printed, "//*[@data-letter]")
     assert words(printed, "//*[@data-letter]//li") == ["เทศบาล"]
     assert words(planner.get(link.replace("round=1", "round=2")).text, "//*[@data-letter]") == []
     outsider = at(product, "central_team@TH")

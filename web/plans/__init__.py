@@ -7,7 +7,7 @@ from web.plans import agendas, due_sum  # noqa: F401  # the second adds its page
 from web.plans.circulars import circular_panel
 from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
-from web.plans.invitation_letter import letter_panel
+from web.plans.invitation_letter import letter_panel, posting_panel
 from web.plans.notice import notice_panel
 from web.plans.observations import remarks
 from web.plans.readers import readers
@@ -29,6 +29,7 @@ def install_panels(panels: Panels) -> None:
     panels.add_panel(circular_panel, order=6)
     panels.add_panel(notice_panel, order=2)
     panels.add_panel(letter_panel, order=2)
+    panels.add_panel(posting_panel, order=2)
     panels.add_panel(attached_panel, order=9)
     panels.add_row_notes(dossier_rows)
 

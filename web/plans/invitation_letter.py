@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from itertools import dropwhile
 from typing import Final
 
-from flask import render_template, request
+from flask import render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
@@ -20,6 +20,7 @@ from web.core.skipped_tasks import skipped_tasks
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
+from web.text.formatting import bangkok_date
 from workflows.plans.concerning import editions_before
 from workflows.plans.cycles import plan_key
 from workflows.plans.documents import find_document
@@ -31,6 +32,7 @@ from workflows.plans.states import Outcome, Sector
 from workflows.plans.values import day, mapping, number, rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
+_MINUTES: Final = (MEETING.process_id, "hold_meeting")
 _LATEST: Final = 1_000  # finished steps of a round, among which the planning of its meeting is sought
 
 
@@ -66,9 +68,10 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
     signed = given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
+    signed_on = bangkok_date(task.ended_at) if task.ended_at and signed.get("outcome") == Outcome.SIGN else None
     context = {
         "number": text(signed, "document_number"),
-        "dated": day(signed, "document_date"),
+        "dated": day(signed, "document_date") or signed_on,
         "plan": document.title,
         "edition": edition,
         "date": day(meeting, "date"),
@@ -80,6 +83,17 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         "note": text(planned, "comment"),
     }
     return Panel("letter", str(_("The letter of invitation")), "plans/_panel_letter.html", context, first=True)
+
+
+def posting_panel(read: Reading, task: Task) -> Panel | None:
+    """The way to the signed letter, above the minutes that are still to be written: somebody must send it out."""
+    is_asked = (task.process_id, task.element_id) == _MINUTES and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if is_asked else None
+    if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+        return None
+    cycle, _slash, unit = document.plan_key.partition("/")
+    context = {"address": url_for("plans.invitation", cycle=cycle, unit=unit)}
+    return Panel("posting", str(_("The letter of invitation")), "plans/_panel_posting.html", context, first=True)
 
 
 def _signature(read: Reading, task: Task) -> Signature:
