@@ -21,7 +21,8 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.inner_requests import inner_request
 from web.core.route_guards import opens
 from web.core.sent_forms import CARRIED
-from workflows.organization.last_administrator import stands_alone
+from workflows.organization.authority import administers
+from workflows.organization.last_administrator import administrators, stands_alone
 from workflows.organization.second_person import ALWAYS, acts_for_two
 from workflows.repairs import ActAsked, Sent, approve_act, ask_for_act, note_alone
 
@@ -50,6 +51,7 @@ OF_ACCOUNTS: Final = "users."
 
 _APPROVES: Final = "approves_act"
 _OF_HEADS: Final = frozenset({"account_access"})  # for two also where the head of an office does it
+_OUTSIDE: Final = "appoint"  # for two where a head does it outside the own office, once there are two administrators
 
 
 class Way(StrEnum):
@@ -63,9 +65,9 @@ class Way(StrEnum):
 class WaitsForAnother(Exception):
     """Expected to do it now, but another administrator approves it first."""
 
-    def __init__(self, asked: ActAsked) -> None:
+    def __init__(self, asked: ActAsked, back: str) -> None:
         super().__init__(asked.id)
-        self.asked = asked
+        self.asked, self.back = asked, back
 
 
 def way_of(read: Reading, act: str) -> Way:
@@ -74,6 +76,9 @@ def way_of(read: Reading, act: str) -> Way:
         return Way.TWO
     if act not in ALWAYS | acts_for_two(read.session):
         return Way.FREE
+    of_head = act == _OUTSIDE and not administers(current_user.actor.groups)
+    if of_head and len(administrators(read.session, read.now)) <= 1:
+        return Way.ALONE
     return Way.ALONE if acts_alone(read) else Way.TWO
 
 
@@ -82,13 +87,17 @@ def acts_alone(read: Reading) -> bool:
     return composition().settings.single_administrator or stands_alone(read.session, current_user.person_id, read.now)
 
 
-def done_alone(*acts: str) -> bool:
-    """Tell a template whether the signed-in person would do one of these acts alone, for whichever reason."""
-    mine = acts if opens("operations.answer_act") else _OF_HEADS.intersection(acts)
+def done_alone(*acts: str, outside: bool = False) -> bool:
+    """Tell a template whether the signed-in person would do one of these acts alone, for whichever reason.
+
+    With `outside` its form appoints outside the own office.
+    """
+    of_heads = _OF_HEADS | {_OUTSIDE} if outside else _OF_HEADS
+    mine = acts if opens("operations.answer_act") else of_heads.intersection(acts)
     if not mine:
         return False
     with reading() as read:
-        return not acts_for_two(read.session).issuperset(mine) or acts_alone(read)
+        return any(way_of(read, act) is not Way.TWO for act in mine)
 
 
 def author() -> Actor:
@@ -105,7 +114,9 @@ def with_positions(read: Reading, person_id: str) -> str:
     return f"{name} ({', '.join(titles)})" if titles else name
 
 
-def transact_for_two(act: str, says: Sequence[str], do: Callable[[UnitOfWork], Result], *, when: bool = True) -> Result:
+def transact_for_two(
+    act: str, says: Sequence[str], do: Callable[[UnitOfWork], Result], *, when: bool = True, back: str = ""
+) -> Result:
     """Do an act in one transaction, as `transact` does; where a second person is asked for it, ask one instead.
 
     While there is one administrator, or the rule leaves it to one, it is done at once, and kept that it was.
@@ -116,6 +127,7 @@ def transact_for_two(act: str, says: Sequence[str], do: Callable[[UnitOfWork], R
         says: What is done, in words: whoever approves reads them.
         do: The act.
         when: Whether this one is for two at all.
+        back: Where the head of an office goes on while it waits; else at the address to which the form was sent.
 
     Raises:
         WaitsForAnother: Somebody has been asked; the answer to the request leads to that.
@@ -136,7 +148,7 @@ def transact_for_two(act: str, says: Sequence[str], do: Callable[[UnitOfWork], R
         return transact(kept_as_alone(act, says, do))
     with suppress(ConcurrentUpdate), trying() as trial:  # a lost race says nothing against it
         do(trial)
-    raise WaitsForAnother(transact(lambda uow: ask_for_act(uow, act, "\n".join(says), _sent())))
+    raise WaitsForAnother(transact(lambda uow: ask_for_act(uow, act, "\n".join(says), _sent())), back)
 
 
 def kept_as_alone(act: str, says: Sequence[str], do: Callable[[UnitOfWork], Result]) -> Callable[[UnitOfWork], Result]:
@@ -174,9 +186,9 @@ def register(app: Flask) -> None:
 
 
 def _lead_there(waits: WaitsForAnother) -> Response:
-    if not opens("operations.asked_act"):  # the head of an office; the page that sent the form has the same address
+    if not opens("operations.asked_act"):  # the head of an office
         flash(_("Nothing is changed yet: an administrator has been told, and approves it or says why not."), "due")
-        return redirect(request.script_root + request.path, code=303)
+        return redirect(waits.back or request.script_root + request.path, code=303)
     flash(_("Nothing is changed yet: another administrator has been told, and approves it or says why not."), "due")
     return redirect(url_for("operations.asked_act", number=waits.asked.id), code=303)
 

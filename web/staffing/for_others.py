@@ -1,4 +1,4 @@
-"""What an administrator does in offices that are not their own: it takes a second one, and says in words what it is."""
+"""What somebody does in offices that are not their own: it takes a second person, and says in words what it is."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from web.text.areas import area_name
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
-from workflows.organization.authority import administers
+from workflows.organization.authority import administers, appoints_outside
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
@@ -39,6 +39,16 @@ ACTS: Final = {
 def for_others() -> bool:
     """Tell whether the signed-in person staffs as administrator, and not as head of the office or its superior."""
     return administers(current_user.actor.groups)
+
+
+def outside(*positions: str) -> bool:
+    """Tell whether it is for two that the signed-in person appoints to these positions."""
+    return appoints_outside(current_user.actor.groups, positions)
+
+
+def list_is_outside(read: Reading, found: Proposal) -> bool:
+    """Tell the same of all that a list of staff would let begin."""
+    return outside(*(term.position for term in found.terms if term.written_from(read.now)))
 
 
 def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "") -> list[str]:
@@ -104,6 +114,8 @@ def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, li
     moved = {one.person.id: one.email for one in found.people if one.person and "email" in differs(one)}
     addresses = said_of_addresses(read, moved)
     said = _("List of staff of %(province)s: %(count)s lines", province=area_name(province), count=len(found.lines))
-    if addresses and (not for_others() or way_of(read, "appoint") is Way.FREE):
+    appoints = list_is_outside(read, found)
+    way = way_of(read, "appoint") if appoints else Way.FREE
+    if addresses and (way is Way.FREE or (way is Way.ALONE and way_of(read, "account_access") is Way.TWO)):
         return "account_access", [said, *addresses]
-    return "appoint", [said, *addresses] if for_others() else []
+    return "appoint", [said, *addresses] if appoints else []

@@ -18,9 +18,9 @@ from web.core.composition import Reading, directory, follow_addresses, follow_na
 from web.core.people_picker import heads_country
 from web.core.request_limits import takes_files
 from web.core.route_guards import may_open, signed_in
-from web.core.second_person import transact_for_two
+from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, staffs_province
-from web.staffing.for_others import said_of_list
+from web.staffing.for_others import list_is_outside, said_of_list
 from web.staffing.import_page import choice_in_form, remark_words, review
 from web.staffing.import_store import (
     KEPT_FOR,
@@ -196,7 +196,8 @@ def _check(province: str) -> None:
 
 
 def _staffing(read: Reading) -> Callable[[str], bool]:
-    return POLICY.staffing(read.session, current_user.actor, read.now)
+    """Return what tells where the list may appoint: an approval adds nothing to the rights of whoever asked."""
+    return POLICY.staffing(read.session, author(), read.now)
 
 
 def _kept(read: Reading, province: str, list_id: int) -> KeptList:
@@ -255,6 +256,7 @@ def _page(read: Reading, kept: KeptList) -> str:
         province_name=name,
         elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
         shown=review(found, choice, show=request.args.get("show", ""), page=request.args.get("page", 1, type=int)),
+        outside=list_is_outside(read, found),
         states=STATES,
         notices=notices_of(content_of(kept).findings),
         remarks=[

@@ -14,9 +14,9 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.page_forms import add_error, choice_field, choices, folded, page_form, schema
 from web.core.route_guards import signed_in
-from web.core.second_person import transact_for_two
+from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY
-from web.staffing.for_others import for_others, said_of
+from web.staffing.for_others import outside, said_of
 from web.staffing.forms import refusal
 from web.staffing.offices import headed
 from web.staffing.periods import begins, ends, first_day_field, last_day_field
@@ -43,7 +43,9 @@ def new_member(unit: str) -> str:
         positions = _positions(read, home)
         known = {"start": bangkok_date(read.now).isoformat()}
         chosen = request.args.get("position", "")  # else nobody becomes governor because a clerk was in a hurry
-        return _page(home, _form(read, positions).open({**known, "position": chosen if chosen in positions else None}))
+        return _page(
+            home, positions, _form(read, positions).open({**known, "position": chosen if chosen in positions else None})
+        )
 
 
 @blueprint.post("/offices/<unit>/people/new")
@@ -55,12 +57,13 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
         positions = _positions(read, home)
         bound = submit_who(read, _form(read, positions))
         if bound.errors:
-            return _page(home, bound), 422
+            return _page(home, positions, bound), 422
     values = bound.values
     position = str(values.get("position") or positions[0])
+    office = url_for("staffing.office", unit=unit)
 
     def act(uow: UnitOfWork) -> tuple[Arrival, str]:
-        if not POLICY.may_staff(uow.session, position, current_user.actor, uow.now):
+        if not POLICY.may_staff(uow.session, position, author(), uow.now):
             abort(403)
         start = begins(values["start"])
         end = ends(values["end"]) if values.get("end") else None
@@ -75,7 +78,7 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     try:
         with reading() as read:
             said = said_of(read, position, bound)
-        arrival, done = transact_for_two("appoint", said, act, when=for_others())
+        arrival, done = transact_for_two("appoint", said, act, when=outside(position), back=office)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PositionTaken):
@@ -86,11 +89,11 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
         if key == "person" and not values.get("person"):
             key = "name"
         add_error(bound, key, words)
-        return _page(home, bound), 422
+        return _page(home, positions, bound), 422
     flash(done, "done")
     with reading() as read:
         tell_what_stays(read, arrival)
-    return redirect(url_for("staffing.office", unit=unit), code=303)
+    return redirect(office, code=303)
 
 
 def _positions(read: Reading, home: Unit) -> Sequence[str]:
@@ -111,6 +114,6 @@ def _form(read: Reading, positions: Sequence[str]) -> TaskForm:
     return page_form(read, made, people=whoever(read, positions[0]))
 
 
-def _page(home: Unit, bound: BoundForm) -> str:
+def _page(home: Unit, positions: Sequence[str], bound: BoundForm) -> str:
     name = unit_name(home, language=language())
-    return render_template("staffing/new_member.html", home=home, name=name, form=bound)
+    return render_template("staffing/new_member.html", home=home, name=name, form=bound, outside=outside(*positions))

@@ -28,7 +28,7 @@ from web.core.page_forms import (
 from web.core.people_picker import Positions
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
-from web.core.second_person import transact_for_two
+from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.for_others import ACTS as FOR_TWO
@@ -243,7 +243,7 @@ def _carry_out(uow: UnitOfWork, person_id: str, act: str, bound: BoundForm) -> S
     """Do what was asked for; return in words what was done, and what else follows from it."""
     known = _known(uow, person_id)
     name, earlier = known.name, known.email
-    values, who, may = bound.values, current_user.actor, POLICY.staffing(uow.session, current_user.actor, uow.now)
+    values, who, may = bound.values, current_user.actor, POLICY.staffing(uow.session, author(), uow.now)
     uow.session.refresh(known, with_for_update=True)
     if act == "correct":
         values = {**values, **settled(values, _present(known))}

@@ -6,7 +6,15 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.second_person import author, with_positions
-from web.staffing.for_others import for_others, said_days, said_of, said_of_addresses, said_of_term, said_reason
+from web.staffing.for_others import (
+    for_others,
+    outside,
+    said_days,
+    said_of,
+    said_of_addresses,
+    said_of_term,
+    said_reason,
+)
 from web.staffing.periods import last_day
 from web.staffing.person_corrections import CALL_OFF, GO_ON, RETURN, chosen_holding
 from web.task_forms import BoundForm
@@ -24,11 +32,10 @@ def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) ->
         said = said_of_addresses(read, {person.id: address or ""}) if address != person.email else []
         renamed = [f"{_('Name')}: {person.name} → {values['name']}"] if values["name"] != person.name else []
         return [*said, *renamed, *said_reason(values)] if said else []
-    if not for_others():
-        return []
     if act == "move":
-        return said_of(read, str(values["position"]), bound, person=person.id)
-    if person.id == author().id:
+        position = str(values["position"])
+        return said_of(read, position, bound, person=person.id) if outside(position) else []
+    if not for_others() or person.id == author().id:
         return []
     return [f"{_('Leaves the service')}: {with_positions(read, person.id)}", *said_days(values), *said_reason(values)]
 

@@ -8,13 +8,13 @@ from dataclasses import dataclass
 
 from flask import flash, request
 from flask_babel import gettext as _
-from flask_login import current_user
 from sqlalchemy import select
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.page_forms import add_error, choice_field, choices, person_field, text_field, with_own
 from web.core.people_picker import People, anybody
+from web.core.second_person import author
 from web.staffing.allowed import POLICY
 from web.staffing.forms import title_field
 from web.staffing.periods import known_days
@@ -139,7 +139,7 @@ def arrive(uow: UnitOfWork, values: Mapping[str, object], start: dt.datetime, re
         )
     if values.get("present") != LEAVES:
         return Arrival(person)
-    may = POLICY.staffing(uow.session, current_user.actor, uow.now)
+    may = POLICY.staffing(uow.session, author(), uow.now)
     held = select(Holding).where(Holding.person_id == person, covers(Holding, max(start, uow.now))).order_by(Holding.id)
     found = uow.session.scalars(held).all()
     for holding in filter(lambda one: may(one.position), found):

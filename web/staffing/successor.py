@@ -16,9 +16,9 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory, reading
 from web.core.page_forms import add_error, choices, page_form, schema, text_field
 from web.core.route_guards import signed_in
-from web.core.second_person import transact_for_two
+from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position
-from web.staffing.for_others import for_others, said_of
+from web.staffing.for_others import outside, said_of, said_of_term
 from web.staffing.forms import refusal
 from web.staffing.periods import begins, first_day_field
 from web.staffing.person_field import Arrival, arrive, submit_who, tell_what_stays, who_fields, whoever
@@ -69,16 +69,17 @@ def follow(position: str) -> str | tuple[str, int] | Response:
         if bound.errors:
             return _page(read, position, leaving, bound), 422
     values, after = bound.values, leaving.id if leaving is not None else None
+    also = values.get("also")
+    along = [one for one in beside if isinstance(also, list) and str(one.id) in also]
+    others, page = [one.position for one in along], url_for("staffing.show", position=position)
 
     def act(uow: UnitOfWork) -> tuple[dt.datetime, Arrival, Sequence[str]]:
-        if not POLICY.may_staff(uow.session, position, current_user.actor, uow.now):
+        if not POLICY.may_staff(uow.session, position, author(), uow.now):
             abort(403)
         start, reason = begins(values["start"]), str(values["reason"])
         arrival = arrive(uow, values, start, reason)
-        also = values.get("also")
-        wanted = set(also) if isinstance(also, list) else set()
         places = [(position, after, str(values.get("title") or ""))]
-        places += [(one.position, one.id, "") for one in beside if str(one.id) in wanted]
+        places += [(one.position, one.id, "") for one in along]
         for place, before, title in places:
             succeed(
                 uow.session, place, arrival.person, start=start, title=title, after=before, reason=reason,
@@ -89,7 +90,14 @@ def follow(position: str) -> str | tuple[str, int] | Response:
     try:
         with reading() as read:
             said = said_of(read, position, bound)
-        start, arrival, vacant = transact_for_two("appoint", said, act, when=for_others())
+            titles = directory().group_titles(read.session, others).values()
+            said += [f"{_('Also follows as')}: {title}" for title in titles]
+            said += (
+                said_of_term(read, read.session.get_one(Holding, after), _("Ends because somebody follows"))
+                if after
+                else []
+            )
+        start, arrival, vacant = transact_for_two("appoint", said, act, when=outside(position, *others), back=page)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PeriodRefused):
@@ -103,7 +111,7 @@ def follow(position: str) -> str | tuple[str, int] | Response:
         names = ", ".join(directory().group_titles(read.session, vacant).values())
     if vacant:
         flash(_("From then on nobody is %(position)s. Say who follows there, too.", position=names), "due")
-    return redirect(url_for("staffing.show", position=position), code=303)
+    return redirect(page, code=303)
 
 
 def lead_to_successor(read: Reading, position: str, refused: PositionTaken, last_day: object) -> str | None:
@@ -127,10 +135,10 @@ def lead_to_successor(read: Reading, position: str, refused: PositionTaken, last
 
 
 def _leaving(read: Reading, position: str) -> Holding | None:
-    """Return whose term ends: the one that the address names, else the holder where there can be only one."""
+    """Return whose term ends: the one that address or form names, else the holder where there can be only one."""
     goes_on = or_(Holding.valid_to.is_(None), Holding.valid_to > read.now)
     held = select(Holding).where(Holding.position == position, Holding.valid_from <= read.now, goes_on)
-    asked = request.args.get("after", "")
+    asked = request.values.get("after", "")
     if asked.isascii() and asked.isdecimal() and len(asked) <= _LONGEST_ID:
         return read.session.scalars(held.where(Holding.id == int(asked))).first() or abort(404)
     return read.session.scalars(held).first() if role_of(split_group(position)[0]).sole else None
@@ -146,7 +154,7 @@ def _beside(read: Reading, leaving: Holding | None) -> Sequence[Holding]:
     theirs = select(Holding).where(
         Holding.person_id == leaving.person_id, Holding.id != leaving.id, Holding.valid_from <= read.now, goes_on
     )
-    may = POLICY.staffing(read.session, current_user.actor, read.now)
+    may = POLICY.staffing(read.session, author(), read.now)
     found = read.session.scalars(theirs.order_by(Holding.id)).all()
     return [one for one in found if home_of(one.position) in homes and may(one.position)]
 
@@ -186,4 +194,5 @@ def _page(read: Reading, position: str, leaving: Holding | None, bound: BoundFor
         titles=directory().group_titles(read.session, [order.position for order in orders]),
         form=bound,
         led=led,
+        outside=outside(position, *(one.position for one in _beside(read, leaving))),
     )

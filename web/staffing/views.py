@@ -21,7 +21,7 @@ from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
-from web.staffing.for_others import ACTS, for_others, said_of, said_of_term, said_reason
+from web.staffing.for_others import ACTS, for_others, outside, said_of, said_of_term, said_reason
 from web.staffing.forms import position_forms, refusal
 from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
@@ -108,9 +108,8 @@ def change(position: str) -> str | tuple[str, int] | Response:
     try:
         with reading() as read:
             said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
-        done = transact_for_two(
-            ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_others() and bool(said)
-        )
+        for_two = outside(position) if act == "appoint" else for_others() and bool(said)
+        done = transact_for_two(ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_two)
     except DomainError as refused:
         add_error(bound, *refusal(refused))
         with reading() as read:
@@ -122,7 +121,7 @@ def change(position: str) -> str | tuple[str, int] | Response:
 def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> str:
     """Do what was asked for; return in words what was done."""
     values, who = bound.values, current_user.actor
-    if not POLICY.may_staff(uow.session, position, who, uow.now, delegating=act != "appoint"):
+    if not POLICY.may_staff(uow.session, position, author(), uow.now, delegating=act != "appoint"):
         abort(403)
     if act in {"appoint", "order"}:
         person = str(values["person"])

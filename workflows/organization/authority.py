@@ -74,6 +74,11 @@ def is_head_of(groups: Collection[str], unit: str) -> bool:
     return any(role in HEADS and home == unit for role, home in map(split_group, groups))
 
 
+def appoints_outside(groups: Collection[str], positions: Collection[str]) -> bool:
+    """Tell whether an appointment to some positions leaves the own office; that of an administrator always does."""
+    return administers(groups) or not all(is_head_of(groups, split_group(one)[1]) for one in positions)
+
+
 def may_read_clocks(groups: Collection[str]) -> bool:
     """Tell whether these positions read the orders on every due date, whosever work they are about."""
     return may("set_due", groups) or is_auditor(groups)

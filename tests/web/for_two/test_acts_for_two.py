@@ -13,10 +13,11 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.for_two.conftest import FIRST, SECOND
 from tests.web.test_plan_pages import words
+from tests.web.test_staff_list_pages import names
 from workflows.calendar.queries import holidays_of
 from workflows.notifications import MessageKind, page
 from workflows.organization.capacities import holders_of
-from workflows.organization.models import Holding
+from workflows.organization.models import Holding, Person
 from workflows.organization.people_search import Among, Others, find_choosable
 from workflows.plans.enclosures import SendingStep, rules_of
 from workflows.plans.states import FileRole
@@ -24,6 +25,8 @@ from workflows.repairs import acts_asked, note_alone
 
 TODAY = dt.date(2026, 3, 11)
 NEW_YEAR = dt.date(2026, 12, 30)
+AGENCY, PLANNER = "agency@TH-52-AGRI", "demo-th52-planner"
+ALONE, WAITS = "ท่านกำลังดำเนินการคนเดียว", "ยังไม่มีการเปลี่ยนแปลง"
 
 
 def text_of(product: Product) -> str:
@@ -177,10 +180,63 @@ def test_an_administrator_is_appointed_by_two_and_nobody_approves_their_own(
     assert "ไม่จำเป็น" in words(first.get(again).text)
 
 
-def test_a_head_appoints_in_the_own_province_alone(two: Product) -> None:
-    governor = two.browser("demo-th52-governor")
+def waiting(product: Product) -> list[int]:
+    with product.engine.reading() as read:
+        return [one.id for one in acts_asked(read.session, waiting=True)]
 
-    assert appoint(governor, "demo-th52-planner", "province_committee@TH-52") == "/positions/province_committee@TH-52"
+
+def held(product: Product, person: str) -> dict[str, int]:
+    with product.engine.reading() as read:
+        lasting = select(Holding).where(Holding.person_id == person, Holding.valid_to.is_(None))
+        return {one.position: one.id for one in read.session.scalars(lasting)}
+
+
+def test_a_head_appoints_alone_in_the_own_unit_and_with_an_administrator_outside(two: Product, second: Browser) -> None:
+    governor, page = two.browser("demo-th52-governor"), f"/positions/{AGENCY}"
+
+    assert appoint(governor, PLANNER, "province_committee@TH-52") == "/positions/province_committee@TH-52"
+    assert "province_committee@TH-52" in held(two, PLANNER)
+    assert appoint(governor, PLANNER, AGENCY) == page
+
+    shown = governor.get(page).text
+    assert (WAITS in shown, ALONE in shown, AGENCY in held(two, PLANNER)) == (True, False, False)
+    (number,) = waiting(two)
+    second.post(f"/approvals/{number}/approved")
+    with two.engine.reading() as read:
+        asker, approver = (read.session.get_one(Person, one).name for one in ("demo-th52-governor", SECOND))
+    assert re.search(f"{re.escape(asker)}.{{1,60}}{re.escape(approver)}", words(governor.get(page).text))
+    governor.post(page, {"act": "end", "which": f"holding:{held(two, PLANNER)[AGENCY]}", "v:reason": "ย้าย"})
+    assert AGENCY not in held(two, PLANNER), "an end waits for nobody"
+
+
+def test_every_form_of_a_head_that_appoints_outside_waits_and_does_no_more_than_the_head_may(
+    two: Product, second: Browser
+) -> None:
+    head, page, before = two.browser("demo-th52-head"), f"/positions/{AGENCY}", names(two, AGENCY)
+    with two.engine.reading() as read:
+        (leaving,) = (one.person for one in holders_of(read.session, AGENCY, read.now))
+    stranger, start = "demo-th51-planner", {**day("start", TODAY), "v:reason": "ย้าย"}
+    follows = re.search(
+        r'name="after" value="(\d+)"', head.get(f"{page}/successor?after={held(two, leaving)[AGENCY]}").text
+    )
+    assert follows
+    moves = {"act": "move", "v:holding": str(held(two, PLANNER)["province_strategy@TH-52"]), "v:position": AGENCY}
+    ways = [
+        ("/offices/TH-52-AGRI/people/new", {"v:person": stranger, "v:present": "leaves"}, "/offices/TH-52-AGRI"),
+        (f"{page}/successor", {"v:name": "นายใหม่ สมมติ", "after": follows[1]}, page),
+        (f"/people/{PLANNER}", moves, f"/people/{PLANNER}"),
+    ]
+
+    for address, form, lands in ways:
+        assert head.post(address, form | start).location == lands
+        assert WAITS in head.get(lands).text
+
+    assert (names(two, AGENCY), len(waiting(two))) == (before, len(ways))
+    for number in waiting(two):
+        second.post(f"/approvals/{number}/approved")
+    assert "นายใหม่ สมมติ" in names(two, AGENCY)
+    assert (set(held(two, leaving)), set(held(two, PLANNER))) == (set(), {AGENCY})
+    assert set(held(two, stranger)) == {AGENCY, "province_strategy@TH-51"}, "that one is not the head's to end"
 
 
 def test_whoever_holds_a_position_hears_of_every_order_that_lets_another_act_in_it(
@@ -206,3 +262,12 @@ def test_until_there_is_a_second_one_the_only_administrator_suffices_and_that_is
     assert appoint(first, "demo-th52-planner", "province_committee@TH-52") == "/positions/province_committee@TH-52"
     kept = words(first.get("/approvals?all=1").text)
     assert "พิมพ์ใจ" in kept
+    governor = two.browser("demo-th52-governor")
+    outside = [f"/positions/{AGENCY}", f"/positions/{AGENCY}/successor", "/offices/TH-52-AGRI/people/new"]
+    inside = ["/positions/province_committee@TH-52", "/offices/TH-52/people/new"]
+    assert [page for page in outside + inside if ALONE in governor.get(page).text] == outside
+    appoint(governor, PLANNER, AGENCY)
+    assert AGENCY in held(two, PLANNER)
+    with two.engine.reading() as read:
+        newest = acts_asked(read.session, waiting=False)[0]
+    assert (newest.asked_by, newest.was_alone) == ("demo-th52-governor", True)

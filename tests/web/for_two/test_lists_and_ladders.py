@@ -19,6 +19,20 @@ def test_one_approval_covers_a_whole_list(two: Product, first: Browser, second: 
     assert people(two) == before + len(GOOD)
 
 
+def test_a_list_of_a_head_waits_once_it_appoints_outside_the_own_unit(two: Product, second: Browser) -> None:
+    head, before = two.browser("demo-th52-head"), people(two)
+    agency = (1, "นายก้อง สมมติ", "นักวิชาการเกษตร", "สนง.เกษตร จ.ลำปาง")
+    above = (3, "นายรอง สมมติ", "รองผู้ว่าราชการจังหวัด", "จังหวัดลำปาง")
+
+    for rows in ([GOOD[1]], [agency, GOOD[1], above]):
+        address = send(head, workbook(*rows), address="/people/import/TH-52").location
+        assert head.post(address, {**fields(head.get(address).text), "act": "take"}).location.startswith(address)
+        assert people(two) == before + 1
+    second.post("/approvals/1/approved")
+
+    assert people(two) == before + 2, "the deputy governor is not the head's to appoint, whoever approves"
+
+
 def test_reminders_stay_until_the_second_administrator_lets_them_go(
     two: Product, first: Browser, second: Browser
 ) -> None:
