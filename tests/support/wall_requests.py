@@ -169,7 +169,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<any(approved, refused, withdrawn):answer>", "refused"
     yield "<any(play, accept, open, remove):act>", "play"
     yield "<any(answer, wait, send, choose, go_on):act>", "go_on"
-    yield "<any(add, move, connect, part, remove, attach, arrange, lane, lanes):act>", "arrange"
+    yield "<any(add, move, connect, redirect, part, remove, attach, arrange, lane, lanes):act>", "arrange"
     yield "<any(withdraw, give_back, approve, merge, adopt, discard, restore):act>", "discard"
 
 

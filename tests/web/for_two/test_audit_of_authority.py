@@ -68,7 +68,9 @@ def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str
     assert f"{asker} ผู้อนุมัติ: {approver}" in signed[6]
     assert all(part in signed[7] for part in ("ฉบับที่ 1", book.name, book.sha256))
     for page in (f"/cycles/{story.cycle}/decisions", f"/plans/{key}?tab=documents"):
-        assert f"{deputy} · ผู้ว่าราชการจังหวัดลำปาง (รักษาราชการแทน" in words(auditor.get(page).text), page
+        told = words(auditor.get(page).text)
+        assert f"{deputy} รองผู้ว่าราชการจังหวัด รักษาราชการแทน ผู้ว่าราชการจังหวัดลำปาง" in told, page
+        assert "77/2569" in told, page
 
     with auditor.post("/audit/export") as answer, zipfile.ZipFile(io.BytesIO(answer.data)) as packed:
         terms = list(csv.DictReader(packed.read("authority.csv").decode("utf-8-sig").splitlines()))
