@@ -99,6 +99,7 @@ def _on(url: str, home: Path, sized: tuple[Size, int], outcome: Outcome, tell: C
     country = fill(engine, size.scale)
     tell(1)
     tasks = _read_all(engine)
+    by_id = {task.id: task for task in tasks}
     asked: list[str] = []
     if on_sqlite:
         _listen(engine, asked)
@@ -115,6 +116,7 @@ def _on(url: str, home: Path, sized: tuple[Size, int], outcome: Outcome, tell: C
             shown = _pages(client, shape.query, outcome)
             times.append((time.perf_counter() - began) / max(1, -(-len(shown) // 50)))
             expected = shape.count(tasks, person, position, engine.clock.now())[: _PAGES * 50]
+            expected = expected if name.startswith("done") else _in_groups(expected, by_id, engine.clock.now())
             outcome.expect(
                 shown == expected, f"{name} of {position}, {url.partition(':')[0]}: {_difference(shown, expected)}"
             )
@@ -141,6 +143,19 @@ class _Shape:
 def _pressing(tasks: Iterable[Task]) -> list[int]:
     last = dt.datetime.max.replace(tzinfo=dt.UTC)
     return [task.id for task in sorted(tasks, key=lambda task: (task.due or last, task.id))]
+
+
+def _in_groups(listed: list[int], by_id: dict[int, Task], now: dt.datetime) -> list[int]:
+    """Return a list as its pages show it: on each, what came late stands behind what is late."""
+
+    def group(task: Task) -> int:
+        return task.came_late if task.due and task.due <= now else 2
+
+    return [
+        one
+        for at in range(0, len(listed), 50)
+        for one in sorted(listed[at : at + 50], key=lambda one: group(by_id[one]))
+    ]
 
 
 def _takeable(tasks: list[Task], position: str) -> Iterable[Task]:
