@@ -78,7 +78,7 @@ DECISION_ENTRIES = Rule(
 DECISION_CELL = Rule(
     "decision_cell",
     "Expected {type} in rule {rule}, but `{text}` is text: the rule never does what it says.",
-    "Write a value of this type, or choose another type for the column.",
+    "Write a value of this type, such as 30, > 30, 5–10 or 1/10/2570, or choose another type for the column.",
     _WARNING,
 )
 DECISION_OUTPUT_NAME = Rule(

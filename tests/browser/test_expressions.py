@@ -31,7 +31,7 @@ def test_functions_are_explained_in_thai(desk: Page, written: Locator) -> None:
     written.locator(".cm-content").click()
     _write(desk, "coun")
 
-    expect(desk.locator(".cm-completionInfo")).to_have_text("จำนวนรายการในบัญชีรายการ")
+    expect(desk.locator(".cm-completionInfo")).to_have_text("จำนวนค่าในรายการ")
     expect(desk.get_by_role("listbox", name="คำที่เลือกใช้ได้")).to_be_visible()
     _write(desk, "i")
     expect(desk.get_by_role("option", name="if")).to_contain_text("โครงสูตร")

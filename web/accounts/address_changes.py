@@ -46,7 +46,7 @@ def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]
         told.append(
             _(
                 "The link that lay at the earlier address opens nothing any more. "
-                "%(names)s: an administrator can make a slip of paper with a new one.",
+                "%(names)s: no e-mail address. An administrator can make a slip of paper with a new one.",
                 names=", ".join(without),
             )
         )

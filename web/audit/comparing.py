@@ -125,7 +125,8 @@ def _decisions(
         kept = [line.details.get(name) for name in ("body", "outcome", "edition", "hash")]
         shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.is_replaced]
         if [*kept, line.details.get("word", one.word), line.actor, one.id in replaced] != shown:
-            words = _("The report and the history differ. Report: %(report)s. History: %(history)s.",
+            words = _("The report and the history differ in outcome, edition or recorder. "
+                      "Report: %(report)s. History: %(history)s.",
                       report=said, history=_decided(read, line))  # fmt: skip
             yield one.id, words
     for number in sorted(lines.keys() - {one.id for one in printed}):

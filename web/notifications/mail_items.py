@@ -47,7 +47,7 @@ def lines_of(items: Sequence[Item]) -> list[Line]:
         for group in groups[:LONGEST_LIST]
     ]
     if left := sum(len(group) for group in groups[LONGEST_LIST:]):
-        lines.append(Line(ngettext("and %(num)d more", "and %(num)d more", left)))
+        lines.append(Line(ngettext("and %(num)d more thing", "and %(num)d more things", left)))
     return lines
 
 

@@ -273,11 +273,18 @@ def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
     if facts.get("shut_out") and facts.get("position"):
         words = _(
-            "“%(task)s” reaches nobody: the account of its last %(position)s is closed. Appoint somebody.", **said
+            "“%(task)s” reaches nobody: the account of its last %(position)s is closed. "
+            "Appoint somebody, or let somebody act.",
+            **said,
         )
         return str(words)
     if facts.get("shut_out"):
-        return str(_("“%(task)s” reaches nobody: the account of whom it waits for is closed. See “Stuck”.", **said))
+        return str(
+            _(
+                "“%(task)s” reaches nobody: the account of whom it waits for is closed. Hand it over under “Stuck”.",
+                **said,
+            )
+        )
     if facts.get("by_name"):
         words = _("“%(task)s” reaches nobody: whom it names is unknown or has left. See “Stuck”.", task=said["task"])
         return str(words)

@@ -93,7 +93,7 @@ def refusal(refused: DomainError) -> tuple[str, str]:
         return "person", taken_words(refused)
     if isinstance(refused, PeriodRefused):
         return ("reason", str(_("This has ended already."))) if request.form.get("act") == "end" else (
-            "end", str(_("The last day must come after the first.")),
+            "end", str(_("The last day must not come before the first.")),
         )  # fmt: skip
     if isinstance(refused, OrderRefused):
         return _refusal_of_order(refused)

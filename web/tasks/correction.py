@@ -154,7 +154,9 @@ def _offered(read: Reading, task: Task, decision: Decision) -> tuple[dict[str, s
 def _fields(
     words: Mapping[str, str], asked: Mapping[str, Field], *, are_many: bool, decision: Decision
 ) -> list[dict[str, object]]:
-    for_all = _("Another number or date holds for all plans of this meeting.") if are_many else ""
+    for_all = (
+        _("Another number or date holds for all plans of this meeting that can still be corrected.") if are_many else ""
+    )
     area = {"type": "textarea"}
     own = {
         "meeting_no": _meeting_number(asked.get("meeting_no"), hint=for_all),

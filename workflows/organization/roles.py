@@ -67,7 +67,7 @@ _TABLE: Final = (
     # the region
     Role(
         "regional_subcommittee", UnitKind.REGION, "ฝ่ายเลขานุการ อ.ก.น.บ. ภาค", "Regional sub-committee",
-        "policy_committee", "ฝ่ายเลขานุการ อ.ก.น.บ. {unit}", "Regional sub-committee, {unit}",
+        "policy_committee", "ฝ่ายเลขานุการ อ.ก.น.บ. {unit}", "Secretariat of the regional sub-committee, {unit}",
     ),
     # the cluster
     Role(

@@ -52,7 +52,7 @@ RESOURCE_ROLE = Rule(
 LISTENER = Rule(
     "listener",
     "This version of the engine does not call listeners.",
-    "Draw the work as a service task.",
+    "Draw the work as a service task, or remove it.",
 )
 FOREIGN_SCRIPT = Rule(
     "foreign_script",

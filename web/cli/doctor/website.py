@@ -91,7 +91,7 @@ def _silent(address: str, kind: str) -> Finding:
     if kind == ssl.SSLCertVerificationError.__name__:
         words = _l(
             "Browsers warn of the certificate at %(address)s: it is out of date, for another name, or signed by nobody"
-            " whom they know.",
+            " whom they know. Replace it.",
             address=address,
         )
         return warning("site_url", words, kind=kind)

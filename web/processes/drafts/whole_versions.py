@@ -39,7 +39,10 @@ def hand_in(propose: Callable[[UnitOfWork], Draft]) -> Draft:
         try:
             require_scenarios(draft.id)
         except ScenariosChanged:
-            flash(_("It is proposed, but a scenario comes to something else than before: it stands below."), "due")
+            flash(
+                _("It is proposed, but not in force: a scenario comes to something else than before. See below."),
+                "due",
+            )
             return draft
         if composition().settings.single_administrator and not _has_grounds(draft):
             draft = _approve_alone(draft)

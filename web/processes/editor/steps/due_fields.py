@@ -112,7 +112,7 @@ def with_due(known: dict[str, object], choices: Choices) -> Mapping[str, object]
         choice_field(
             "due_whose",
             _("Whose days off count"),
-            hint=_("Leave it empty for those of the unit whose plan it is."),
+            hint=_("Leave it empty for those of the unit whose plan or matter it is."),
             required=False,
             valuesKey="due_whose_choices",
             conditional=only_if(by_days),

@@ -84,7 +84,11 @@ def submit_form(
     if office and get_unit(read.session, office).kind != level_of(role):
         add_error(bound, "office", _("This office has no such role. Choose another office, or another role."))
     elif unit and not (usual and unit in {usual, NATION}) and all(choice["value"] != unit for choice in units):
-        add_error(bound, "unit", _("There is no such role in this unit. Choose another unit, or leave it to the plan."))
+        add_error(
+            bound,
+            "unit",
+            _("There is no such role in this unit. Choose another unit, or leave it to the plan or matter."),
+        )
     return bound
 
 
@@ -166,7 +170,9 @@ def _asked(
 def _unit_fields(choices: Choices, known: dict[str, object]) -> list[Mapping[str, object]]:
     """Return of which unit a role is: a choice among the areas, or for a role within provinces a search."""
     areas = [choice for kind in _AREAS for choice in choices[f"unit-{kind}"]]
-    unit = _picker("unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan it is."))
+    unit = _picker(
+        "unit", _("Of which unit"), areas, known, hint=_("Leave it empty for the unit whose plan or matter it is.")
+    )
     hints = [
         _("The step then always goes to this one office, also for the plans of all other provinces."),
         _("While it has the task, it reads the plan and the edition sent to it, never a working copy."),
