@@ -51,11 +51,11 @@ OF_ACCOUNTS: Final = "users."
 
 _APPROVES: Final = "approves_act"
 _OF_HEADS: Final = frozenset({"account_access"})  # for two also where the head of an office does it
-_OUTSIDE: Final = "appoint"  # for two where a head does it outside the own office, once there are two administrators
+_OUTSIDE: Final = frozenset({"appoint", "acting_order"})  # of heads in other offices, once two administrators are there
 
 
 class Way(StrEnum):
-    """How an act of the signed-in person comes about."""
+    """How an act of the signed-in person comes about; each asks for more than the one before."""
 
     FREE = "free"  # the rule of this installation leaves it to one
     ALONE = "alone"  # it is for two, but there is no second one to ask
@@ -76,10 +76,15 @@ def way_of(read: Reading, act: str) -> Way:
         return Way.TWO
     if act not in ALWAYS | acts_for_two(read.session):
         return Way.FREE
-    of_head = act == _OUTSIDE and not administers(current_user.actor.groups)
+    of_head = act in _OUTSIDE and not administers(current_user.actor.groups)
     if of_head and len(administrators(read.session, read.now)) <= 1:
         return Way.ALONE
     return Way.ALONE if acts_alone(read) else Way.TWO
+
+
+def strictest(read: Reading, acts: Sequence[str]) -> str:
+    """Return as which act something counts that is several: the first of those that ask for the most."""
+    return max(acts, key=lambda act: list(Way).index(way_of(read, act)))
 
 
 def acts_alone(read: Reading) -> bool:
@@ -90,9 +95,9 @@ def acts_alone(read: Reading) -> bool:
 def done_alone(*acts: str, outside: bool = False) -> bool:
     """Tell a template whether the signed-in person would do one of these acts alone, for whichever reason.
 
-    With `outside` its form appoints outside the own office.
+    With `outside` its form appoints, or lets somebody act, where a head does not do so alone.
     """
-    of_heads = _OF_HEADS | {_OUTSIDE} if outside else _OF_HEADS
+    of_heads = _OF_HEADS | _OUTSIDE if outside else _OF_HEADS
     mine = acts if opens("operations.answer_act") else of_heads.intersection(acts)
     if not mine:
         return False

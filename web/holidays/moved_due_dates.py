@@ -17,7 +17,7 @@ from web.core.second_person import transact_for_two
 from web.text.areas import area_name
 from web.text.formatting import short_date
 from workflows.calendar import Change
-from workflows.calendar.queries import get_holiday, revisions
+from workflows.calendar.queries import get_holiday, holidays_of, revisions
 from workflows.effects import Effect, Effects, Fate
 from workflows.install import recounting
 from workflows.organization.areas import areas_of
@@ -82,7 +82,8 @@ def carry_out(change: Change, *, note: str, looked: bool = True) -> int | None:
 
     with reading() as read:
         areas, days = _reach(read, change)
-    wide = len({province_of(area) or area for area in areas}) > 1 or any(province_of(area) is None for area in areas)
+        provinces = {province_of(area) for area in areas} | _provinces_off(read, change)
+    wide = len(provinces) > 1 or None in provinces
     said = [*days, ", ".join(area_name(area) for area in sorted(areas)), note]
     try:
         revision = transact_for_two("days_off", said, act, when=wide)
@@ -105,6 +106,13 @@ def _reach(read: Reading, change: Change) -> tuple[set[str], list[str]]:
         areas.add(NATION)
     added = [f"+ {short_date(one.date)} {one.name}" for one in change.add]
     return areas, [*added, *(f"− {short_date(one.date)} {one.name}" for one in gone)]
+
+
+def _provinces_off(read: Reading, change: Change) -> set[str | None]:
+    """Return the provinces that have a day of a change off by themselves: one after the other they are several, too."""
+    days = {one.date for one in change.add} | {get_holiday(read.session, number).date for number in change.withdraw}
+    held = holidays_of(read.session, min(days), max(days)) if days else ()
+    return {province_of(one.area) for one in held if one.date in days} - {None}
 
 
 def move_on() -> None:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from dataclasses import replace
 
 from flask import Blueprint, abort, flash, redirect, request, url_for
 from flask_babel import gettext as _
@@ -14,13 +14,13 @@ from web.core.page_forms import add_error
 from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
 from web.ladders.forms import REFUSED_AT, ladder_form, read_rows, refusal_words, shown_rungs, use_form
+from web.ladders.losses import gone_from, gone_with
 from web.ladders.page import NEW, index_page, ladder_page, use_choices
-from web.text.ladders import audience_words, when_words
 from workflows.clocks import read_ladders
 from workflows.clocks.errors import LadderRefused
-from workflows.clocks.ladder import Ladder, Rung
+from workflows.clocks.ladder import Ladder
 from workflows.clocks.ladder_register import assign_ladder, save_ladder
-from workflows.clocks.ladders import Book, Use
+from workflows.clocks.ladders import Use
 from workflows.organization.roles import ADMINISTRATOR
 
 blueprint = Blueprint("ladders", __name__, url_prefix="/ladders")
@@ -49,7 +49,7 @@ def assign() -> str | tuple[str, int] | Response:
     ladder = "" if ladder == NEW else ladder
     try:
         with reading() as read:
-            gone = _gone_with(read_ladders(read.session), use, ladder)
+            gone = gone_with(read, use, ladder)
         transact_for_two(
             "reminders",
             [str(_("Reminders that go:")), *gone, reason],
@@ -89,7 +89,7 @@ def save(name: str) -> str | tuple[str, int] | Response:
     try:
         if ladder is None:
             _refuse_known(key)
-        gone = _gone(ladder.rungs if ladder else (), rungs)
+        gone = gone_from(ladder, replace(ladder, rungs=tuple(rungs))) if ladder else []
         transact_for_two(
             "reminders",
             [str(_("Reminders that go from “%(title)s”:", title=str(values["title"]))), *gone, str(values["reason"])],
@@ -105,26 +105,6 @@ def save(name: str) -> str | tuple[str, int] | Response:
             return ladder_page(read, name, ladder, bound), 422
     flash(_("The ladder is saved. Open tasks follow it from now on."), "done")
     return redirect(url_for("ladders.show", name=key), code=303)
-
-
-def _gone(before: Sequence[Rung], after: Sequence[Rung]) -> list[str]:
-    """Return which reminders are no longer there: when, and who was told."""
-    told = {(rung.days, whom) for rung in after for whom in rung.tells}
-    return [
-        f"{when_words(rung.days)}: {audience_words(whom)}"
-        for rung in before
-        for whom in rung.tells
-        if (rung.days, whom) not in told
-    ]
-
-
-def _gone_with(book: Book, use: Use, name: str) -> list[str]:
-    """Return which reminders go when another ladder is for a step or role."""
-    uses = {**book.uses, use: name}
-    before, after = (
-        Book(book.ladders, one).ladder_for(use.process_id, use.element_id, use.role) for one in (book.uses, uses)
-    )
-    return _gone(before.rungs, after.rungs)
 
 
 def _find(read: Reading, name: str) -> Ladder | None:

@@ -2,16 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping, Sequence
 from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
-from sqlalchemy import select
+from sqlalchemy import or_, select
 
 from web.core.composition import Reading, account_owners, directory
-from web.core.second_person import Way, author, way_of, with_positions
+from web.core.second_person import author, strictest, with_positions
 from web.staffing.paging import AT_ONCE
 from web.staffing.terms import as_terms
 from web.task_forms import BoundForm
@@ -19,7 +19,7 @@ from web.text.areas import area_name
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
-from workflows.organization.authority import administers, appoints_outside
+from workflows.organization.authority import administers, appoints_outside, orders_outside
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
@@ -27,13 +27,8 @@ from workflows.organization.staff_lists.proposal import Proposal
 from workflows.organization.titles import acting_title, unit_name
 from workflows.plans.values import as_day
 
-ACTS: Final = {
-    **dict.fromkeys(("appoint", "move", "go_on", "return"), "appoint"),
-    **dict.fromkeys(("end", "leave", "term", "call_off"), "dismiss"),
-    "order": "acting_order",
-    "correct": "account_access",
-}
-"""Which acts of the pages are for two, by the table of these (workflows/organization/second_person.py)."""
+ACTS: Final = {"appoint": "appoint", "end": "dismiss", "order": "acting_order"}
+"""As which act of the table (workflows/organization/second_person.py) those on the page of a position count."""
 
 
 def for_others() -> bool:
@@ -46,9 +41,28 @@ def outside(*positions: str) -> bool:
     return appoints_outside(current_user.actor.groups, positions)
 
 
+def not_superior(*positions: str) -> bool:
+    """Tell whether it is for two that the signed-in person lets somebody act in these positions."""
+    return orders_outside(current_user.actor.groups, positions)
+
+
+def placed_outside(read: Reading, people: Collection[str]) -> set[str]:
+    """Return those whom a head does not give another address alone: whoever reads it comes into their position."""
+    if for_others() or not people:
+        return set()
+    lasts = or_(Holding.valid_to.is_(None), (Holding.valid_to > read.now) & (Holding.valid_to > Holding.valid_from))
+    held = read.session.execute(select(Holding.person_id, Holding.position).where(Holding.person_id.in_(people), lasts))
+    return {person for person, position in held if outside(position)} - {author().id}
+
+
 def list_is_outside(read: Reading, found: Proposal) -> bool:
-    """Tell the same of all that a list of staff would let begin."""
-    return outside(*(term.position for term in found.terms if term.written_from(read.now)))
+    """Tell whether a list of staff is for two by what it lets begin or go on, or by whose address it changes."""
+    begins = outside(*(term.position for term in found.terms if term.written_from(read.now)))
+    return begins or bool(placed_outside(read, _readdressed(found)))
+
+
+def _readdressed(found: Proposal) -> dict[str, str]:
+    return {one.person.id: one.email for one in found.people if one.person and "email" in differs(one)}
 
 
 def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "") -> list[str]:
@@ -97,25 +111,29 @@ def said_of_closing(read: Reading, office: Unit, bound: BoundForm) -> list[str]:
     return [closes, f"{_('Ends at once')}: {', '.join(names)}", *said_reason(bound.values)]
 
 
-def said_of_addresses(read: Reading, addresses: Mapping[str, str]) -> list[str]:
-    """Return in words whose new address is a way into an account that is in use; nobody is asked about the own."""
-    return [
+def said_of_addresses(read: Reading, addresses: Mapping[str, str]) -> tuple[list[str], list[str]]:
+    """Return as which acts new addresses are for two, and in words whose they are; nobody is asked about the own."""
+    whose = {
+        "appoint": placed_outside(read, addresses.keys()),
+        "account_access": account_owners(read, addresses.keys()) - {author().id},
+    }
+    return [act for act, people in whose.items() if people], [
         _(
             "Links for the account of %(name)s go to another address: %(address)s",
             name=with_positions(read, person),
             address=addresses[person] or "–",
         )
-        for person in sorted(account_owners(read, addresses.keys()) - {author().id})
+        for person in sorted(whose["appoint"] | whose["account_access"])
     ]
 
 
 def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, list[str]]:
     """Return as which act a list of staff is for two, and in words what it is; no words where a head takes it alone."""
-    moved = {one.person.id: one.email for one in found.people if one.person and "email" in differs(one)}
-    addresses = said_of_addresses(read, moved)
+    acts, addresses = said_of_addresses(read, _readdressed(found))
     said = _("List of staff of %(province)s: %(count)s lines", province=area_name(province), count=len(found.lines))
-    appoints = list_is_outside(read, found)
-    way = way_of(read, "appoint") if appoints else Way.FREE
-    if addresses and (way is Way.FREE or (way is Way.ALONE and way_of(read, "account_access") is Way.TWO)):
-        return "account_access", [said, *addresses]
-    return "appoint", [said, *addresses] if appoints else []
+    return as_one(read, ["appoint", *acts] if list_is_outside(read, found) else acts, [said, *addresses])
+
+
+def as_one(read: Reading, acts: Sequence[str], said: list[str]) -> tuple[str, list[str]]:
+    """Return the act as which something is for two that is all of these, with its words; none where it is no act."""
+    return (strictest(read, acts), said) if acts else ("", [])

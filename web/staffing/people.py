@@ -31,10 +31,9 @@ from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
-from web.staffing.for_others import ACTS as FOR_TWO
 from web.staffing.forms import refusal, title_field
 from web.staffing.periods import begins, ends, first_day_field, known_days, last_day, last_day_field
-from web.staffing.person_acts import said_of_change, said_of_mending
+from web.staffing.person_acts import hints_of, said_of_change, said_of_mending
 from web.staffing.person_corrections import (
     ACTS,
     CORRECT,
@@ -105,9 +104,9 @@ def change_person(person_id: str) -> str | tuple[str, int] | Response:
             return _page(read, found, {act: bound}), 422
     try:
         with reading() as read:
-            said = said_of_change(read, _known(read, person_id), act, bound)
+            for_two, said = said_of_change(read, _known(read, person_id), act, bound)
         done, *told = transact_for_two(
-            FOR_TWO[act], said, lambda uow: _carry_out(uow, person_id, act, bound), when=bool(said)
+            for_two, said, lambda uow: _carry_out(uow, person_id, act, bound), when=bool(said)
         )
     except DomainError as refused:
         with reading() as read:
@@ -166,10 +165,10 @@ def _put_right(person_id: str, act: str) -> str | tuple[str, int] | Response:
             bound = submit_correction(read, chosen_holding(read, found) or abort(403))
             if bound.errors:
                 return _page(read, found, {act: bound}), 422
-        said = said_of_mending(read, found, act, bound)
+        for_two, said = said_of_mending(read, found, act, bound)
     try:
         done = transact_for_two(
-            FOR_TWO[act], said, lambda uow: mend(uow, _known(uow, person_id), act, bound), when=bool(said)
+            for_two, said, lambda uow: mend(uow, _known(uow, person_id), act, bound), when=bool(said)
         )
     except DomainError as refused:
         key, words = refusal(refused)
@@ -340,6 +339,7 @@ def _page(read: Reading, found: Person, bound: Mapping[str, BoundForm] | None = 
             "leave": carried("leave", _present_leave(found)),
             CORRECT: carried(CORRECT, present_term(chosen)) if chosen is not None else "",
         },
+        hints=hints_of(read, found, chosen, may),
         can_return=may_return(read, found),
         chosen=chosen.id if chosen is not None else None,
         mending=bound.get(CORRECT) or (open_correction(read, chosen) if chosen is not None else None),

@@ -2,13 +2,19 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Collection, Sequence
+
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.second_person import author, with_positions
 from web.staffing.for_others import (
+    as_one,
     for_others,
+    not_superior,
     outside,
+    placed_outside,
     said_days,
     said_of,
     said_of_addresses,
@@ -16,44 +22,88 @@ from web.staffing.for_others import (
     said_reason,
 )
 from web.staffing.periods import last_day
-from web.staffing.person_corrections import CALL_OFF, GO_ON, RETURN, chosen_holding
+from web.staffing.person_corrections import CALL_OFF, CORRECT, GO_ON, RETURN, chosen_holding
 from web.task_forms import BoundForm
 from web.text.formatting import bangkok_date
 from workflows.organization.appointments import address_of
-from workflows.organization.models import Person
+from workflows.organization.departures import home_of
+from workflows.organization.geography import province_of
+from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.reversals import ended_by_leave, gives_way_to, moved_from, moved_to
 from workflows.plans.values import as_day
 
 
-def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) -> list[str]:
-    """Return the words for another address, a move or a leave."""
+def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) -> tuple[str, list[str]]:
+    """Return as which act another address, a move or a leave is for two, and its words."""
     values = bound.values
     if act == "correct":
         address = address_of(str(values.get("email") or ""))
-        said = said_of_addresses(read, {person.id: address or ""}) if address != person.email else []
+        acts, said = said_of_addresses(read, {person.id: address or ""} if address != person.email else {})
         renamed = [f"{_('Name')}: {person.name} → {values['name']}"] if values["name"] != person.name else []
-        return [*said, *renamed, *said_reason(values)] if said else []
+        return as_one(read, acts, [*said, *renamed, *said_reason(values)])
     if act == "move":
         position = str(values["position"])
-        return said_of(read, position, bound, person=person.id) if outside(position) else []
-    if not for_others() or person.id == author().id:
-        return []
-    return [f"{_('Leaves the service')}: {with_positions(read, person.id)}", *said_days(values), *said_reason(values)]
+        return "appoint", said_of(read, position, bound, person=person.id) if outside(position) else []
+    leaves = f"{_('Leaves the service')}: {with_positions(read, person.id)}"
+    is_for_two = for_others() and person.id != author().id
+    return "dismiss", [leaves, *said_days(values), *said_reason(values)] if is_for_two else []
 
 
-def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | None) -> list[str]:
-    """Return the words for what is put right, where that changes who is in a position; a title changes nothing."""
-    if not for_others():
-        return []
+def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | None) -> tuple[str, list[str]]:
+    """Return the same of what is put right: whatever gives somebody more time in a position is an appointment."""
     if act == RETURN:
-        return [f"{_('Take the leaving back')}: {person.name}"] if person.left_at is not None else []
+        rows = ended_by_leave(read.session, person)
+        said = [f"{_('Take the leaving back')}: {person.name}", *_said_going_on(read, rows)]
+        return as_one(read, _acts_of_return(read, person), said)
     holding = chosen_holding(read, person)
     if holding is None:
-        return []
+        return "", []
     if bound is None:
         becomes = {GO_ON: _("Take the end back"), CALL_OFF: _("Take the appointment back")}[act]
-        return said_of_term(read, holding, becomes)
-    typed = [as_day(bound.values[day]) if bound.values.get(day) else None for day in ("start", "end")]
-    if typed == [bangkok_date(holding.valid_from), last_day(holding.valid_to)]:
-        return []
+        back = moved_from(read.session, holding) if act == CALL_OFF else ()
+        said = [*said_of_term(read, holding, becomes), *_said_going_on(read, back)]
+        return as_one(read, _acts_of_undoing(read, holding, act), said)
+    start, end = as_day(bound.values["start"]), as_day(bound.values["end"]) if bound.values.get("end") else dt.date.max
+    first, last = bangkok_date(holding.valid_from), last_day(holding.valid_to) or dt.date.max
+    follows_later = start > first and gives_way_to(read.session, holding) is not None  # whoever was there stays longer
+    acts = ["appoint"] if (start < first or end > last or follows_later) and outside(holding.position) else []
+    acts += ["dismiss"] if (start > first or end < last) and for_others() else []
     anew = [_("From then on:"), *said_days(bound.values), *said_reason(bound.values)]
-    return [*said_of_term(read, holding, _("Other days in a position")), *anew]
+    return as_one(read, acts, [*said_of_term(read, holding, _("Other days in a position")), *anew])
+
+
+def hints_of(read: Reading, person: Person, chosen: Holding | None, staffed: Collection[str]) -> dict[str, str]:
+    """Return as which acts each form of the page can be for two, so that it says where one does that alone."""
+    acts = {
+        "correct": ["account_access", *(["appoint"] if placed_outside(read, [person.id]) else [])],
+        "move": ["appoint"] if for_others() or any(province_of(home_of(one)) for one in staffed) else [],
+        RETURN: _acts_of_return(read, person),
+    }
+    if chosen is not None:
+        acts[CORRECT] = ["appoint", "dismiss"] if outside(chosen.position) else []
+        acts |= {act: _acts_of_undoing(read, chosen, act) for act in (GO_ON, CALL_OFF)}
+    return {form: " ".join(names) for form, names in acts.items()}
+
+
+def _acts_of_return(read: Reading, person: Person) -> list[str]:
+    """Return as which acts it is for two that the signed-in person takes a leaving back."""
+    if person.left_at is None:
+        return []
+    rows = ended_by_leave(read.session, person)
+    orders = [row.position for row in rows if isinstance(row, ActingOrder)]
+    acts = ["appoint"] if outside(*(row.position for row in rows if isinstance(row, Holding))) else []
+    return [*acts, "acting_order"] if orders and not_superior(*orders) else acts
+
+
+def _acts_of_undoing(read: Reading, holding: Holding, act: str) -> list[str]:
+    """Return the same of taking back an end, or an appointment: who came to that by a move goes on where they were."""
+    if act == GO_ON:
+        going_on, ending = [holding], moved_to(read.session, holding)
+    else:
+        going_on, ending = [*moved_from(read.session, holding)], [holding]
+    acts = ["appoint"] if going_on and outside(*(row.position for row in going_on)) else []
+    return [*acts, "dismiss"] if ending and for_others() else acts
+
+
+def _said_going_on(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[str]:
+    return [line for row in rows for line in said_of_term(read, row, _("Take the end back"))]

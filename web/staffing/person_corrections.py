@@ -13,6 +13,7 @@ from engine import UnitOfWork
 from web.core.composition import Reading, directory
 from web.core.page_forms import page_form, reason_field, schema
 from web.core.preferences import select_locale
+from web.core.second_person import author
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import settled
 from web.staffing.forms import title_field
@@ -46,7 +47,7 @@ def chosen_holding(read: Reading, person: Person) -> Holding | None:
     found = read.session.get(Holding, int(asked))
     if found is None or found.person_id != person.id:
         return None
-    return found if POLICY.may_staff(read.session, found.position, current_user.actor, read.now) else None
+    return found if POLICY.may_staff(read.session, found.position, author(), read.now) else None
 
 
 def correcting_form(read: Reading) -> TaskForm:
@@ -95,7 +96,7 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
     holding = chosen_holding(uow, person) or abort(403)
     title = directory().group_title(uow.session, holding.position)
     if act == GO_ON:
-        may = POLICY.staffing(uow.session, current_user.actor, uow.now)
+        may = POLICY.staffing(uow.session, author(), uow.now)
         if not all(may(begun.position) for begun in moved_to(uow.session, holding)):
             raise StaffingRefused
         take_back_end(uow.session, holding.id, **said)
@@ -116,7 +117,7 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
 
 def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, title: str) -> str:
     """Take an appointment back, and the move by which somebody came to it; return in words where they are now."""
-    may = POLICY.staffing(uow.session, current_user.actor, uow.now)
+    may = POLICY.staffing(uow.session, author(), uow.now)
     if not all(may(before.position) for before in moved_from(uow.session, holding)):
         raise StaffingRefused
     why = str(_("entered by mistake"))
@@ -133,7 +134,7 @@ def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, ti
 
 def may_return(read: Reading, person: Person) -> bool:
     """Tell whether the signed-in person may say who is in all that ended because somebody left."""
-    who, now = current_user.actor, read.now
+    who, now = author(), read.now
     rows = ended_by_leave(read.session, person)
     may = {kind: POLICY.staffing(read.session, who, now, delegating=kind is ActingOrder) for kind in map(type, rows)}
     return person.left_at is not None and all(may[type(row)](row.position) for row in rows)

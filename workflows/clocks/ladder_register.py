@@ -89,6 +89,12 @@ def assign_ladder(session: Session, use: Use, ladder: str, *, actor: Actor, reas
     _follow(session, before, now)
 
 
+def open_steps(session: Session) -> list[tuple[str, str, str, str]]:
+    """Return of which steps clocks are open: process, step, role, and the ladder that the diagram names."""
+    kinds = select(_C.process_id, _C.element_id, _C.role, _C.ladder).where(_OPEN).distinct()
+    return [(process, element, role, named) for process, element, role, named in session.execute(kinds)]
+
+
 def _revise(session: Session, actor: Actor, reason: str, now: dt.datetime) -> tuple[Book, int]:
     if not reason.strip():
         raise LadderRefused("Expected a reason for the change, but there is none.", why="reason")
@@ -109,10 +115,9 @@ def _follow(session: Session, before: Book, now: dt.datetime) -> None:
     session.flush()
     forget(session)
     after = read_ladders(session)
-    steps = session.execute(select(_C.process_id, _C.element_id, _C.role, _C.ladder).where(_OPEN).distinct()).all()
     changed = [
         {"of_process": process, "of_element": element, "of_role": role, "named": named, "now": now}
-        for process, element, role, named in steps
+        for process, element, role, named in open_steps(session)
         if before.ladder_for(process, element, role, named).rungs
         != after.ladder_for(process, element, role, named).rungs
     ]

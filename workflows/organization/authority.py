@@ -79,6 +79,11 @@ def appoints_outside(groups: Collection[str], positions: Collection[str]) -> boo
     return administers(groups) or not all(is_head_of(groups, split_group(one)[1]) for one in positions)
 
 
+def orders_outside(groups: Collection[str], positions: Collection[str]) -> bool:
+    """Tell whether acting orders in some positions are the act neither of a holder nor of a superior."""
+    return administers(groups) or any(set(groups).isdisjoint(superiors_of(one)) for one in positions)
+
+
 def may_read_clocks(groups: Collection[str]) -> bool:
     """Tell whether these positions read the orders on every due date, whosever work they are about."""
     return may("set_due", groups) or is_auditor(groups)

@@ -47,8 +47,8 @@ def correct_holding(
     holding = get_holding(session, holding_id)
     said: dict[str, Any] = {"reason": reason, "actor": actor, "now": now}
     if (start, end) != (holding.valid_from, holding.valid_to):
-        before = session.get(Holding, holding.replaces) if holding.replaces is not None else None
-        if before is not None and before.valid_to == holding.valid_from != start:
+        before = gives_way_to(session, holding)
+        if before is not None and holding.valid_from != start:
             if start <= before.valid_from:
                 raise _taken_by(before)
             _set_end(session, before, start, **said)
@@ -57,6 +57,12 @@ def correct_holding(
         _set_end(session, holding, end, **said)
     correct(session, holding, {"title": " ".join(title.split()), "valid_from": start}, **said)
     return holding
+
+
+def gives_way_to(session: Session, holding: Holding) -> Holding | None:
+    """Return the holding that this one follows without a gap: it lasts until this one begins, whenever that is."""
+    before = session.get(Holding, holding.replaces) if holding.replaces is not None else None
+    return before if before is not None and before.valid_to == holding.valid_from else None
 
 
 def take_back_end(session: Session, holding_id: int, *, actor: Actor, now: dt.datetime) -> Holding:
