@@ -4,26 +4,23 @@ from __future__ import annotations
 
 from collections.abc import Collection
 from typing import TYPE_CHECKING, Final
-from weakref import WeakKeyDictionary
 
-from sqlalchemy import Engine, Select
+from sqlalchemy import Select
 from sqlalchemy.orm import Session
+
+from workflows.organization.host_questions import HostQuestion
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
-_CLOSED: Final[WeakKeyDictionary[Engine, Select[str]]] = WeakKeyDictionary()
+_CLOSED: Final = HostQuestion()
 
 
 def know_closed(engine: ProcessEngine, whose_is_closed: Select[str]) -> None:
     """From now on ask this question for the ids of all people whose account is closed."""
-    with engine.reading() as read:
-        _CLOSED[read.session.connection().engine] = whose_is_closed
+    _CLOSED.know(engine, whose_is_closed)
 
 
 def closed_among(session: Session, people: Collection[str]) -> set[str]:
     """Return those of some people whose account is closed."""
-    closed = _CLOSED.get(session.connection().engine)
-    if closed is None or not people:
-        return set()
-    return set(session.scalars(closed.where(closed.selected_columns[0].in_(people))))
+    return _CLOSED.among(session, people)

@@ -6,13 +6,13 @@ import datetime as dt
 from collections.abc import Collection, Iterator
 from functools import cache
 from typing import TYPE_CHECKING, Final
-from weakref import WeakKeyDictionary
 
-from sqlalchemy import ColumnElement, Engine, Select, and_, event, or_, select
+from sqlalchemy import ColumnElement, Select, and_, event, or_, select
 from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from workflows.organization.errors import AdministratorNeeded
+from workflows.organization.host_questions import HostQuestion
 from workflows.organization.models import Holding, Person, Position
 from workflows.organization.roles import ADMIN
 
@@ -21,10 +21,7 @@ if TYPE_CHECKING:
 
 _ENDING: Final = "administrators whose position ends"
 _SHUT_OUT: Final = "people who can no longer sign in"
-
-
-_WHO_SIGNS_IN: Final[WeakKeyDictionary[Engine, Select[str]]] = WeakKeyDictionary()
-"""What is asked where: one process may hold several installations, and a demo counts people otherwise."""
+_WHO_SIGNS_IN: Final = HostQuestion()
 
 
 def keep_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None:
@@ -37,8 +34,7 @@ def keep_administrator(engine: ProcessEngine, who_signs_in: Select[str]) -> None
         who_signs_in: The ids of all people who can sign in; accounts are the host's matter.
     """
     _listen()
-    with engine.reading() as read:
-        _WHO_SIGNS_IN[read.session.connection().engine] = who_signs_in
+    _WHO_SIGNS_IN.know(engine, who_signs_in)
 
 
 @cache
@@ -74,17 +70,14 @@ def administrators(session: Session, at: dt.datetime | None) -> list[str]:
 
 def can_sign_in(session: Session, people: Collection[str]) -> set[str]:
     """Return those of some people who can sign in."""
-    who_signs_in = _WHO_SIGNS_IN.get(session.connection().engine)
-    if who_signs_in is None:
-        return set(people)
-    return set(session.scalars(who_signs_in.where(who_signs_in.selected_columns[0].in_(people))))
+    return _WHO_SIGNS_IN.among(session, people, otherwise=people)
 
 
 def _who_can_sign_in(session: Session, *are_there: ColumnElement[bool]) -> Select[str]:
     """Return the question for administrators in whose positions these conditions hold, and who can sign in."""
     there = select(Holding.person_id).distinct().join(Person, Person.id == Holding.person_id)
     there = there.where(Holding.position == ADMIN, Person.left_at.is_(None), *are_there)
-    who_signs_in = _WHO_SIGNS_IN.get(session.connection().engine)
+    who_signs_in = _WHO_SIGNS_IN.of(session)
     if who_signs_in is None:
         return there
     return there.where(who_signs_in.where(who_signs_in.selected_columns[0] == Holding.person_id).exists())
@@ -121,7 +114,7 @@ def _check(session: Session) -> None:
     ending, out = session.info.get(_ENDING, {}), session.info.get(_SHUT_OUT, ())
     if not ending and not out:
         return
-    who_signs_in = _WHO_SIGNS_IN.get(session.connection().engine)
+    who_signs_in = _WHO_SIGNS_IN.of(session)
     if who_signs_in is None:
         return
     take_turns(session)

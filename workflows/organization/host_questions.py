@@ -1,0 +1,36 @@
+"""What only the host knows of people, as questions that it leaves here: who can sign in, whose account is closed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING
+from weakref import WeakKeyDictionary
+
+from sqlalchemy import Engine, Select
+from sqlalchemy.orm import Session
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+
+class HostQuestion:
+    """A question for ids of people, by installation: one process may hold several, and a demo counts otherwise."""
+
+    def __init__(self) -> None:
+        self._asked: WeakKeyDictionary[Engine, Select[str]] = WeakKeyDictionary()
+
+    def know(self, engine: ProcessEngine, question: Select[str]) -> None:
+        """From now on ask this question in the database of an engine."""
+        with engine.reading() as read:
+            self._asked[read.session.connection().engine] = question
+
+    def of(self, session: Session) -> Select[str] | None:
+        """Return the question; None where the host has left none."""
+        return self._asked.get(session.connection().engine)
+
+    def among(self, session: Session, people: Collection[str], *, otherwise: Collection[str] = ()) -> set[str]:
+        """Return those of some people whom it finds; `otherwise` where the host has left none."""
+        question = self.of(session)
+        if question is None:
+            return set(otherwise)
+        return set(session.scalars(question.where(question.selected_columns[0].in_(people)))) if people else set()
