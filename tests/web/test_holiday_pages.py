@@ -235,10 +235,15 @@ def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> No
         page.title = str(year)
         page.append(["วันที่", "ชื่อวันหยุด"])
         page.append([f"8 มี.ค. {year}", "วันหยุดจังหวัด"])
+    book["2571"].append(["=A2+1", "วันถัดไป"])
+    book.create_sheet("ร่าง").append(["9 มี.ค. 2570", "ยังไม่ประกาศ"])
+    book["ร่าง"].sheet_state = "hidden"
     book.save(file)
 
     shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
 
+    _heading, hidden, formula = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
+    assert ("“ร่าง”" in hidden, "A3" in formula, "ยังไม่ประกาศ" in shown) == (True, True, False)
     assert "2570 · 2<" in shown
     assert "2571 · 2<" in shown
 

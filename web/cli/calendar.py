@@ -119,12 +119,18 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
     not be read; the others are taken.
     """
     from web.text.areas import find_area
+    from web.text.lists import notices_of
     from workflows.calendar import Change
     from workflows.calendar.imports import Trouble, decode, read_lines
+    from workflows.lists.findings import Finding
     from workflows.organization.geography import areas_of_code
 
     areas_of_code(area)
-    lines = read_lines(decode(file.read_bytes()), area_of=find_area, area=area)
+    left_out: list[Finding] = []
+    text = decode(file.read_bytes(), left_out)
+    for notice in notices_of(left_out):
+        click.echo(notice, err=True)
+    lines = read_lines(text, area_of=find_area, area=area)
     known = _known()
     new, unread = [], 0
     for line in lines:

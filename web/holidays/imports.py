@@ -18,13 +18,14 @@ from web.core.route_guards import requires_role
 from web.holidays.moved_due_dates import Moves, carry_out, look
 from web.holidays.views import blueprint
 from web.text.areas import area_choices, area_name, find_area
-from web.text.lists import refusal_words
+from web.text.lists import notices_of, refusal_words
 from web.text.typed_text import whole
 from workflows.calendar import Change, SeedHoliday
 from workflows.calendar.errors import HolidayRefused
 from workflows.calendar.imports import ReadLine, Trouble, decode, province_in_title, read_lines
 from workflows.calendar.queries import holidays_of
 from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.findings import Finding
 from workflows.organization.geography import NATION, areas_of_code
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.recounts.announcing import FIRST_DAY, LAST_DAY, LONGEST_NAME
@@ -70,6 +71,7 @@ class Sheet:
     note: str = ""
     lines: Sequence[Line] = ()
     error: str = ""
+    notices: Sequence[str] = ()  # what the file holds that is not read
 
     @property
     def chosen(self) -> list[SeedHoliday]:
@@ -118,14 +120,16 @@ def _read_sheet(read: Reading) -> Sheet:
     )
     ticks = dict.fromkeys(request.form.get("shown", "").splitlines(), False)
     ticks |= dict.fromkeys(request.form.getlist("take"), True)
+    unread: list[Finding] = []
     try:
         if file is not None and file.filename:
-            text, ticks = decode(_content_of(file)), {}
+            text, ticks = decode(_content_of(file), unread), {}
             area = (province_in_title(text, find_area) or area) if area == NATION else area
         lines = read_lines(text, area_of=find_area, area=area)
     except FileUnreadable as error:
-        return Sheet(text, area, note, error=_why(error, file.filename if file is not None else None))
-    return Sheet(text, area, note, _compare(read, lines, ticks))
+        why = _why(error, file.filename if file is not None else None)
+        return Sheet(text, area, note, error=why, notices=notices_of(unread))
+    return Sheet(text, area, note, _compare(read, lines, ticks), notices=notices_of(unread))
 
 
 def _content_of(file: FileStorage) -> bytes:

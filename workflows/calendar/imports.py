@@ -27,6 +27,7 @@ from workflows.calendar.written_dates import (
 from workflows.cells import plain
 from workflows.lists.dates import read_cell
 from workflows.lists.errors import Reason
+from workflows.lists.findings import Finding
 from workflows.lists.opening import text_of
 from workflows.lists.separated import read_text
 from workflows.lists.sheets import Sheet, shown
@@ -117,14 +118,16 @@ class ReadLine:
     """Its name, where a workbook has days off on several."""
 
 
-def decode(content: bytes) -> str:
+def decode(content: bytes, unread: list[Finding] | None = None) -> str:
     """Return the text of a file; that of a workbook, or of a table of the web, is what its sheets show, as CSV.
+
+    What a workbook holds beside that is added to `unread`.
 
     Raises:
         FileUnreadable: It is neither text nor a workbook.
     """
     text = text_of(unfolded(content))
-    return text_of_workbook(content) if text is None or is_web_page(text) else text
+    return text_of_workbook(content, unread) if text is None or is_web_page(text) else text
 
 
 def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[ReadLine]:

@@ -10,8 +10,10 @@ from typing import Final
 
 from workflows.calendar.written_dates import read_days
 from workflows.lists.dates import month_of
+from workflows.lists.findings import Finding
+from workflows.lists.left_out import file_findings
 from workflows.lists.merging import filled_down
-from workflows.lists.opening import open_sheets
+from workflows.lists.opening import open_file
 from workflows.lists.sheets import Sheet, shown
 from workflows.thai import canonical, tidy
 
@@ -22,13 +24,18 @@ _AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
 
 
-def text_of_workbook(content: bytes) -> str:
+def text_of_workbook(content: bytes, unread: list[Finding] | None = None) -> str:
     """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
+
+    Hidden sheets and formulas without values are added to `unread`.
 
     Raises:
         FileUnreadable: It is no workbook, broken, locked by a password, or too large.
     """
-    sheets = [(sheet.name or "", _rows(sheet)) for sheet in open_sheets(content) if sheet.rows]
+    opened = open_file(content)
+    if unread is not None:
+        unread += file_findings(opened)
+    sheets = [(sheet.name or "", _rows(sheet)) for sheet in opened.sheets if sheet.rows]
     dated = [each for each in sheets if any(_may_be_dated(cell) for row in each[1] for cell in row)] or sheets
     written = io.StringIO()
     table = csv.writer(written, lineterminator="\n")

@@ -10,7 +10,7 @@ from workflows.lists.open_document import read_document
 from workflows.lists.open_xml import read_workbook
 from workflows.lists.packages import Package
 from workflows.lists.separated import read_text
-from workflows.lists.sheets import LARGEST, Opened, Sheet, too_large
+from workflows.lists.sheets import LARGEST, Opened, too_large
 from workflows.lists.web_tables import is_web_page, read_web_page
 
 _ARCHIVE: Final = b"PK\x03\x04"
@@ -23,11 +23,6 @@ _OTHERS: Final = (
     *((sign, "archive") for sign in (b"Rar!", b"7z\xbc\xaf", b"\x1f\x8b")),
 )
 _XML_OF_2003: Final = b"urn:schemas-microsoft-com:office:spreadsheet"
-
-
-def open_sheets(content: bytes) -> list[Sheet]:
-    """Return the sheets of a file that people see; it refuses what `open_file` does."""
-    return open_file(content).sheets
 
 
 def open_file(content: bytes) -> Opened:

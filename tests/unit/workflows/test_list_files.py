@@ -19,7 +19,7 @@ from tests.support.list_files import (
     workbook,
 )
 from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.opening import open_sheets
+from workflows.lists.opening import open_file
 from workflows.lists.sheets import MOST_ROWS, Area, Value
 from workflows.lists.staff import read_staff
 
@@ -99,7 +99,7 @@ def _sheet(cells: str, *, after: str = "") -> bytes:
 
 
 def _values(content: bytes) -> list[tuple[int, list[Value]]]:
-    return [(row.number, list(row.values)) for sheet in open_sheets(content) for row in sheet.rows]
+    return [(row.number, list(row.values)) for sheet in open_file(content).sheets for row in sheet.rows]
 
 
 def test_cells_say_what_excel_shows() -> None:
@@ -148,7 +148,7 @@ def test_hidden_and_merged_parts_are_known_and_hidden_sheets_are_none() -> None:
         (b' state="visible"', b""),
     )
 
-    (sheet,) = open_sheets(content)
+    (sheet,) = open_file(content).sheets
 
     assert (sheet.name, set(sheet.hidden_columns), list(sheet.merged)) == ("รายชื่อ", {1}, [Area(1, 0, 2, 0)])
 
@@ -156,7 +156,7 @@ def test_hidden_and_merged_parts_are_known_and_hidden_sheets_are_none() -> None:
 def test_a_web_page_has_the_rows_and_merged_cells_that_excel_shows() -> None:
     page = "<h1>บัญชีรายชื่อ</h1><table><tr><td rowspan=2>ก<td colspan=2>ข<tr><td>ค<br>ง<td>จ</table>ท้าย"
 
-    (sheet,) = open_sheets(page.encode())
+    (sheet,) = open_file(page.encode()).sheets
 
     assert [(row.number, list(row.values)) for row in sheet.rows] == [
         (1, ["บัญชีรายชื่อ"]),
@@ -183,6 +183,6 @@ def test_formatted_rows_without_content_count_for_nothing() -> None:
 )
 def test_what_unpacks_to_more_than_a_list_is_refused(sheet: str) -> None:
     with pytest.raises(FileUnreadable) as refused:
-        open_sheets(_sheet(sheet))
+        open_file(_sheet(sheet))
 
     assert refused.value.reason is Reason.TOO_LARGE
