@@ -11,7 +11,8 @@ from tests.web.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
 ADDRESS = f"https://example.go.th/{'a' * 150}"
-TABLE = f"งบประมาณ\n\tปี 2569\nถนน\t5 ล้านบาท\n{ADDRESS}"
+SUMS = "\t12,500,000" * 5
+TABLE = f"งบประมาณ\n\tปี 2569\nถนน\t5 ล้านบาท{SUMS}\n{ADDRESS}"
 
 
 def send(page: Page, day: int) -> None:
@@ -47,9 +48,13 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         send(page, 8)
         signing = product.task(key, "sign_invitation")
 
+        other.get_by_label("วัน", exact=True).fill("12")
+        other.get_by_label("เดือน").select_option("3")
+        other.get_by_label("พ.ศ.").fill("69")
         other.get_by_label("สถานที่").fill(ADDRESS)
         other.locator(".draft-state a").click()
         expect(other.locator("[data-kept] dd", has_text=ADDRESS)).to_be_visible()
+        expect(other.locator("[data-kept] dd", has_text="12 มีนาคม 2569")).to_be_visible()
         other.set_viewport_size({"width": 360, "height": 740})
         look(other, "kept")
 
@@ -61,6 +66,8 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         assert above["y"] < below["y"]
         page.set_viewport_size({"width": 360, "height": 740})
         look(page, "table")
+        lines = "cell => { const text = new Range(); text.setStart(cell.firstChild, 0); text.setEnd(cell.firstChild, 10); return text.getClientRects().length }"
+        assert page.get_by_role("cell", name="12,500,000").first.evaluate(lines) == 1, "no number is cut in two"
 
         sign_in(page, address, person=product.holder("system_admin@TH").actor.id)
         page.goto(f"{address}/processes/drafts")

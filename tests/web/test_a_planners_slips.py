@@ -148,7 +148,7 @@ def test_no_field_for_a_text_lets_the_browser_cut_it() -> None:
 
 def test_a_spreadsheet_shows_the_lines_of_a_text(product: Product) -> None:
     with product.app.test_request_context():
-        answer = as_file(Sheet(name="x", headings=["เหตุผล"], rows=[["ข้อ ๑\nข้อ ๒"]]), "xlsx")
+        answer = as_file(Sheet(name="x", headings=["เหตุผล"], rows=[["- ข้อ ๑\nข้อ ๒\t๕"]]), "xlsx")
 
     cell = load_workbook(io.BytesIO(answer.get_data())).worksheets[0]["A2"]
-    assert (cell.value, cell.alignment.wrap_text) == ("ข้อ ๑\nข้อ ๒", True)
+    assert (cell.value, cell.alignment.wrap_text) == ("- ข้อ ๑\nข้อ ๒\t๕", True)

@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import io
+import json
+import zipfile
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -13,6 +16,8 @@ from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.web.test_what_is_signed import LAMPANG, PLANNER, SIGN, add, opened, refusal, words
 
+SHAPED = "ให้ทบทวน\n\n- เกษตร\n  - ข้าว\nหน่วยงาน\tส่งแล้ว\nเกษตร\t1"
+
 
 @pytest.fixture
 def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
@@ -23,9 +28,15 @@ def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
     product.close()
 
 
+def shapes(page: str, part: str) -> list[tuple[str, list[list[str]]]]:
+    """Return of each text with a pasted table in a part of a page its lines, and the cells of the table."""
+    found = html.fromstring(page).xpath(f'{part}//*[@class="typed"][.//*[@role="table"]]')
+    return [(one.text, [[cell.text.strip() for cell in row] for row in one[0][0]]) for one in found]
+
+
 def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> None:
     returned = {"summary": "ข้าวนาปี 4 แสนไร่", "needs": "แหล่งน้ำไม่พอ", "source": "ทะเบียนเกษตรกร 2568"}
-    story.do("decide_review", MEETING, "revise", unit=LAMPANG)
+    story.do("decide_review", MEETING, "revise", unit=LAMPANG, comment=SHAPED)
     story.do("work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"}, unit=LAMPANG)
     story.do("return_data", returned, unit=LAMPANG)
     story.do("close_collection", unit=LAMPANG, comment="ปิดรับ")
@@ -42,6 +53,16 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> N
     assert [text for text in returned.values() if text not in beside or text not in data] == []
     assert data.endswith("ผลการวิเคราะห์ จุดแข็งคือเซรามิก ผลการสำรวจ ผู้ตอบ 1,200 คน ประชาชนห่วงฝุ่น")
     assert {"open" in fold.attrib for fold in html.fromstring(printed.text).find_class("hash-fold")} == {True}
+    history, auditor = (
+        story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=history"),
+        story.browser("auditor@TH"),
+    )
+    shape = ("ให้ทบทวน\n\n- เกษตร\n  - ข้าว\n", [["หน่วยงาน", "ส่งแล้ว"], ["เกษตร", "1"]])
+    assert [shapes(page.text, '//ol[contains(@class, "plan-history")]') for page in (history, printed)] == [[shape]] * 2
+    assert shapes(auditor.get(f"/audit/plans/{story.key(LAMPANG)}").text, "//main") == [shape]
+    with auditor.post("/audit/export") as answer, zipfile.ZipFile(io.BytesIO(answer.data)) as packed:
+        lines = [json.loads(line.partition(b" ")[2])[-1] for line in packed.read("history.txt").splitlines()]
+    assert json.dumps(SHAPED) in json.dumps([json.loads(details) for details in lines if details])
 
 
 def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bodies) -> None:

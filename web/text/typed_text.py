@@ -85,4 +85,4 @@ def _table(lines: list[str]) -> Markup:
         for line in lines
     )
     inner = Markup("").join(Markup('<span role="row">{}</span>').format(row) for row in rows)
-    return Markup('<span class="typed-table" role="table">{}</span>').format(inner)
+    return Markup('<span class="typed-table" tabindex="0"><span role="table">{}</span></span>').format(inner)
