@@ -16,7 +16,6 @@ from engine.execution.rows import task_view
 from engine.execution.transaction import Transaction
 from engine.services.ids import number
 from engine.services.inbox_lists import (
-    After,
     CameLate,
     Shape,
     T,
@@ -27,6 +26,7 @@ from engine.services.inbox_lists import (
     page_of,
     size_of,
 )
+from engine.services.inbox_questions import Cursor, Question
 from engine.services.search import Found, Named, Sought, seek
 from engine.store.prepared import first_rows, keep_plans
 from engine.store.task import ANYBODY, NEVER, NOBODY
@@ -43,8 +43,6 @@ _AFTER: Final = "%Y-%m-%dT%H:%M:%S.%f%z"
 
 _SORTED: Final = frozenset({Walk.WAITING_BY_SUBJECT, Walk.WAITING_BY_STEP})
 """Where all of a list is looked at and sorted."""
-
-_WAITING: Final = frozenset({*_SORTED, Walk.WAITING_BY_URGENCY})
 
 
 class TaskList(StrEnum):
@@ -105,6 +103,7 @@ class Inbox:
         self._sizes: dict[tuple[str, Withheld | None], _Size] = {}
         self._few_at_steps: dict[tuple[str, str], bool] = {}
         self._by_due: dict[_Asked, tuple[int, ...]] = {}
+        self._parts: dict[tuple[TaskList, InboxFilter], int] = {}
 
     def page(
         self,
@@ -114,6 +113,7 @@ class Inbox:
         limit: int,
         after: str | None = None,
         bounds: Sequence[dt.datetime] = (),
+        apart: CameLate | None = None,
     ) -> TaskPage:
         """Return one page of a list: the most pressing first, the archive newest first.
 
@@ -123,6 +123,7 @@ class Inbox:
             limit: Length of the page, at most LONGEST_PAGE.
             after: `next` of the page before.
             bounds: Those for which `count_by_due` will be asked; its numbers are found along where that saves work.
+            apart: The same for `count_part`, of those before the first bound that are of this kind, and the others.
 
         Raises:
             InvalidArgument: `after` is not what an earlier page gave.
@@ -134,8 +135,8 @@ class Inbox:
         if question is not None:
             question = question.up_to(limit + 1)
             if bounds and question.shape.walk in _SORTED:
-                whole = replace(wanted, due_from=None, due_before=None, without_due=False)
-                rows = self._page_and_counts((which, whole, tuple(bounds)), question.after(cursor))
+                apart = apart if wanted.came_late is None else None
+                rows = self._page_and_counts((which, wanted, tuple(bounds)), question.after(cursor), apart)
             else:
                 rows = self._page(question, cursor)
             if which is TaskList.WAITING:
@@ -156,6 +157,11 @@ class Inbox:
         asked = {which: question for which in limits if (question := ask(which, wanted)) is not None}
         found = self._count((question, limits[which] + 1) for which, question in asked.items())
         return dict.fromkeys(limits, 0) | dict(zip(asked, found, strict=True))
+
+    def count_part(self, which: TaskList, wanted: InboxFilter) -> int:
+        """Return how many a part of a list has, at most PART_LIMIT + 1."""
+        known = self._parts.get((which, wanted))
+        return self.counts({which: PART_LIMIT}, wanted)[which] if known is None else min(known, PART_LIMIT + 1)
 
     def count_by_due(
         self, which: TaskList, wanted: InboxFilter, bounds: Sequence[dt.datetime], parts: Sequence[int] | None = None
@@ -179,27 +185,33 @@ class Inbox:
         counted = iter(self._count((part, PART_LIMIT + 1) for part in wished if part is not None))
         return tuple(0 if part is None else next(counted) for part in wished)
 
-    def _page_and_counts(self, asked: _Asked, question: _Question) -> Sequence[Any]:
-        """Return the rows of a page, and keep how many of the whole list are due when."""
-        bounds = asked[2]
+    def _page_and_counts(self, asked: _Asked, question: Question, apart: CameLate | None) -> Sequence[Any]:
+        """Return the rows of a page, and keep how many of all its pages are due when."""
+        which, wanted, bounds = asked
         values = question.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
-        rows = page_and_counts(question.shape, len(bounds)).rows(self._tx.connection, values)
+        rows = page_and_counts(question.shape, len(bounds), apart, PART_LIMIT + 1).rows(self._tx.connection, values)
         if rows:
             before = [0, *(rows[0][f"before_{position}"] for position in range(len(bounds))), rows[0]["all"]]
-            whole = replace(question.shape, walk=Walk.HANDED, starts=False, ends=False, undated=True)
-            handed = self._counted_by_due(replace(question, shape=whole), bounds)
+            handed = self._counted_by_due(question.by(Walk.HANDED), bounds)
             found = [end - start + more for (start, end), more in zip(pairwise(before), handed, strict=True)]
             self._by_due[asked] = tuple(min(number, PART_LIMIT + 1) for number in found)
+            passed = replace(wanted, due_before=min(bounds[0], wanted.due_before or NEVER))
+            self._parts[which, passed] = found[0]
+            if apart is not None and not handed[0]:
+                self._parts[which, replace(passed, came_late=apart)] = rows[0]["apart"]
+                if rows[0]["apart"] <= PART_LIMIT:  # else it is not known how many of them are left
+                    others = replace(passed, came_late=replace(apart, wanted=not apart.wanted))
+                    self._parts[which, others] = found[0] - rows[0]["apart"]
         return rows
 
-    def _counted_by_due(self, question: _Question, bounds: Sequence[dt.datetime]) -> list[int]:
+    def _counted_by_due(self, question: Question, bounds: Sequence[dt.datetime]) -> list[int]:
         """Count a short list by due moment."""
         values = question.values | {f"bound_{position}": bound for position, bound in enumerate(bounds)}
         rows = counts_by_due(question.shape, len(bounds)).rows(self._tx.connection, values)
         found = {row["within"]: row["found"] for row in rows}
         return [found.get(place, 0) for place in range(len(bounds) + 1)]
 
-    def _page(self, question: _Question, cursor: _Cursor | None) -> Sequence[Any]:
+    def _page(self, question: Question, cursor: Cursor | None) -> Sequence[Any]:
         stretches = question.stretches
         if question.shape.walk is Walk.WAITING_BY_URGENCY and cursor is not None and cursor.at is None:
             stretches = [stretch for stretch in stretches if stretch.shape.undated]  # the others are behind it
@@ -209,15 +221,23 @@ class Inbox:
                 rows += page_of(asked.shape).rows(self._tx.connection, asked.values)
         return rows[: question.shape.limit]
 
-    def _count(self, questions: Iterable[tuple[_Question, int]]) -> list[int]:
-        """Count what is asked for, each up to its limit."""
-        asked = [[stretch.up_to(limit) for stretch in question.to_be_counted] for question, limit in questions]
+    def _count(self, questions: Iterable[tuple[Question, int]]) -> list[int]:
+        """Count what is asked for, each up to its limit; where the first stretch reaches that, no other is asked."""
+        asked = [(question.up_to(limit).to_be_counted, limit) for question, limit in questions]
+        found = self._sums([stretches[:1] for stretches, _limit in asked])
+        rest = [
+            stretches[1:] if number < limit else [] for number, (stretches, limit) in zip(found, asked, strict=True)
+        ]
+        numbers = zip(found, self._sums(rest), asked, strict=True)
+        return [min(number + more, limit) for number, more, (_stretches, limit) in numbers]
+
+    def _sums(self, asked: Sequence[Sequence[Question]]) -> list[int]:
+        """Return how many the stretches of each list have together; all are asked at once."""
         each = [(count_of(stretch.shape), stretch.values) for stretches in asked for stretch in stretches]
         rows = iter(first_rows(self._tx.connection, *each) if each else [])
-        found = [sum(row["found"] for row in islice(rows, len(stretches)) if row is not None) for stretches in asked]
-        return [min(number, stretches[0].shape.limit) for number, stretches in zip(found, asked, strict=True)]
+        return [sum(row["found"] for row in islice(rows, len(stretches)) if row is not None) for stretches in asked]
 
-    def _question(self, which: TaskList, wanted: InboxFilter) -> _Question | None:
+    def _question(self, which: TaskList, wanted: InboxFilter) -> Question | None:
         """Return a list as a question; None where no task can be in it."""
         question = self._list(which, wanted)
         if question is not None and which is TaskList.WAITING:
@@ -226,7 +246,7 @@ class Inbox:
             return question
         return question.within(wanted.due_from, wanted.due_before, undated=wanted.without_due)
 
-    def _list(self, which: TaskList, wanted: InboxFilter) -> _Question | None:
+    def _list(self, which: TaskList, wanted: InboxFilter) -> Question | None:
         """Return a list whatever its due moments, what waits through the subjects."""
         names = [f"u:{wanted.person}", *(f"g:{group}" for group in sorted(wanted.groups))]
         values: dict[str, Any] = {"person": wanted.person, "holder": NOBODY}
@@ -258,7 +278,7 @@ class Inbox:
             came_late=wanted.came_late,
             task=wanted.task_id is not None,
         )
-        return _Question(whole, values)
+        return Question(whole, values)
 
     def _seek(self, wanted: InboxFilter) -> Found:
         asked = (wanted.text, wanted.named)
@@ -266,7 +286,7 @@ class Inbox:
             self._sought[asked] = seek(self._tx.connection, *asked)
         return self._sought[asked]
 
-    def _waiting_question(self, wanted: InboxFilter, question: _Question) -> _Question:
+    def _waiting_question(self, wanted: InboxFilter, question: Question) -> Question:
         """Return what waits in the way that is the quickest: every way ends soon where the others would not.
 
         Through the subjects of which the person has done a step, where those are few. Who has more finds what stands
@@ -280,16 +300,20 @@ class Inbox:
         size = self._size_of(wanted)
         if size.is_small:
             return question.by(Walk.WAITING_BY_SUBJECT)
-        question = replace(question, shape=replace(question.shape, gathers_subjects=size.steps <= _SOME_STEPS))
+        question = Question(question.shape._replace(gathers_subjects=size.steps <= _SOME_STEPS), question.values)
         few = question.shape.is_at_steps and self._are_few_at_steps(wanted, question)
         return question.by(Walk.WAITING_BY_STEP if few else Walk.WAITING_BY_URGENCY)
 
-    def _are_few_at_steps(self, wanted: InboxFilter, question: _Question) -> bool:
+    def _are_few_at_steps(self, wanted: InboxFilter, question: Question) -> bool:
         """Tell whether few open tasks stand at the steps asked for, whosever they are."""
         asked = (wanted.text, wanted.process_id)
         if asked not in self._few_at_steps:
-            shape = replace(question.shape, walk=Walk.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
-            self._few_at_steps[asked] = self._count([(_Question(shape, question.values), _FEW + 1)])[0] <= _FEW
+            shape = question.shape._replace(walk=Walk.OPEN_AT_STEPS, withheld=None, gathers_subjects=False)
+            shapes = [shape]
+            if shape.sought is not None and shape.sought.first.only_steps and shape.sought.without_first():
+                shapes.insert(0, shape._replace(sought=Sought((shape.sought.first,))))  # the index alone knows these
+            counted = (self._count([(Question(each, question.values), _FEW + 1)])[0] for each in shapes)
+            self._few_at_steps[asked] = any(found <= _FEW for found in counted)
         return self._few_at_steps[asked]
 
     def _size_of(self, wanted: InboxFilter) -> _Size:
@@ -320,76 +344,17 @@ class _Size:
         return self.steps <= _SOME_STEPS and self.tasks <= _FEW_TASKS
 
 
-@dataclass(frozen=True, slots=True)
-class _Cursor:
-    """The moment (None where it had none) and the id after which a page continues."""
-
-    at: dt.datetime | None
-    last: int
-
-
-@dataclass(frozen=True, slots=True)
-class _Question:
-    """The shape of a statement with its values."""
-
-    shape: Shape
-    values: dict[str, Any]
-
-    @property
-    def to_be_counted(self) -> list[_Question]:
-        """The questions whose numbers together are that of this one."""
-        if self.shape.walk is Walk.WAITING_BY_SUBJECT and self.shape.sought is None:
-            return [replace(self, shape=replace(self.shape, ends_soon=True)), self.by(Walk.HANDED)]
-        return [*self.stretches, *([self.by(Walk.HANDED)] if self.shape.walk in _WAITING else ())]
-
-    @property
-    def stretches(self) -> list[_Question]:
-        """The questions whose answers one after another are that of this one."""
-        shape = self.shape
-        if shape.walk is not Walk.WAITING_BY_URGENCY or shape.task or not shape.undated:
-            return [self]
-        return [replace(self, shape=replace(shape, undated=False)), replace(self, shape=replace(shape, dated=False))]
-
-    def up_to(self, limit: int) -> _Question:
-        """Return the same question about so many rows."""
-        return replace(self, shape=replace(self.shape, limit=limit))
-
-    def by(self, walk: Walk) -> _Question:
-        """Return the same question in another way."""
-        return _Question(replace(self.shape, walk=walk), self.values)
-
-    def within(self, start: dt.datetime | None, end: dt.datetime | None, *, undated: bool = True) -> _Question | None:
-        """Return the part that is due from a moment on and before another; None where there is no such moment."""
-        start = max(filter(None, (start, self.values.get("due_from"))), default=None)
-        undated = undated and end is None and self.shape.undated
-        known = self.values.get("due_before") if self.shape.ends else None
-        end = min(filter(None, (end, known)), default=None)
-        if start is not None and end is not None and start >= end:
-            return None
-        shape = replace(self.shape, starts=start is not None, ends=end is not None, undated=undated)
-        values = {**self.values, "due_from": start, "due_before": end or NEVER}
-        return _Question(shape, values)
-
-    def after(self, cursor: _Cursor | None) -> _Question:
-        """Return what comes after the end of a page."""
-        if cursor is None:
-            return self
-        after = After.DATED if cursor.at is not None else After.UNDATED
-        values = {**self.values, "after_at": cursor.at or NEVER, "after_last": cursor.last}
-        return _Question(replace(self.shape, after=after), values)
-
-
 def _urgency(row: Any) -> tuple[bool, dt.datetime | None, int]:
     return row["due_at"] is None, row["due_at"] or NEVER, row["id"]
 
 
-def _cursor(after: str | None) -> _Cursor | None:
+def _cursor(after: str | None) -> Cursor | None:
     if not after:
         return None
     try:
         moment, last = after.rsplit("~", 1)
         at = dt.datetime.strptime(moment, _AFTER).astimezone(dt.UTC) if moment else None
-        return _Cursor(at, number(last, TaskNotFound))
+        return Cursor(at, number(last, TaskNotFound))
     except (ValueError, OverflowError, TaskNotFound) as error:
         raise InvalidArgument("Expected the continuation of an earlier page, but got something else.") from error
 

@@ -6,10 +6,10 @@ A statement is made once for each shape of a question and kept; its values come 
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import Enum
 from functools import lru_cache
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 
 from sqlalchemy import (
     BigInteger,
@@ -86,9 +86,8 @@ class CameLate:
         return as_it_comes(asked_for_each(late) if self.wanted else ~asked_for_each(late))
 
 
-@dataclass(frozen=True, slots=True)
-class Shape:
-    """All that changes the words of a statement."""
+class Shape(NamedTuple):
+    """All that changes the words of a statement; a tuple, since a page varies and looks up dozens."""
 
     walk: Walk
     limit: int = 0  # of rows; stands in the words, or PostgreSQL, not knowing it, would plan anew for each question
@@ -112,10 +111,14 @@ class Shape:
         return self.process or (self.sought is not None and self.sought.first.only_steps)
 
     @property
+    def walks_steps(self) -> bool:
+        """Tell whether the list is walked from steps."""
+        return self.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
+
+    @property
     def begins_at_names(self) -> bool:
         """Tell whether the list is walked from the steps that have the text in their names."""
-        walks_steps = self.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
-        return walks_steps and self.sought is not None and self.sought.first.only_steps
+        return self.walks_steps and self.sought is not None and self.sought.first.only_steps
 
 
 @lru_cache(maxsize=2_000)
@@ -151,20 +154,22 @@ def counts_by_due(shape: Shape, bounds: int) -> Prepared:
 
 
 @lru_cache(maxsize=500)
-def page_and_counts(shape: Shape, bounds: int) -> Prepared:
+def page_and_counts(shape: Shape, bounds: int, apart: CameLate | None, most: int) -> Prepared:
     """Return the statement of a page whose rows tell, as `before_0` … and `all`, how many of all are due before when.
 
     Where all of a list is looked at to find some of its tasks, it is looked at once for both.
+    `apart` tells how many of those before the first bound are of that kind, up to `most`.
     """
-    whole = replace(shape, starts=False, ends=False, undated=True)
-    found = _tasks(whole).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
+    found = _tasks(shape).with_only_columns(T.id, T.due_at).cte("found").prefix_with("MATERIALIZED")
     earlier = [
         func.count(case((found.c.due_at < _moment(f"bound_{position}"), 1))).label(f"before_{position}")
         for position in range(bounds)
     ]
+    if apart is not None:
+        passed = select(found.c.id).where(found.c.due_at < _moment("bound_0"), apart.condition(found.c.id))
+        earlier.append(_counted(passed.correlate(None), most).label("apart"))
     numbers = select(*earlier, func.count().label("all")).select_from(found).subquery("numbers")
-    some = select(found).where(*_due(shape, found.c.due_at))
-    first = _ordered(shape, some, found.c).limit(_limit(shape)).subquery("first")
+    first = _ordered(shape, select(found), found.c).limit(_limit(shape)).subquery("first")
     rows = select(TaskRow.__table__, *numbers.c).join(first, first.c.id == T.id).join(numbers, true())
     return Prepared(rows.order_by(first.c.due_at.is_(None), first.c.due_at, first.c.id))
 
@@ -179,36 +184,21 @@ def size_of(most_steps: int, most_tasks: int, withheld: Select[tuple[str]] | Non
     newest = _newest(steps.distinct()).limit(literal_column(str(most_steps))).subquery()
     shown = [] if withheld is None else [_is_shown(withheld, newest.c.business_key)]
     tasks = select(T.id).join(newest, newest.c.business_key == T.business_key).where(OPEN, _OF_A_SUBJECT, *shown)
-    counted = [
-        select(func.count()).select_from(some.limit(literal_column(str(most))).subquery()).scalar_subquery()
-        for some, most in ((steps, most_steps), (tasks, most_tasks))
-    ]
-    return Prepared(select(counted[0].label("steps"), counted[1].label("tasks")))
+    return Prepared(select(_counted(steps, most_steps).label("steps"), _counted(tasks, most_tasks).label("tasks")))
+
+
+def _counted(some: Select[Any], most: int) -> ColumnElement[int]:
+    return select(func.count()).select_from(some.limit(literal_column(str(most))).subquery()).scalar_subquery()
 
 
 def _tasks(shape: Shape) -> Select[Any]:
     """Return the tasks of a list in no order."""
     if shape.walk is Walk.DONE:
         shown = [] if shape.withheld is None else [or_(_is_shown(shape.withheld, T.business_key), _was_offered(shape))]
-        narrowed = [*shown, *_narrow(replace(shape, withheld=None)), *_due(shape)]
+        narrowed = [*shown, *_narrow(shape._replace(withheld=None)), *_due(shape)]
         query = select(TaskRow.__table__).where(DONE, T.completed_by == _PERSON, *narrowed)
     elif shape.walk is Walk.WAITING_BY_SUBJECT:
-        mine = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID).distinct()
-        query = select(TaskRow.__table__)
-        if shape.sought is not None and (first := shape.sought.first).only_few_subjects:
-            mine = mine.where(_MINE.c.business_key.in_(first.keys()))
-            shape = shape if first.elsewhere else replace(shape, sought=shape.sought.without_first())
-        if shape.ends_soon:
-            mine = _newest(mine)
-        # Without OFFSET PostgreSQL would ask whether a subject is shown for each step that was done of it.
-        subjects = mine.offset(literal_column("0")).subquery("subjects")
-        shown = [] if shape.withheld is None else [_is_shown(shape.withheld, subjects.c.business_key)]
-        shape = replace(shape, withheld=None)
-        if shape.ends_soon:
-            query = query.join(subjects, subjects.c.business_key == T.business_key).where(*shown)
-        else:
-            query = query.where(beginning_at(T.business_key, select(subjects.c.business_key).where(*shown)))
-        query = query.where(*_with_others(shape))
+        query = _through_subjects(shape)
     elif shape.walk is Walk.HANDED:
         handed = select(_C.task_id).where(_C.candidate == literal("h:", Text()) + _PERSON)
         steps = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID)
@@ -221,8 +211,30 @@ def _tasks(shape: Shape) -> Select[Any]:
         did = asked_for_each(mine.where(_MINE.c.business_key == T.business_key))
         if shape.gathers_subjects:
             did = among(T.business_key, mine)
-        query = _at_steps(shape).where(did, *_with_others(shape))
+        query = _at_steps(shape).where(*_of_process(shape), did, *_with_others(shape._replace(process=False)))
     return query.where(T.id == _TASK) if shape.task else query
+
+
+def _through_subjects(shape: Shape) -> Select[Any]:
+    """Return what waits of the subjects of a person; what a subject decides is asked once, not for each task."""
+    mine = select(_MINE.c.business_key).where(_MINE.c.completed_by == _PERSON, _I_DID).distinct()
+    words = shape.sought.words if shape.sought is not None else ()
+    whole = not shape.ends_soon
+    if words and words[0].only_few_subjects:
+        mine, whole = mine.where(_MINE.c.business_key.in_(words[0].keys())), False
+        words = words if words[0].elsewhere else words[1:]
+    if shape.ends_soon:
+        mine = _newest(mine)
+    # Without OFFSET PostgreSQL would ask whether a subject is shown for each step that was done of it.
+    subjects = mine.offset(literal_column("0")).subquery("subjects")
+    shown = [word.condition(subjects.c) for word in words if word.only_subjects]
+    shown += [] if shape.withheld is None else [_is_shown(shape.withheld, subjects.c.business_key)]
+    of_tasks = tuple(word for word in words if not word.only_subjects)
+    waits = _with_others(shape._replace(withheld=None, sought=Sought(of_tasks) if of_tasks else None), whole=whole)
+    query = select(TaskRow.__table__)
+    if shape.ends_soon:
+        return query.join(subjects, subjects.c.business_key == T.business_key).where(*shown, *waits)
+    return query.where(beginning_at(T.business_key, select(subjects.c.business_key).where(*shown)), *waits)
 
 
 def _at_steps(shape: Shape) -> Select[Any]:
@@ -287,23 +299,23 @@ def _held_by(shape: Shape, name: Any) -> Select[Any]:
     return query.order_by(_C.due_at, _C.task_id)
 
 
-def _with_others(shape: Shape) -> list[Any]:
-    """Return the conditions of open tasks that somebody else has, or that others may take."""
+def _with_others(shape: Shape, *, whole: bool = False) -> list[Any]:
+    """Return the conditions of open tasks that somebody else has, or that others may take.
+
+    SQLite asks in this order, so what most tasks pass comes last.
+    """
     names = [bindparam(f"name_{place}", type_=Text()) for place in range(shape.names)]
     takeable = select(_C.task_id).where(_C.candidate.in_(names), _C.assignee == NOBODY)
-    if shape.walk is Walk.WAITING_BY_URGENCY or shape.ends_soon:
-        takes = asked_for_each(takeable.where(_C.due_at == _due_or_never(), _C.task_id == T.id))
-    else:  # all of the list is looked at: what the person can take is gathered once
+    if whole:  # all that the person waits for is looked at: what they can take is gathered once
         takes = among(T.id, takeable)
+    else:
+        takes = asked_for_each(takeable.where(_C.due_at == _due_or_never(), _C.task_id == T.id))
     others = or_(T.assignee != _PERSON, and_(T.assignee.is_(None), ~takes))
-    return [OPEN, _OF_A_SUBJECT, others, *_narrow(shape), *_due(shape)]
+    return [OPEN, _OF_A_SUBJECT, *_due(shape), *_narrow(shape), others]
 
 
 def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
-    found: list[ColumnElement[bool]] = []
-    by_step = shape.walk in {Walk.WAITING_BY_STEP, Walk.OPEN_AT_STEPS}
-    if shape.process:
-        found.append(T.definition_id.in_(_versions()) if by_step else among(T.definition_id, _versions()))
+    found, by_step = _of_process(shape), shape.walks_steps
     sought = shape.sought.without_first() if shape.sought is not None and shape.begins_at_names else shape.sought
     if sought is not None:
         by_subject = shape.walk is not Walk.WAITING_BY_SUBJECT and not shape.begins_at_names
@@ -313,6 +325,12 @@ def _narrow(shape: Shape) -> list[ColumnElement[bool]]:
     if shape.came_late is not None and shape.walk is not Walk.OPEN_AT_STEPS:
         found.append(shape.came_late.condition(T.id))
     return found
+
+
+def _of_process(shape: Shape) -> list[ColumnElement[bool]]:
+    if not shape.process:
+        return []
+    return [T.definition_id.in_(_versions()) if shape.walks_steps else among(T.definition_id, _versions())]
 
 
 def _versions() -> Select[tuple[int]]:
@@ -333,15 +351,15 @@ def _was_offered(shape: Shape) -> ColumnElement[bool]:
     return or_(false(), *(func.replace(groups, name, "") != groups for name in quoted))
 
 
-def _due(shape: Shape, due_at: Any = T.due_at) -> list[ColumnElement[bool]]:
+def _due(shape: Shape) -> list[ColumnElement[bool]]:
     if not shape.dated:
-        return [due_at.is_(None)]
-    found: list[ColumnElement[bool]] = [] if shape.undated or shape.starts or shape.ends else [due_at.is_not(None)]
+        return [T.due_at.is_(None)]
+    found: list[ColumnElement[bool]] = [] if shape.undated or shape.starts or shape.ends else [T.due_at.is_not(None)]
     if shape.ends:
-        found.append(due_at < _moment("due_before"))
+        found.append(T.due_at < _moment("due_before"))
     if shape.starts:
-        later = due_at >= _moment("due_from")
-        found.append(or_(later, due_at.is_(None)) if shape.undated and not shape.ends else later)
+        later = T.due_at >= _moment("due_from")
+        found.append(or_(later, T.due_at.is_(None)) if shape.undated and not shape.ends else later)
     return found
 
 

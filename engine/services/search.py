@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from enum import Enum
 from functools import lru_cache
-from typing import Any, Final
+from typing import Any, Final, NamedTuple
 from weakref import WeakKeyDictionary
 
 import orjson
@@ -76,8 +76,7 @@ class Named:
     groups: frozenset[str] = frozenset()
 
 
-@dataclass(frozen=True, slots=True, kw_only=True)
-class Word:
+class Word(NamedTuple):
     """Where one word was found, and so how a list looks for it; its values bear its `place` in their names."""
 
     place: int
@@ -103,6 +102,11 @@ class Word:
     def only_few_subjects(self) -> bool:
         """Tell whether open tasks are found quickest through the subjects of those that have it."""
         return not self.in_names and self.subjects is not Hits.MANY and not self.scattered
+
+    @property
+    def only_subjects(self) -> bool:
+        """Tell whether tasks have it by their subjects alone."""
+        return not self.in_names and not self.elsewhere
 
     @property
     def only_steps(self) -> bool:
@@ -155,8 +159,7 @@ class Word:
         return _each(self._value(name), on_sqlite=self.on_sqlite)
 
 
-@dataclass(frozen=True, slots=True)
-class Sought:
+class Sought(NamedTuple):
     """The words of a search, all of which a task must have; the one that narrows it most comes first."""
 
     words: tuple[Word, ...]
@@ -193,12 +196,12 @@ class Found:
             if own is not None:
                 people, groups = people & own.people, groups & own.groups
             is_held = own is not None or values["is_held"]
-            there = replace(word, people=bool(people and is_held), groups=bool(groups and is_held))
+            there = word._replace(people=bool(people and is_held), groups=bool(groups and is_held))
             if there.is_nowhere:
                 return None, {}
             asked.append((there, values if own is None else {**values, **_whose(people, groups)}))
         asked.sort(key=lambda one: (not one[0].only_few_subjects, not one[0].only_steps, len(str(one[1]["reach"]))))
-        words = tuple(replace(word, place=place) for place, (word, _values) in enumerate(asked))
+        words = tuple(word._replace(place=place) for place, (word, _values) in enumerate(asked))
         return Sought(words), {
             f"word_{place}_{name}": value
             for place, (_word, values) in enumerate(asked)
@@ -244,7 +247,7 @@ def _number(word: str) -> int:
 
 
 def _whose(people: Iterable[str], groups: Collection[str]) -> dict[str, str]:
-    return {"people": _json(people), "groups": _json(groups), "candidates": _json(f"g:{group}" for group in groups)}
+    return {"people": _json(people), "groups": _json(groups), "candidates": _json([f"g:{group}" for group in groups])}
 
 
 def _json(texts: Iterable[str]) -> str:
@@ -302,7 +305,11 @@ def _own(like: Any, number: Any) -> CompoundSelect[Any]:
 def _is_in_subject(like: Any, words: Any, *, by_phrase: bool) -> ColumnElement[bool]:
     if not by_phrase:
         return _has_words(_S.words, like)
-    return _S.id.in_(select(_FTS.c.rowid).where(literal_column(WORDS_TABLE).op("MATCH")(words)))
+    return _S.id.in_(_with_phrase(words))
+
+
+def _with_phrase(words: Any) -> Select[Any]:
+    return select(_FTS.c.rowid).where(literal_column(WORDS_TABLE).op("MATCH")(words))
 
 
 def _some(keys: Select[Any], most: int, *, on_sqlite: bool) -> Prepared:
@@ -316,7 +323,8 @@ def _some(keys: Select[Any], most: int, *, on_sqlite: bool) -> Prepared:
 
 @lru_cache
 def _some_subjects(*, on_sqlite: bool, by_phrase: bool) -> Prepared:
-    has = _is_in_subject(_LIKE, bindparam("phrase", type_=Text()), by_phrase=by_phrase)
+    first = _with_phrase(bindparam("phrase", type_=Text())).limit(literal_column(str(MANY + 1)))
+    has = _S.id.in_(first) if by_phrase else _has_words(_S.words, _LIKE)
     return _some(select(_S.key).where(has), MANY, on_sqlite=on_sqlite)
 
 

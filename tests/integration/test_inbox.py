@@ -8,9 +8,9 @@ from types import SimpleNamespace
 from typing import Any
 
 import pytest
-from sqlalchemy import Connection, insert, select
+from sqlalchemy import Connection, insert, select, update
 
-from engine import InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
+from engine import CameLate, InvalidArgument, Named, ProcessDefinition, describe_subjects, open_database
 from engine.search_text import fold
 from engine.services.inbox import Inbox, InboxFilter, TaskList, Withheld
 from engine.store import DefinitionRow, DeploymentRow, InstanceRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
@@ -269,6 +269,33 @@ def test_numbers_are_those_of_the_whole_list_on_every_page(
 
     assert read.count_by_due(TaskList.WAITING, me(), (NOW,)) == (2, 5)
     assert read.count_by_due(TaskList.WAITING, me(), (NOW,), parts=[1]) == (5,)
+
+
+@pytest.mark.parametrize(("limit", "handed", "numbers"), [(99, False, [2, 4]), (2, False, [2, 3]), (99, True, [2, 5])])
+def test_what_came_late_is_counted_apart_whether_a_page_was_read_or_not(
+    rows: Rows, monkeypatch: pytest.MonkeyPatch, limit: int, handed: bool, numbers: list[int]
+) -> None:
+    monkeypatch.setattr("engine.services.inbox.PART_LIMIT", limit)
+    rows.task("done", state="completed", completed_by="me", ended_at=NOW, business_key="plan-1")
+    for came, due in ((-9, -1), (-9, -2), (0, -1), (0, -2), (0, -3), (0, -4), (0, 1)):
+        rows.task("open", groups=(LAMPHUN,), due=NOW + due * HOUR, created_at=NOW + came * HOUR, business_key="plan-1")
+    if handed:
+        rows.task("handed", groups=("given",), assignee="you", due=NOW - HOUR, business_key="plan-2")
+        given = update(TaskCandidateRow).where(TaskCandidateRow.candidate == "g:given")
+        rows.connection.execute(given.values(candidate="h:me"))
+    begun = select(InstanceRow.id, InstanceRow.started_at)
+    kinds = [CameLate(wanted, begun) for wanted in (False, True)]
+    parts = [me(due_before=NOW, came_late=kind) for kind in kinds]
+    read = inbox(rows)
+
+    read.page(TaskList.WAITING, me(), limit=2, bounds=(NOW,), apart=kinds[1])
+
+    assert [read.count_part(TaskList.WAITING, part) for part in parts] == numbers
+    assert [inbox(rows).count_part(TaskList.WAITING, part) for part in parts] == numbers
+    for part, number in zip(parts, numbers, strict=True):
+        read = inbox(rows)
+        read.page(TaskList.WAITING, part, limit=1, bounds=(NOW,), apart=kinds[1])
+        assert read.count_part(TaskList.WAITING, part) == number
 
 
 def test_each_list_is_counted_up_to_its_own_limit(rows: Rows) -> None:

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice
+from typing import NamedTuple
 
 from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskList, TaskPage, in_parts, mended
 from web.core.composition import Reading
@@ -78,8 +79,7 @@ class Wish:
         return {name: value for name, value in parts.items() if value}
 
 
-@dataclass(frozen=True, slots=True)
-class Row:
+class Row(NamedTuple):
     """One task as its row shows it."""
 
     task: Task
@@ -129,10 +129,10 @@ def read_inbox(
         wish = replace(wish, tab=next((tab for tab in offered if counts[tab]), wish.tab))
     wanted = _within(whole, wish.due, bounds)
     # Where the list was counted and has nothing, no part of it has anything.
-    empty = counts.get(wish.tab) == 0
-    page = (
-        TaskPage((), None) if empty else read.inbox.page(wish.tab, wanted, limit=PAGE, after=wish.after, bounds=bounds)
-    )
+    page = TaskPage((), None)
+    if counts.get(wish.tab) != 0:
+        apart = _PASSED[Urgency.CAME_LATE]
+        page = read.inbox.page(wish.tab, wanted, limit=PAGE, after=wish.after, bounds=bounds, apart=apart)
     keys = sorted({task.business_key for task in page.items if task.business_key})
     subjects = panels.subjects(read, keys, linked=False)
     held = holders(page.items) if wish.tab is TaskList.WAITING else {}
@@ -189,11 +189,12 @@ def _counted(read: Reading, wish: Wish, whole: InboxFilter, groups: list[Group],
     cut = {group.urgency for group in (*(groups[:1] if wish.after else ()), *(groups[-1:] if goes_on else ()))}
     numbers: dict[Urgency | None, int] = {}
     if ahead := [name for name in _AHEAD if name in cut]:
-        counted = read.inbox.count_by_due(wish.tab, whole, bounds, [_AHEAD[name] for name in ahead])
+        wanted = _within(whole, wish.due, bounds)
+        counted = read.inbox.count_by_due(wish.tab, wanted, bounds, [_AHEAD[name] for name in ahead])
         numbers.update(zip(ahead, counted, strict=True))
     if not cut.isdisjoint(_PASSED):
         for name in (group.urgency for group in groups if group.urgency in _PASSED):
-            numbers[name] = read.inbox.counts({wish.tab: PART_LIMIT}, _within(whole, name, bounds))[wish.tab]
+            numbers[name] = read.inbox.count_part(wish.tab, _within(whole, name, bounds))
     return [replace(group, count=numbers.get(group.urgency, group.count)) for group in groups]
 
 

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable
-from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask import get_template_attribute, url_for
 from flask_babel import gettext as _
@@ -19,8 +18,7 @@ from web.text.template_texts import language
 _ANY: Final = "any-task"  # stands for an id in an address
 
 
-@dataclass(frozen=True, slots=True)
-class ShownRow:
+class ShownRow(NamedTuple):
     """All that a row says; `due` is None where the task is done."""
 
     task_id: str

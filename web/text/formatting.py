@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 import re
-from dataclasses import dataclass
 from decimal import Decimal
 from enum import StrEnum
 from functools import lru_cache
+from typing import NamedTuple
 from urllib.parse import urlsplit
 
 from babel.dates import format_date as babel_date
@@ -38,8 +38,7 @@ class Urgency(StrEnum):
     LATER = "later"
 
 
-@dataclass(frozen=True, slots=True)
-class DueChip:
+class DueChip(NamedTuple):
     """A due date in words, with the icon and colour that repeat them."""
 
     text: str
@@ -48,6 +47,7 @@ class DueChip:
     title: str
 
 
+@lru_cache(maxsize=1_000)  # each row of a list asks for the day of now, and of its own moments again
 def bangkok_date(moment: dt.datetime | dt.date) -> dt.date:
     """Return the calendar day in Bangkok."""
     return calendar.day_of(moment) if isinstance(moment, dt.datetime) else moment

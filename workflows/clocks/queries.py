@@ -8,10 +8,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
-from sqlalchemy import Row, select
+from sqlalchemy import BigInteger, Row, cast, select
 from sqlalchemy.orm import Session
 
-from engine import Task
+from engine import PreparedOfSome, Task
 from workflows.calendar import AreasOf, came_late, late_from, read_calendar
 from workflows.clocks.counts import read_count
 from workflows.clocks.explanation import Explanation, counted
@@ -171,13 +171,14 @@ def sum_of_rule(session: Session, rule: object, start: dt.date, unit: str, areas
 BEGUN = select(Clock.task_id, Clock.started_at)
 """When the work of tasks came, for `when_they_came` and for lists that are cut by it (`engine.CameLate`)."""
 
+_BEGUN_OF: Final = PreparedOfSome(lambda ids: BEGUN.where(Clock.task_id.in_([cast(one, BigInteger) for one in ids])))
+
 
 def when_they_came(session: Session, tasks: Sequence[Task]) -> dict[str, dt.datetime]:
     """Return when tasks came, by their ids; one that has begun again by a repair came when its clock began."""
     came = {task.id: task.created_at for task in tasks}
-    if after := [int(task.id) for task in tasks if came_late(task.due_at, task.created_at)]:
-        begun = BEGUN.where(Clock.task_id.in_(after))
-        came |= {str(task): started for task, started in session.connection().execute(begun)}
+    if after := [task.id for task in tasks if came_late(task.due_at, task.created_at)]:
+        came |= {str(row["task_id"]): row["started_at"] for row in _BEGUN_OF.rows(session.connection(), after)}
     return came
 
 

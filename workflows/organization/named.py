@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import compress, repeat
+from operator import contains
 from typing import Final
 from weakref import WeakKeyDictionary
 
@@ -22,14 +24,12 @@ _known: WeakKeyDictionary[Engine, tuple[object, Mapping[str, str]]] = WeakKeyDic
 def named_by(session: Session, text: str) -> tuple[Named, ...]:
     """Return whom each word of a search names; two letters stand in nearly every title, and name no position."""
     titles = _titles(session)
-    return tuple(
-        Named(
-            word,
-            people_called(session, word),
-            frozenset(position for position, said in titles.items() if word in said and len(word) >= PART),
-        )
-        for word in sought_words(text)
-    )
+    return tuple(Named(word, people_called(session, word), _positions(titles, word)) for word in sought_words(text))
+
+
+def _positions(titles: Mapping[str, str], word: str) -> frozenset[str]:
+    has = map(contains, titles.values(), repeat(word))
+    return frozenset(compress(titles, has) if len(word) >= PART else ())
 
 
 def _titles(session: Session) -> Mapping[str, str]:

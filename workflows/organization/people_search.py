@@ -183,11 +183,11 @@ def people_called(session: Session, word: str) -> frozenset[str]:
     some = _having(session.connection(), words) if words else []
     if not some:
         return frozenset()
-    # The index knows positions too: of a word that many have there, the names themselves are asked.
-    has = (
-        Person.id.in_(some) if len(some) < _LOOKED_AT else Person.name.icontains(mended(words[0][-1]), autoescape=True)
-    )
-    found = session.connection().execute(select(Person.id, Person.name).where(has))
+    if len(some) < _LOOKED_AT:
+        found = [(row["id"], row["name"]) for row in _PERSONS.rows(session.connection(), set(some))]
+    else:  # the index knows positions too: of a word that many have there, the names themselves are asked
+        has = Person.name.icontains(mended(words[0][-1]), autoescape=True)
+        found = [(row.id, row.name) for row in session.connection().execute(select(Person.id, Person.name).where(has))]
     return frozenset(person for person, name in found if has_words(words, spaced(*name_words(name))))
 
 
