@@ -47,7 +47,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     from web.core.extensions import babel, csrf
     from web.core.logs import follow_requests
     from web.core.navigation import blueprint as places
-    from web.core.navigation import rail
+    from web.core.navigation import rail, rail_part
     from web.core.other_positions import fitting_positions, refused_page
     from web.core.people_picker import blueprint as picking
     from web.core.preferences import babel_locale, install_preferences, select_locale
@@ -85,6 +85,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     parts = compose(app, settings, engine, people)
     app.jinja_env.globals.update(
         navigation=rail,
+        rail_part=rail_part,
         opens=opens,
         demo_mode=settings.demo,
         fitting_positions=fitting_positions,

@@ -32,6 +32,10 @@ def test_an_officer_sees_their_own_places_without_groups(office: Office) -> None
     assert "<details" not in shown
     assert all(f'data-goto="{place.key}"' in shown for place in OTHERS if place.group is None)
     assert len(re.findall("data-goto", shown)) <= 6
+    assert "งานของฉัน" in shown
+    in_english = office.browser("somchai")
+    in_english.post("/preferences/language", {"language": "en"})
+    assert "My work" in rail(in_english.get("/tasks").text)
 
 
 def test_an_administrator_finds_every_place_once_and_the_present_group_open(office: Office) -> None:

@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
-from flask import Flask, render_template_string
+from flask import Flask, render_template_string, url_for
 from flask_babel import force_locale
 
 from tests.support.web import Office
+from web.core.url_cache import with_query
 
 SHOWN = '{{ _("Search tasks") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
 
@@ -29,3 +30,6 @@ def test_addresses_follow_the_place_under_which_the_site_is_reached(office: Offi
     shown = [_shown(office.app, "en", under).rpartition("|")[2] for under in ("", "/plan", "")]
 
     assert shown == ["/tasks", "/plan/tasks", "/tasks"]
+    with office.app.test_request_context("/", environ_overrides={"SCRIPT_NAME": "/plan"}):
+        for query in ({"q": "ก &=#+%/:~", "due": None, "seen": 0}, {"q": None}):
+            assert with_query("tasks.inbox", **query) == url_for("tasks.inbox", **query)

@@ -12,6 +12,7 @@ from markupsafe import Markup, escape
 from web.core.url_cache import install_addresses, static_address
 
 DIST = Path(__file__).resolve().parents[1] / "static" / "dist"
+_MANIFEST = DIST / "manifest.json"
 
 
 class AssetsMissing(Exception):
@@ -25,14 +26,14 @@ def manifest() -> dict[str, str]:
         AssetsMissing: The front end has not been built.
     """
     try:
-        return _read((DIST / "manifest.json").stat().st_mtime_ns)
+        return _read(_MANIFEST.stat().st_mtime_ns)
     except FileNotFoundError as error:
         raise AssetsMissing("Expected the built front end in web/static/dist; run `make assets`.") from error
 
 
 @lru_cache(maxsize=1)
 def _read(_built_at: int) -> dict[str, str]:
-    content = json.loads((DIST / "manifest.json").read_text("utf-8"))
+    content = json.loads(_MANIFEST.read_text("utf-8"))
     return {str(name): str(file) for name, file in content.items()}
 
 

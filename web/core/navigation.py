@@ -3,22 +3,25 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import Any, Final
+from functools import lru_cache
+from typing import Any, Final, NamedTuple
 
-from flask import Blueprint, current_app, g, render_template, request
+from flask import Blueprint, current_app, g, get_template_attribute, render_template, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
+from web.core.assets import asset
 from web.core.composition import present_user
 from web.core.route_guards import may_open, signed_in
 from web.core.url_cache import address
+from web.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
 ON_A_PHONE: Final = 4
 """Places in the bar of a phone; all others stand on the page behind "More"."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Group:
     """Places of administrators that belong together; on the rail one fold."""
 
@@ -31,7 +34,7 @@ DATES: Final = Group(_l("Dates and messages"), "calendar-event")
 PEOPLE: Final = Group(_l("People and rights"), "people")
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True, slots=True, eq=False)
 class Place:
     """One entry; `key` is the second key of the shortcut "g …", `about` says what one does there."""
 
@@ -127,8 +130,7 @@ PLACES: Final = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Link:
+class Link(NamedTuple):
     """A place with its address, as the template shows it."""
 
     place: Place
@@ -136,8 +138,7 @@ class Link:
     here: bool
 
 
-@dataclass(frozen=True, slots=True)
-class Fold:
+class Fold(NamedTuple):
     """A group with the places of it that the present person may open."""
 
     group: Group
@@ -149,12 +150,12 @@ class Fold:
         return any(link.here for link in self.links)
 
 
-@dataclass(frozen=True, slots=True)
-class Rail:
+class Rail(NamedTuple):
     """All places of the present person."""
 
     own: tuple[Link, ...]
     folds: tuple[Fold, ...]
+    on_all_places: bool  # the present page is the one that lists them
 
     @property
     def links(self) -> tuple[Link, ...]:
@@ -175,17 +176,29 @@ def rail() -> Rail:
     return known
 
 
+def rail_part(macro: str) -> str:
+    """Return a part of the frame as markup: whoever has the same places sees the same, and it is written once."""
+    return _written(macro, rail(), language(), asset("icons.svg"))
+
+
+@lru_cache(maxsize=512)
+def _written(macro: str, shown: Rail, _language: str, _icons: str) -> str:
+    markup: str = get_template_attribute("macros/rail.html", macro)(shown)
+    return markup
+
+
 def _rail(user: Any) -> Rail:
-    here = _here()
+    here, app = _here(), current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001
     links = [
         Link(place, address(place.endpoint), here=place is here)
         for place in PLACES
-        if may_open(current_app, place.endpoint, user)
+        if may_open(app, place.endpoint, user)
     ]
     folds = [
         Fold(group, tuple(link for link in links if link.place.group is group)) for group in (SYSTEM, DATES, PEOPLE)
     ]
-    return Rail(tuple(link for link in links if link.place.group is None), tuple(fold for fold in folds if fold.links))
+    own = tuple(link for link in links if link.place.group is None)
+    return Rail(own, tuple(fold for fold in folds if fold.links), request.endpoint == "navigation.index")
 
 
 @blueprint.get("/places")

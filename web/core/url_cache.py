@@ -3,17 +3,27 @@
 from __future__ import annotations
 
 from typing import Any, Final
+from urllib.parse import urlencode
 
 from flask import Flask, current_app, has_request_context, request, url_for
 
 _EXTENSION: Final = "saanphaen_addresses"
+_SAFE: Final = "!$'()*,/:;?@"  # as Werkzeug writes a query
 
 
 def address(endpoint: str, **values: Any) -> str:
     """Return what `url_for` does."""
+    if endpoint == "static" and values.keys() == {"filename"}:
+        return static_address(values["filename"])
     if values or not has_request_context():
         return url_for(endpoint, **values)
     return _known(endpoint)
+
+
+def with_query(endpoint: str, /, **query: str | int | None) -> str:
+    """Return what `url_for` does for a page whose path has no values."""
+    asked = urlencode({name: value for name, value in query.items() if value is not None}, safe=_SAFE)
+    return f"{address(endpoint)}?{asked}" if asked else address(endpoint)
 
 
 def static_address(filename: str) -> str:
@@ -33,4 +43,4 @@ def _known(endpoint: str, filename: str | None = None) -> str:
 def install_addresses(app: Flask) -> None:
     """Let templates ask here."""
     app.extensions[_EXTENSION] = {}
-    app.jinja_env.globals["url_for"] = address
+    app.jinja_env.globals.update(url_for=address, with_query=with_query)
