@@ -116,7 +116,7 @@ def bare(database_url: str) -> Iterator[tuple[FlaskClient, ApprovalFloor]]:
             rows.floor.execute("INSERT INTO bare_holding VALUES (?, ?)", (person, person))
         app = bare_app.create_app(database_url)
         yield app.test_client(), rows
-        app.extensions["rows"]().close()
+        app.extensions["connections"].pop().close()
 
 
 def post(client: FlaskClient, path: str, **fields: str) -> int:

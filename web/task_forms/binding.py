@@ -152,6 +152,8 @@ class TaskForm:
 
     def _with_errors(self, reading: _Reading, wrong: Mapping[str, str], *, searched: bool = False) -> BoundForm:
         bound = BoundForm(self._schema, self._controls(reading, wrong), typed=reading.shown)
+        if not wrong:
+            return bound
         bound.errors = tuple(
             FormError(control.first_input_id, told, searched, control.filled is not None, control.asked, bound.sure_id)
             for control, told in bound.said()

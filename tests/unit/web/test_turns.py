@@ -30,6 +30,7 @@ class House:
         app.get("/quick", endpoint="quick")(lambda: "quick")
         app.get("/large", endpoint="large")(lambda: b"a" * 20_000_000)
         app.get("/hold/<name>")(self.hold)
+        app.get("/stream/<name>", endpoint="stream")(lambda name: (self.hold(name) for _ in "a"))
         app.get("/compute/<name>")(self.compute)
         self.app = app
         self.door = stack.enter_context(socket.create_server(("127.0.0.1", 0)))
@@ -98,13 +99,17 @@ def test_others_work_while_some_compute_as_many_at_once_as_there_are_cores_and_i
         house.answered(line)
 
 
-def test_what_takes_long_is_finished_while_the_rest_goes_on(house: House) -> None:
-    house.open(threads=2)
-    long = house.get("/hold/a")
+@pytest.mark.parametrize("way", ["hold", "stream"])
+def test_what_takes_long_is_finished_while_the_rest_goes_on(house: House, way: str) -> None:
+    house.open(threads=8)
+    long = [house.get(f"/{way}/{name}") for name in "ab"]
 
     house.answered(house.get("/quick"))
-    house.let_go.release()
-    house.answered(long)
+    assert sorted(house.begun) == ["a", "b"]
+    house.let_go.release(2)
+    for line in long:
+        house.answered(line)
+    house.until(lambda: len(house.server._waitress.task_dispatcher.threads) == 1)
 
 
 def test_a_request_waits_for_the_one_before(house: House, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -8,11 +8,10 @@ next, for the message, and the next task of the person's list, to go on to. `web
 from __future__ import annotations
 
 import secrets
-import threading
 from http import HTTPStatus
 from typing import Final
 
-from flask import Flask, abort, flash, redirect, render_template_string, request, session
+from flask import Flask, abort, flash, g, redirect, render_template_string, request, session
 from flask_wtf import CSRFProtect
 from werkzeug.wrappers import Response
 
@@ -42,19 +41,26 @@ _PAGE: Final = '<meta name="csrf-token" content="{{ csrf_token() }}">'
 
 
 def create_app(url: str) -> Flask:
-    """Make the application; every thread has a connection of its own."""
+    """Make the application; as in the product, a request gets the connection that was used last."""
     app = Flask(__name__)
     app.config.update(SECRET_KEY="k" * 48, SESSION_COOKIE_HTTPONLY=True)
     CSRFProtect(app)
-    own = threading.local()
+    free: list[ApprovalFloor] = []
 
     def rows() -> ApprovalFloor:
-        if not hasattr(own, "rows"):
-            own.rows = ApprovalFloor(url, prepare=False)
-        found: ApprovalFloor = own.rows
+        try:
+            found = free.pop()
+        except IndexError:
+            found = ApprovalFloor(url, prepare=False)
+        g.rows = found
         return found
 
-    app.extensions["rows"] = rows
+    @app.teardown_request
+    def give_back(_error: BaseException | None) -> None:
+        if "rows" in g:
+            free.append(g.pop("rows"))
+
+    app.extensions["connections"] = free
 
     @app.get("/")
     @app.get("/sign-in")

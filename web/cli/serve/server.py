@@ -54,12 +54,12 @@ class Server:
         self._swept_at = 0.0
         self._most_lines = _room_for_lines()
         self._watched: dict[int, Any] = {}
-        turns = Turns(app, self._set_threads, workers=workers, threads=threads, in_turn=in_turn)
+        self.turns = Turns(app, self._set_threads, workers=workers, threads=threads, in_turn=in_turn)
         self._waitress = create_server(
-            turns,
+            self.turns,
             map=self._watched,
             sockets=[door],
-            threads=threads,
+            threads=self.turns.threads,
             backlog=BACKLOG,
             ident="saanphaen",
             clear_untrusted_proxy_headers=False,  # SAANPHAEN_TRUSTED_PROXIES says how many are believed
@@ -81,7 +81,8 @@ class Server:
 
     def look_after_lines(self) -> None:
         """Wait a moment for something to read or to send, and do it; now and then, close lines whose time is over."""
-        wasyncore.loop(_PULSE, use_poll=True, map=self._watched, count=1)
+        soon = self.turns.make_way() if self._waitress.task_dispatcher.queue else None
+        wasyncore.loop(min(soon or _PULSE, _PULSE), use_poll=True, map=self._watched, count=1)
         now = _now()
         if abs(now - self._swept_at) >= _PULSE:
             self._swept_at = now
@@ -168,6 +169,10 @@ class Line(HTTPChannel):  # type: ignore[misc]  # waitress has no types
         if self.request:
             self.request.close()
         super().handle_close()
+
+    @override
+    def service(self) -> None:
+        self.owner.turns.work(super().service)
 
     @override
     def received(self, data: bytes) -> None:

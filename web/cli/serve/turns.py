@@ -1,22 +1,23 @@
-"""In which order the requests of one process are worked on.
+"""How many threads work on the requests of one process.
 
 Python computes in one thread at a time. Where two requests share a process each is held up by the other at every
-question to SQLite, and whoever holds its write lock holds up all processes: so there they go one after another.
+question to SQLite, and whoever holds its write lock holds up all processes: so there one thread takes one request after
+another, and a further one comes only beside a request that takes long. Threads that took turns would have to be woken.
 """
 
 from __future__ import annotations
 
 import os
 import threading
+import time
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import contextmanager
-from functools import partial
 from typing import Final
 from wsgiref.types import StartResponse, WSGIApplication, WSGIEnvironment
 
 from web.core.cpu_slots import COMPUTING
 
-_PATIENCE: Final = 0.05  # seconds after which a request no longer waits for the one before
+_PATIENCE: Final = 0.05  # seconds after which a request is no longer waited for
 _MOST_COMPUTING: Final = 64  # requests that compute for long, or wait for it, beside those at work
 
 
@@ -35,38 +36,50 @@ class Turns:
     ) -> None:
         self._app = app
         self._set_threads = set_threads
-        self._threads = threads
+        self._most = threads
         self._patience = patience if in_turn else 0
         self._cores = max(1, len(os.sched_getaffinity(0)) // workers)  # this process's share
         self._lock = threading.Lock()
-        self._latest: threading.Event | None = None  # set when the request that came last is done
+        self._begun: dict[int, float] = {}  # when the requests at work began, by their threads
         self._computing: list[threading.Event] = []  # in the order of coming; set for those that have a core
+        self.threads = 1 if in_turn else threads
 
     def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        """Answer a request when the one before is done, or has taken long."""
-        done = threading.Event()
-        with self._lock:
-            before, self._latest = self._latest, done
-        if before is not None and self._patience:
-            before.wait(self._patience)
-        environ[COMPUTING] = partial(self._aside, done)
+        """Answer a request."""
+        environ[COMPUTING] = self._aside
         if environ.get("HTTP_X_FORWARDED_PROTO") == "https" and environ["REMOTE_ADDR"] in {"127.0.0.1", "::1"}:
             environ["wsgi.url_scheme"] = "https"  # a proxy of this machine, counted or not: the cookie stays secure
+        return self._app(environ, start_response)
+
+    def work(self, answer: Callable[[], None]) -> None:
+        """Let this thread work on a request, to the end of an answer that is made piece by piece."""
+        thread = threading.get_ident()
+        self._begun[thread] = time.monotonic()
         try:
-            return self._app(environ, start_response)
+            answer()
         finally:
-            done.set()
+            del self._begun[thread]
+            if self._patience and self.threads > 1:
+                self._count_threads()
+
+    def make_way(self) -> float | None:
+        """Let requests that wait pass those that take long; return in how many seconds to ask again, if at all."""
+        if not self._patience:
+            return None
+        self._count_threads()
+        return self._patience / 2
 
     @contextmanager
-    def _aside(self, done: threading.Event) -> Iterator[None]:
+    def _aside(self) -> Iterator[None]:
         """Wait for a core and use it; another thread serves the others meanwhile."""
-        done.set()
-        called = threading.Event()
+        thread, called = threading.get_ident(), threading.Event()
+        del self._begun[thread]
         self._change(self._computing.append, called)
         try:
             called.wait()
             yield
         finally:
+            self._begun[thread] = time.monotonic()
             self._change(self._computing.remove, called)
 
     def _change(self, change: Callable[[threading.Event], None], whose: threading.Event) -> None:
@@ -74,4 +87,14 @@ class Turns:
             change(whose)
             for called in self._computing[: self._cores]:
                 called.set()
-            self._set_threads(self._threads + min(len(self._computing), _MOST_COMPUTING))
+        self._count_threads()
+
+    def _count_threads(self) -> None:
+        with self._lock:
+            long_ago = time.monotonic() - self._patience
+            slow = sum(begun <= long_ago for begun in self._begun.copy().values())
+            working = min(1 + slow, self._most) if self._patience else self._most
+            wanted = working + min(len(self._computing), _MOST_COMPUTING)
+            if wanted != self.threads:
+                self.threads = wanted
+                self._set_threads(wanted)
