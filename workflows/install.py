@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Sequence
+from functools import partial
 from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
@@ -26,6 +27,8 @@ from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
+from workflows.content.queries import changed_by
+from workflows.content.sealing import seal_content
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
@@ -57,9 +60,10 @@ from workflows.plans.letter_numbers import keep_letter_number
 from workflows.plans.parties import Parties
 from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.sent_unsealed import seal_what_was_sent
-from workflows.plans.states import Level
+from workflows.plans.states import FileRole, Level
 from workflows.plans.submissions import check_submission
 from workflows.plans.undo_handlers import INVERSES
+from workflows.plans.written import written_by
 from workflows.recounts import Recounting
 
 if TYPE_CHECKING:
@@ -118,7 +122,7 @@ def open_engine(
     from engine import ApprovedDrafts, BatchedMigrations
 
     directory = Directory()
-    authority = Authority(directory, wrote=wrote)
+    authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by))
     positions = OrganizationPositions()
     engine = open_with(
         url,
@@ -177,6 +181,7 @@ def open_with(
     from engine import ProcessEngine
 
     keep_words()
+    written_by(FileRole.CONTENT, seal_content)
     handlers = Handlers(parties).table()
     ports = Ports(
         clock=clock,

@@ -14,6 +14,7 @@ from engine import SYSTEM, Actor, TaskNotActive
 from tests.acceptance.story import A_PDF, Story
 from tests.acceptance.story import MEETING as RESOLVED
 from tests.support.product import Product
+from workflows.content.queries import changed_by
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import capacities_of
@@ -99,4 +100,5 @@ def test_a_newer_draft_of_a_colleague_does_not_hide_who_wrote_what_is_signed(sto
 
     task = story.task("sign_submission", "TH-52")
     with story.engine.reading() as read:
-        assert [wrote(read.session, task, one) for one in ("author", "colleague", "other")] == [True, True, False]
+        found = [wrote(read.session, task, one, changed_by=changed_by) for one in ("author", "colleague", "other")]
+        assert found == [True, True, False]

@@ -21,13 +21,14 @@ from web.core.signers import decision_skipped_by
 from web.core.skipped_tasks import people_of, skipped_outcome
 from web.text import labels
 from web.text.formatting import date_time
+from workflows.content.sealing import damage_of_sealed
 from workflows.files.intact import Damage, damage_of
 from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.models import Document, LeftOutStep
 from workflows.plans.papers import DECIDED, SENT
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import Outcome
+from workflows.plans.states import WRITTEN, EditionState, Outcome
 from workflows.plans.values import day, mapping, rows, text
 
 _REPAIRED: Final = "instance_repaired"
@@ -72,7 +73,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     repairs = told(read, by_hand)
     skips, earlier = _skips(read, page.left_out, list(zip(by_hand, repairs, strict=True)), own)
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
-    damaged = dict(_damaged({file.sha256 for file in files}))
+    damaged = dict(_damaged(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
     broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
     done = lines_of(read, ("task_completed",), {key: ""})
     acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
@@ -203,14 +204,16 @@ def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
                 yield _("Edition %(number)s lists other files than the history does.", number=edition.number)
 
 
-def _damaged(hashes: Collection[str]) -> Iterator[tuple[str, str]]:
+def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Yield what is wrong with uploaded files and with sealed content; that of a draft is not written yet."""
     words = {
         Damage.ALTERED: _("The stored file does not match its hash."),
         Damage.GONE: _("The stored file is missing, or cannot be read."),
     }
-    for sha256 in hashes:
-        if damage := damage_of(composition().files, sha256):
-            yield sha256, words[damage]
+    sealed = (file for edition in page.editions if edition.state != EditionState.DRAFT for file in edition.files)
+    found = {sha256: damage_of(composition().files, sha256) for sha256 in uploaded}
+    found |= {file.sha256: damage_of_sealed(read.session, file.sha256) for file in sealed if file.role in WRITTEN}
+    yield from ((sha256, words[damage]) for sha256, damage in found.items() if damage)
 
 
 def _letters(done: Sequence[HistoryEntry]) -> Iterator[Letter]:

@@ -119,7 +119,7 @@ def named_files(connection: Connection) -> frozenset[str]:
     """Return the hashes of all uploaded files that the database names."""
     there = inspect(connection).get_table_names()
     asked = {
-        "plan_file": "SELECT DISTINCT sha256 FROM plan_file",
+        "plan_file": "SELECT DISTINCT sha256 FROM plan_file WHERE role <> 'content'",  # that is in the database
         "plan_return_file": "SELECT DISTINCT sha256 FROM plan_return_file",
     }
     return frozenset(

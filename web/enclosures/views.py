@@ -25,7 +25,7 @@ from web.text.labels import FILE_ROLES
 from workflows.definitions import bundle
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.enclosures import STEPS, Demand, Rule, RuleChanged, SendingStep, change_rule, rules_of
-from workflows.plans.states import FileRole
+from workflows.plans.states import UPLOADED, FileRole
 
 DEMANDS: Final[dict[Demand, LazyString]] = {
     Demand.REQUIRED: _l("must be there"),
@@ -67,7 +67,7 @@ def save() -> Response | tuple[str, int]:
     chosen = {
         (step, role): (Demand(before), Demand(after))
         for step in STEPS
-        for role in FileRole
+        for role in UPLOADED
         if (after := request.form.get(name := f"ask:{_key(step)}:{role}", "")) in set(Demand)
         and (before := request.form.get(f"was:{name}", "")) in set(Demand)
         and after != before

@@ -2,9 +2,12 @@
 
 from __future__ import annotations
 
+import io
 import json
 from collections.abc import Sequence
 from http import HTTPStatus
+from pathlib import PurePath
+from typing import BinaryIO
 from urllib.parse import quote
 
 import structlog
@@ -34,6 +37,8 @@ from web.plans.uploads import (
     sent_files,
     told_refusal,
 )
+from workflows.content import sealing
+from workflows.content.errors import SealBroken
 from workflows.files.errors import FileRefused
 from workflows.files.intact import is_intact
 from workflows.files.kinds import KIND_OF_TYPE, PDF
@@ -48,6 +53,7 @@ from workflows.plans.queries import edition_choices
 from workflows.plans.reach import readable, reader_of
 from workflows.plans.reading import ReadingWay, keep_reading
 from workflows.plans.showing import offered_of, write_shown
+from workflows.plans.states import WRITTEN
 
 log = structlog.get_logger("web.plans")
 _DAMAGED = ErrorText(
@@ -156,12 +162,13 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
 
 def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Answer the bytes of a file to somebody who may read it."""
-    name, media_type, size, sha256 = file.name, file.media_type, file.size, file.sha256
+    name, media_type, sha256 = file.name, file.media_type, file.sha256
     shown = media_type == PDF and request.args.get("show") == "1"
-    if not is_intact(composition().files, sha256):
+    opened = _open(file)
+    if opened is None:
         log.error("stored_file_damaged", sha256=sha256)
         return error_page(HTTPStatus.CONFLICT, _DAMAGED)
-    bytes_of = composition().files.open(sha256)
+    bytes_of, size = opened
     try:
         _write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED)
     except BaseException:
@@ -211,6 +218,19 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
     return redirect(_back(key), code=303)
 
 
+def _open(file: PlanFile | ReturnFile) -> tuple[BinaryIO, int] | None:
+    """Return the bytes of a file and how many they are; None where they are not those that its hash names."""
+    if isinstance(file, PlanFile) and file.role in WRITTEN:
+        try:
+            with reading() as read:
+                written = sealing.bytes_of(read.session, file)
+        except SealBroken:
+            return None
+        return io.BytesIO(written), len(written)
+    store = composition().files
+    return (store.open(file.sha256), file.size) if is_intact(store, file.sha256) else None
+
+
 def _write_down(file: PlanFile | ReturnFile, way: ReadingWay) -> None:
     """Write down that somebody reads a file, in a transaction of its own; nobody reads one that cannot be told."""
     if request.method == "HEAD":
@@ -221,7 +241,7 @@ def _write_down(file: PlanFile | ReturnFile, way: ReadingWay) -> None:
 
 def _disposition(name: str, file_id: int, media_type: str, *, shown: bool) -> str:
     """Return the header with the Thai name (RFC 6266, 8187), and a plain one for what does not know that."""
-    plain = f"file-{file_id}{KIND_OF_TYPE[media_type].ending}"
+    plain = f"file-{file_id}{KIND_OF_TYPE[media_type].ending if media_type in KIND_OF_TYPE else PurePath(name).suffix}"
     return f"{'inline' if shown else 'attachment'}; filename={plain}; filename*=UTF-8''{quote(name, safe='')}"
 
 

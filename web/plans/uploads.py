@@ -19,7 +19,7 @@ from workflows.files.errors import FileRefused, ScannerUnavailable, StoreFull
 from workflows.files.kinds import chosen_kinds
 from workflows.files.store import FileStore, IncomingFile
 from workflows.plans.package import ALSO_OF_THE_PLAN
-from workflows.plans.states import FileRole
+from workflows.plans.states import UPLOADED, FileRole
 
 log = structlog.get_logger("web.plans")
 
@@ -77,7 +77,7 @@ class Wanted:
         role = request.form.get("role", "")
         replaces = request.form.get("replaces", "")[:18]
         return cls(
-            FileRole(role) if role in set(FileRole) else None,
+            FileRole(role) if role in UPLOADED else None,
             request.form.get("keep", ""),
             int(replaces) if replaces.isdecimal() else None,
         )

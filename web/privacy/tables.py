@@ -15,6 +15,7 @@ from web.staffing import models as staffing
 from web.tasks import models as tasks
 from workflows.calendar import models as calendar
 from workflows.clocks import models as clocks
+from workflows.content import models as content
 from workflows.deadlines import models as deadlines
 from workflows.notifications import models as notifications
 from workflows.organization import models as organization
@@ -23,8 +24,8 @@ from workflows.recounts import models as recounts
 from workflows.trials import models as trials
 
 ROOMS: Final = (
-    accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, deadlines, notifications, organization,
-    plans, recounts, trials,
+    accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, content, deadlines, notifications,
+    organization, plans, recounts, trials,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

@@ -15,6 +15,7 @@ from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.cycle_dates import CycleDate
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.standing import Pending
+from workflows.plans.states import UPLOADED
 from workflows.plans.steps import CALENDAR_NAMES
 
 TASK_STATES: dict[str, LazyString] = {
@@ -193,7 +194,9 @@ FILE_ROLES: dict[str, LazyString] = {
     "minutes": _l("Minutes of the meeting"),
     "survey": _l("Report of the survey"),
     "attachment": _l("Other attachment"),
+    "content": _l("Content of the plan"),
 }
+UPLOADED_ROLES: dict[str, LazyString] = {role: FILE_ROLES[role] for role in UPLOADED}
 BODIES: dict[str, LazyString] = {
     "province_committee": _l("Provincial committee (ก.บ.จ.)"),
     "cluster_committee": _l("Cluster committee (ก.บ.ก.)"),

@@ -26,8 +26,8 @@ HEADS: Final = frozenset({"governor", "province_office_head", "cluster_head"})
 ESCALATES: Final = frozenset({"set_priority", "offer", "escalate"})
 """What ladders do with a task; a person only as administrator."""
 
-OWN_WORDS: Final = frozenset({"explain"})
-"""What nobody above a unit says for it."""
+OWN_WORDS: Final = frozenset({"explain", "read_working_copy"})
+"""What nobody above a unit says for it, or reads before it is sent."""
 
 REPAIRS: Final = frozenset({"release", "assign"})
 """What the administrator may do on the tasks of others: bring one to somebody who may do it, never do it."""
@@ -201,7 +201,7 @@ class Authority:
         """Check an act that is about a unit's work but does none of it: to remind of it, to add a remark.
 
         It is for those who hold a position in the unit, or in the province, cluster, region or nation that it lies in;
-        auditors only look. To say why it is late (`explain`) is the unit's own.
+        auditors only look. To say why it is late (`explain`) and to read its working copy are the unit's own.
 
         Raises:
             NotAuthorized: The actor holds none in this capacity.
@@ -215,6 +215,19 @@ class Authority:
                 f"Expected a position in {unit!r} or above it to {act}, but {actor.id!r} has none in this capacity.",
                 act=act,
                 unit=unit,
+                capacity=actor.capacity,
+            )
+
+    def check_position(self, session: Session, act: str, actor: Actor, at: dt.datetime, *, position: str) -> None:
+        """Check an act that is the work of one position, with or without a task: to write the content of a plan.
+
+        Raises:
+            NotAuthorized: The actor is not in it in this capacity.
+        """
+        if actor.id != SYSTEM.id and position not in self._directory.groups_of(session, actor, at):
+            raise NotAuthorized(
+                f"Expected {position} to {act}, but {actor.id!r} is not that in this capacity.",
+                act=act,
                 capacity=actor.capacity,
             )
 

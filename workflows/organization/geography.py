@@ -122,6 +122,12 @@ def province_of(code: str) -> str | None:
     return province if province in provinces() else None
 
 
+def provinces_around(unit: str) -> list[str]:
+    """Return the provinces that a unit lies in or is made of."""
+    own = province_of(unit)
+    return [code for code, one in provinces().items() if code == own or unit in (one.cluster, *areas_of_code(code))]
+
+
 def cluster_of(code: str) -> str | None:
     """Return the cluster of a province (or of what lies in one) as the shipped table groups it."""
     if code in clusters():

@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Final
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import ColumnElement, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared, Task
@@ -22,11 +23,11 @@ WRITING: Final = ("draft", "consolidate", "consultation")
 _PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
 
 
-def wrote(session: Session, task: Task, person: str) -> bool:
+def wrote(session: Session, task: Task, person: str, *, changed_by: Callable[[str], ColumnElement[bool]]) -> bool:
     """Tell whether somebody has written what they would sign with a task, in whatever position they did.
 
-    That is whoever began the newest edition or the one that was sent last, or added a file to either, and whoever
-    finished the last step of writing.
+    That is whoever began the newest edition or the one that was sent last, or added a file or content to either
+    (`changed_by`), and whoever finished the last step of writing.
     """
     if SIGNERS.isdisjoint(split_group(group)[0] for group in task.candidate_groups):
         return False
@@ -44,5 +45,6 @@ def wrote(session: Session, task: Task, person: str) -> bool:
     sent = select(Sending.edition_number).where(Sending.document_id == document.id).order_by(Sending.id.desc()).limit(1)
     meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
     added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person).exists()
-    own = select(Edition.id).where(Edition.document_id == document.id, meant, (Edition.created_by == person) | added)
+    written = (Edition.created_by == person) | added | changed_by(person)
+    own = select(Edition.id).where(Edition.document_id == document.id, meant, written)
     return session.scalar(own.limit(1)) is not None

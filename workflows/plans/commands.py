@@ -17,7 +17,7 @@ from workflows.organization.roles import CYCLE_DESK, group
 from workflows.plans import bundles, carrying, copies, cycles, decisions, documents, files
 from workflows.plans.answerers import answerers_in
 from workflows.plans.cycles import NewCycle, get_cycle
-from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanClosed, PlanNotFound
+from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
 from workflows.plans.postponements import ending_with_last_answer
@@ -314,8 +314,7 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
 
 def _at_work(uow: UnitOfWork, plan_key: str) -> Document:
     document = documents.get_document(uow.session, plan_key)
-    if document.state in FINAL_STATES:
-        raise PlanClosed(f"Expected a plan at work, but {plan_key} is {document.state}.", state=document.state)
+    documents.ensure_at_work(document)
     return document
 
 

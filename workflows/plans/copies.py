@@ -14,10 +14,10 @@ from workflows.plans.documents import add_edition, files_changed, files_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.package import ALSO_OF_THE_PLAN
-from workflows.plans.states import CycleKind, DocumentState, EditionState, FileRole
+from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState, FileRole
 
-_OVER_THE_YEARS: Final = frozenset(FileRole) - ALSO_OF_THE_PLAN
-"""Minutes and the report of a survey are those of their own year."""
+_OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
+"""Minutes and the report of a survey are those of their own year; content is carried over by its own room."""
 
 
 def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:
@@ -51,9 +51,13 @@ def begin_as_copy(session: Session, document: Document, *, actor: Actor, now: dt
 
 def edition_in_force(session: Session, document: Document) -> Edition | None:
     """Return the edition that a revision revises: the one that its unit has announced last; None where none is here."""
+    is_revision = session.get_one(Cycle, document.cycle_id).kind == CycleKind.REVISION
+    return announced_last(session, document) if is_revision else None
+
+
+def announced_last(session: Session, document: Document) -> Edition | None:
+    """Return the edition that the unit of a plan has announced last in another cycle; None where none is here."""
     cycle = session.get_one(Cycle, document.cycle_id)
-    if cycle.kind != CycleKind.REVISION:
-        return None
     return session.scalar(
         select(Edition)
         .join(Document, Document.id == Edition.document_id)

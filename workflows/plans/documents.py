@@ -11,10 +11,11 @@ from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
-from workflows.plans.errors import EditionFrozen, PlanNotFound
+from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import Body, DocumentState, EditionState, Level
+from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, Level
 from workflows.plans.values import day, mapping, text
+from workflows.plans.written import write_out
 
 _OF_KEY: Final = Prepared(select(Document.id).where(Document.plan_key == bindparam("key")))
 
@@ -36,6 +37,17 @@ def get_document(session: Session, plan_key: str) -> Document:
     if document is None:
         raise PlanNotFound(f"Expected a plan {plan_key!r}, but there is none.", plan=plan_key)
     return document
+
+
+def ensure_at_work(document: Document) -> None:
+    """Refuse to change a plan that has come to its end.
+
+    Raises:
+        PlanClosed: It has.
+    """
+    if document.state in FINAL_STATES:
+        told = f"Expected a plan at work, but {document.plan_key} is {document.state}."
+        raise PlanClosed(told, state=document.state)
 
 
 def drafters_of(document: Document) -> str:
@@ -144,7 +156,9 @@ def seal(session: Session, edition: Edition, state: EditionState, *, now: dt.dat
     if edition.state in (EditionState.DECIDED, state):
         return
     if edition.state == EditionState.DRAFT:
-        edition.hash = hash_of(files_of(session, edition))
+        files = files_of(session, edition)
+        write_out(session, files)
+        edition.hash = hash_of(files)
         edition.sealed_at = now
     edition.state = state
     session.flush()

@@ -15,7 +15,7 @@ from engine import Actor
 from workflows.errors import DomainError
 from workflows.organization.last_administrator import take_turns
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
-from workflows.plans.states import FileRole, Level
+from workflows.plans.states import UPLOADED, FileRole, Level
 
 
 class Demand(StrEnum):
@@ -102,7 +102,7 @@ def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
         role: Rule(Demand(changed[role].demand), changed[role].actor, changed[role].at)
         if role in changed
         else Rule(shipped.get(role, Demand.FREE))
-        for role in FileRole
+        for role in UPLOADED
     }
 
 

@@ -35,6 +35,12 @@ class EditionFrozen(DomainError):
     code = "edition_frozen"
 
 
+class NotUploaded(DomainError):
+    """Expected a file that people upload, but this one is written from the plan's content; change that."""
+
+    code = "not_uploaded"
+
+
 class PlanClosed(DomainError):
     """Expected a plan that is being worked on, but it was published, kept unchanged or rejected."""
 

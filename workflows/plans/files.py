@@ -18,6 +18,7 @@ from workflows.plans.enclosures import INVITING
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.models import Decision, Document, Edition, PlanFile, ReturnFile, Sending, Step
 from workflows.plans.states import FileRole, StepState
+from workflows.plans.written import ensure_uploaded
 
 
 def add_file(
@@ -39,7 +40,9 @@ def add_file(
 
     Raises:
         EditionFrozen: The edition does not change any more.
+        NotUploaded: Files of this role are written.
     """
+    ensure_uploaded(role)
     if edition is not None:
         ensure_draft(session, edition)
     else:
@@ -100,7 +103,9 @@ def remove_file(session: Session, file: PlanFile, *, now: dt.datetime) -> None:
 
     Raises:
         EditionFrozen: The edition does not change any more, or the file went with one that was sent on.
+        NotUploaded: It is written from the plan's content.
     """
+    ensure_uploaded(file.role)
     edition = session.get(Edition, file.edition_id) if file.edition_id is not None else None
     if edition is not None:
         ensure_draft(session, edition)

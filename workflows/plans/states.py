@@ -209,6 +209,13 @@ class FileRole(StrEnum):
     MINUTES = "minutes"
     SURVEY = "survey"
     ATTACHMENT = "attachment"
+    CONTENT = "content"  # the objects of the plan as canonical JSON
+
+
+WRITTEN: Final = frozenset({FileRole.CONTENT})
+"""The files that only the system writes."""
+UPLOADED: Final = tuple(role for role in FileRole if role not in WRITTEN)
+"""The files that people bring."""
 
 
 class StepState(StrEnum):

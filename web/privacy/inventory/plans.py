@@ -1,4 +1,4 @@
-"""What the tables of plans (plan_*) keep of persons."""
+"""What the tables of plans (plan_*) and of their content (content_*) keep of persons."""
 
 from __future__ import annotations
 
@@ -35,6 +35,19 @@ TABLES: Final = (
         "plain:unit,media_type,sha256,capacity text:name person:uploaded_by",
         ("the files that an agency sent with its data", OFFICE, "the agency; the unit that makes the plan", ARCHIVED),
     ),
+    table(
+        "content_object",
+        Way.REPLACED,
+        "plain:uid,kind,parent,derived_from data:body",
+        ("the working copy of a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
+    ),
+    table(
+        "content_change",
+        Way.BY_LAW,
+        "plain:uid,act,field,capacity data:old,new person:actor",
+        ("who wrote what in a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
+    ),
+    table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),
     table("plan_edition", Way.BY_LAW, "plain:state,hash,capacity text:note person:created_by", RECORD),
     table(
         "plan_enclosure_rule",

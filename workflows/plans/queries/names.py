@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from engine import PreparedOfSome
 from workflows.plans.documents import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.states import Level
+from workflows.plans.states import WRITTEN, Level
 from workflows.plans.verdicts import Verdict, verdicts_on
 
 _VERDICT_NAMES = {
@@ -84,9 +84,10 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
 
 
 def file_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
-    """Return the files of a plan: id and name, newest first."""
+    """Return the uploaded files of a plan: id and name, newest first."""
     document = find_document(session, plan_key)
     if document is None:
         return []
-    found = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id).order_by(PlanFile.id.desc()))
+    brought = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.role.not_in(WRITTEN))
+    found = session.scalars(brought.order_by(PlanFile.id.desc()))
     return [(file.id, file.name) for file in found]

@@ -1,0 +1,151 @@
+"""Objects as JSON and back, by the types of their fields: keys sorted, decimals as text, what is empty left out."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import MISSING, fields, is_dataclass
+from decimal import Decimal
+from enum import StrEnum
+from functools import cache
+from types import UnionType
+from typing import Annotated, Any, Final, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+
+import orjson
+
+from workflows.content.errors import ContentRefused
+from workflows.content.kinds import Body, Indicator, Section
+
+T = TypeVar("T")
+B = TypeVar("B", bound=Body)
+_Reader = Callable[[Any, str], Any]
+
+_NO_TEXT: Final = re.compile("[\x00-\x08\x0e-\x1f\ud800-\udfff\ufffe\uffff]")
+_LINE_END: Final = re.compile("\r\n?|[\x0b\x0c]")
+_MOST_DIGITS: Final = 28
+_WHOLE: Final = range(-(2**31), 2**31)
+_LARGEST: Final = 2_000_000
+"""Bytes of one object."""
+
+
+def dumps(value: object) -> str:
+    """Return plain values as canonical JSON."""
+    return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
+
+
+def plain(value: Any) -> Any:
+    """Return an object or a value of it as what JSON can hold."""
+    if isinstance(value, str | int) or value is None:
+        return value
+    if isinstance(value, tuple | list):
+        return [plain(one) for one in value]
+    if isinstance(value, Decimal):
+        return f"{value.normalize() + 0:f}" if is_figure(value) else str(value)
+    if isinstance(value, dt.date):
+        return value.isoformat()
+    if not is_dataclass(value):
+        return value
+    said = ((field.name, getattr(value, field.name), field.default) for field in fields(value))
+    return {name: plain(one) for name, one, usual in said if one or one != usual}
+
+
+def read(kind: type[T], value: object) -> T:
+    """Return what JSON says as an object or value of a kind.
+
+    Raises:
+        ContentRefused: A field is unknown, missing or of another type.
+    """
+    return cast("T", _reader(cast("Any", kind))(value, ""))
+
+
+def checked(body: B) -> B:
+    """Return what an object says as it is kept: without control characters, its years in order.
+
+    Raises:
+        ContentRefused: A field is of another type, a year or a paragraph's id stands twice, or it is too large.
+    """
+    said = plain(body)
+    if isinstance(body, Indicator) and isinstance(said.get("values"), list):
+        read(Indicator, said)
+        said["values"].sort(key=lambda one: one["year"])
+    kept = read(type(body), said)
+    if isinstance(kept, Indicator) and len({one.year for one in kept.values}) < len(kept.values):
+        raise _refused("values", "each year once", "one twice")
+    if isinstance(kept, Section) and len({one.id for one in kept.blocks}) < len(kept.blocks):
+        raise _refused("blocks", "each id once", "one twice")
+    if len(dumps(plain(kept)).encode()) > _LARGEST:
+        raise _refused("", f"at most {_LARGEST} bytes", "more")
+    return kept
+
+
+def is_figure(number: Decimal) -> bool:
+    """Tell whether a number is one that a plan can hold."""
+    return number.is_finite() and abs(number.adjusted()) < _MOST_DIGITS
+
+
+def clean(text: str) -> str:
+    """Return a text with one kind of line end, and without what no file can hold."""
+    return _NO_TEXT.sub("", _LINE_END.sub("\n", text))
+
+
+@cache
+def _reader(hint: Any) -> _Reader:
+    origin, inner = get_origin(hint), get_args(hint)
+    if origin in (Union, UnionType):
+        some = _reader(inner[0])
+        return lambda value, at: None if value is None else some(value, at)
+    if origin is tuple:
+        each = _reader(inner[0])
+        return lambda value, at: tuple(each(one, f"{at}.{n}") for n, one in enumerate(_of(list, value, at)))
+    if origin is Annotated or hint is int:
+        return lambda value, at: _whole(value, at, inner[1] if inner else _WHOLE)
+    if is_dataclass(hint):
+        return _record(hint)
+    if hint is bool:
+        return lambda value, at: _of(bool, value, at)
+    return lambda value, at: _from_text(hint, _of(str, value, at), at)
+
+
+def _record(kind: Any) -> _Reader:
+    hints = get_type_hints(kind, include_extras=True)
+    readers = {field.name: _reader(hints[field.name]) for field in fields(kind)}
+    needed = {field.name for field in fields(kind) if field.default is MISSING}
+
+    def record(value: object, at: str) -> object:
+        said: Mapping[str, object] = _of(dict, value, at)
+        for name in sorted(map(str, (said.keys() - readers.keys()) | (needed - said.keys()))):
+            raise _refused(f"{at}.{name}", *(("a value", "none") if name in needed else ("no such field", "one")))
+        return kind(**{name: readers[name](one, f"{at}.{name}") for name, one in said.items()})
+
+    return record
+
+
+def _whole(value: object, at: str, allowed: range) -> int:
+    if not isinstance(value, int) or isinstance(value, bool) or value not in allowed:
+        raise _refused(at, f"a whole number from {allowed[0]} to {allowed[-1]}", "another value")
+    return value
+
+
+def _from_text(kind: Any, text: str, at: str) -> object:
+    if kind is str:
+        return clean(text)
+    try:
+        value = dt.date.fromisoformat(text) if kind is dt.date else kind(text)
+    except (ValueError, ArithmeticError) as error:
+        wanted = f"one of {', '.join(kind)}" if issubclass(kind, StrEnum) else f"a {kind.__name__.lower()}"
+        raise _refused(at, wanted, repr(text[:60])) from error
+    if isinstance(value, Decimal) and not is_figure(value):
+        raise _refused(at, f"a number of at most {_MOST_DIGITS} digits", repr(text[:60]))
+    return value
+
+
+def _of(kind: type, value: object, at: str) -> Any:
+    if not isinstance(value, kind):
+        raise _refused(at, f"a {kind.__name__}", f"a {type(value).__name__}")
+    return value
+
+
+def _refused(at: str, wanted: str, got: str) -> ContentRefused:
+    field = at.removeprefix(".")
+    return ContentRefused(f"Expected {wanted} in {field or 'an object'}, but got {got}.", field=field)

@@ -1,0 +1,41 @@
+"""What the room of content refuses, and why."""
+
+from __future__ import annotations
+
+from workflows.errors import DomainError
+
+
+class ContentRefused(DomainError):
+    """Expected what a plan can hold, but got something else; the fact `field` says where."""
+
+    code = "content_refused"
+
+
+class ContentMisplaced(DomainError):
+    """Expected a place in the plan where such an object can stand, but got another."""
+
+    code = "content_misplaced"
+
+
+class ContentHasParts(DomainError):
+    """Expected an object with nothing below it, but it has parts; move them, or remove them with it."""
+
+    code = "content_has_parts"
+
+
+class ContentTooLarge(DomainError):
+    """Expected no more objects than a plan may have, but there would be more; remove some."""
+
+    code = "content_too_large"
+
+
+class ContentBegun(DomainError):
+    """Expected a plan without content, but somebody has begun it; go on with that."""
+
+    code = "content_begun"
+
+
+class SealBroken(DomainError):
+    """Expected the content that was sealed, but it is gone or another; restore the database from a backup."""
+
+    code = "seal_broken"

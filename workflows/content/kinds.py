@@ -1,0 +1,159 @@
+"""What each kind of object says, and below which others it may stand."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import ClassVar, Final
+
+from workflows.content.values import (
+    Alignment,
+    Baseline,
+    Block,
+    Code,
+    Direction,
+    Horizon,
+    Kind,
+    Link,
+    Money,
+    NeedSource,
+    Party,
+    Place,
+    Satang,
+    Typed,
+    Year,
+    YearValue,
+)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Body:
+    """What an object says. All of it may be empty: what lacks is a finding, never a refusal."""
+
+    kind: ClassVar[Kind]
+    below: ClassVar[tuple[Kind | None, ...]] = (None,)
+    """None: directly in the plan."""
+
+    name: str = ""
+    links: tuple[Link, ...] = ()
+    alignments: tuple[Alignment, ...] = ()
+    codes: tuple[Code, ...] = ()
+    typed: tuple[Typed, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Section(Body):
+    """A chapter, or a part of one; its name is its title."""
+
+    kind = Kind.SECTION
+    below = (None, Kind.SECTION)
+
+    blocks: tuple[Block, ...] = ()
+    writer: str = ""  # the group that writes it
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Need(Body):
+    """A problem or need of an area (ปัญหาและความต้องการ)."""
+
+    kind = Kind.NEED
+
+    place: Place | None = None
+    urgency: int | None = None  # 1 is the most urgent
+    who_can_act: str = ""
+    source: NeedSource | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Target(Body):
+    """What the plan is to reach (เป้าหมายการพัฒนา)."""
+
+    kind = Kind.TARGET
+
+    horizon: Horizon = Horizon.FIVE_YEARS
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Issue(Body):
+    """A development issue (ประเด็นการพัฒนา)."""
+
+    kind = Kind.ISSUE
+
+    objectives: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Guideline(Body):
+    """A way in which an issue is taken on (แนวทางการพัฒนา)."""
+
+    kind = Kind.GUIDELINE
+    below = (Kind.ISSUE,)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Programme(Body):
+    """A programme (แผนงาน), usually of the target for twenty years; below another it is a sub-programme."""
+
+    kind = Kind.PROGRAMME
+    below = (None, Kind.TARGET, Kind.PROGRAMME)
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Indicator(Body):
+    """A measure of the object above it; directly in the plan it is one of the data for development."""
+
+    kind = Kind.INDICATOR
+    below = (None, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE, Kind.PROJECT, Kind.ACTIVITY)
+
+    unit: str = ""  # what its values are in
+    place: Place | None = None  # None: all of the plan's area
+    direction: Direction | None = None
+    formula: str = ""
+    source: str = ""
+    owner: Party | None = None
+    baseline: Baseline | None = None
+    values: tuple[YearValue, ...] = ()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ProjectSet(Body):
+    """A flagship project of the form จ.1, which gathers projects."""
+
+    kind = Kind.PROJECT_SET
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Project(Body):
+    """The brief จ.1-1; its money is that of its activities."""
+
+    kind = Kind.PROJECT
+    below = (None, Kind.PROJECT_SET)
+
+    reason: str = ""
+    objectives: str = ""
+    output: str = ""
+    outcome: str = ""
+    target_group: str = ""
+    first_year: Year | None = None
+    last_year: Year | None = None
+    places: tuple[Place, ...] = ()
+    parties: tuple[Party, ...] = ()
+    stated_total: Satang | None = None  # what a list wrote, where its years came to something else
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Activity(Body):
+    """A main activity of a project (กิจกรรมหลัก)."""
+
+    kind = Kind.ACTIVITY
+    below = (Kind.PROJECT,)
+
+    places: tuple[Place, ...] = ()
+    parties: tuple[Party, ...] = ()
+    money: tuple[Money, ...] = ()
+
+
+BODIES: Final[Mapping[Kind, type[Body]]] = {
+    body.kind: body
+    for body in (Section, Need, Target, Issue, Guideline, Programme, Indicator, ProjectSet, Project, Activity)
+}

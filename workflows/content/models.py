@@ -1,0 +1,58 @@
+"""The tables of content (content_*): the working copy of each plan, its changes, and the files that were sealed."""
+
+from __future__ import annotations
+
+from sqlalchemy import ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import Key, Moment, Ref, Txt
+
+
+class ContentObject(Base):
+    """One object of the working copy of a plan."""
+
+    __tablename__ = "content_object"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
+    uid: Mapped[Txt] = mapped_column(primary_key=True)
+    kind: Mapped[Txt]
+    parent: Mapped[Txt | None]  # a uid of the same plan
+    position: Mapped[int]  # among those of its kind below its parent
+    body: Mapped[Txt]  # canonical JSON
+    derived_from: Mapped[Txt | None]  # canonical JSON: plan, edition, uid
+    revision: Mapped[int]  # of its body
+    unseen: Mapped[bool]
+
+
+class ContentChange(Base):
+    """What somebody did to an object, or to one field of it; append-only by trigger."""
+
+    __tablename__ = "content_change"
+    __table_args__ = (
+        Index("ix_content_change_document_id", "document_id", "id"),  # the changes of a plan, a page at a time
+        Index("ix_content_change_uid", "document_id", "uid", "id"),  # those of one object
+        Index("ix_content_change_actor", "document_id", "actor", "edition"),  # nobody signs what they wrote
+    )
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    edition: Mapped[int]  # the number of the draft
+    uid: Mapped[Txt]
+    revision: Mapped[int]  # that the object had afterwards
+    act: Mapped[Txt]
+    field: Mapped[Txt]  # empty: the whole object
+    old: Mapped[Txt | None]  # JSON
+    new: Mapped[Txt | None]  # JSON
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
+class ContentFile(Base):
+    """The bytes of a sealed file of the role `content`, here to commit with the edition; append-only by trigger."""
+
+    __tablename__ = "content_file"
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)
+    body: Mapped[Txt]

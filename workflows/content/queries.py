@@ -1,0 +1,91 @@
+"""Reading content: the working copy, an edition, and who changed what."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import ColumnElement, select
+
+from workflows.content.models import ContentChange
+from workflows.content.rows import frame_of, from_file, item_of, rows_of
+from workflows.content.sealing import bytes_of, file_of
+from workflows.content.tree import Content
+from workflows.content.working_copy import POLICY
+from workflows.plans.documents import get_document, get_edition, last_edition
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document, Edition
+from workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST_PAGE: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class EditionContent:
+    """The content of one edition, and its canonical file."""
+
+    edition: int
+    sealed: bool
+    file: bytes
+    content: Content
+
+
+def working_copy(read: UnitOfWork, plan_key: str) -> Content:
+    """Return the working copy of a plan with the revisions that changes begin from; empty where it has none.
+
+    Raises:
+        PlanNotFound: There is no such plan.
+        NotAuthorized: The actor is not of its unit.
+    """
+    document = _own(read, plan_key)
+    return Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document)))
+
+
+def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:
+    """Return the content of an edition, else of the newest. Who reads a sealed one is asked as for its other files.
+
+    Raises:
+        PlanNotFound: There is no such plan or edition, or it has only uploaded files.
+        NotAuthorized: It is a draft, and the actor is not of its unit.
+        SealBroken: It is not what was sealed.
+    """
+    session = read.session
+    document = get_document(session, plan_key)
+    edition = last_edition(session, document) if number is None else get_edition(session, document, number)
+    sealed = edition is not None and edition.state != EditionState.DRAFT
+    if not sealed:
+        _own(read, plan_key)
+    file = file_of(session, edition) if edition is not None else None
+    if edition is None or file is None:
+        where = plan_key if edition is None else f"edition {edition.number} of {plan_key}"
+        raise PlanNotFound(f"Expected content in {where}, but it has none.", plan=plan_key)
+    written = bytes_of(session, file)
+    return EditionContent(edition.number, sealed, written, from_file(written))
+
+
+def changes(
+    read: UnitOfWork, plan_key: str, *, uid: str | None = None, before: int | None = None, limit: int = 50
+) -> Sequence[ContentChange]:
+    """Return what was done to a working copy or one object, the latest first, a page at a time; raises as it does."""
+    wanted = select(ContentChange).where(ContentChange.document_id == _own(read, plan_key).id)
+    if uid is not None:
+        wanted = wanted.where(ContentChange.uid == uid)
+    if before is not None:
+        wanted = wanted.where(ContentChange.id < before)
+    return read.session.scalars(wanted.order_by(ContentChange.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
+
+
+def changed_by(person: str) -> ColumnElement[bool]:
+    """Return the condition on editions that somebody has written content of theirs, in them or in an earlier one."""
+    own = (ContentChange.document_id == Edition.document_id, ContentChange.actor == person)
+    return select(ContentChange.id).where(*own, ContentChange.edition <= Edition.number).exists()
+
+
+def _own(read: UnitOfWork, plan_key: str) -> Document:
+    document = get_document(read.session, plan_key)
+    POLICY.check_unit(read.session, "read_working_copy", read.actor, read.now, unit=document.unit)
+    return document

@@ -1,0 +1,87 @@
+"""The rows of a working copy: read in their order, as objects, and as the canonical file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+import orjson
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.content.codec import dumps, plain, read
+from workflows.content.kinds import BODIES, Body
+from workflows.content.models import ContentObject
+from workflows.content.tree import Content, Frame, Item, Origin, by_parent, walk
+from workflows.content.values import Kind
+from workflows.plans.models import Cycle, Document
+from workflows.thai import BUDDHIST_ERA
+
+SCHEMA: Final = 1
+"""Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
+MOST_OBJECTS: Final = 20_000
+_ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
+
+
+def frame_of(session: Session, document: Document) -> Frame:
+    """Return whose plan it is, and for which years."""
+    cycle = session.get_one(Cycle, document.cycle_id)
+    first, last, fiscal = (year - BUDDHIST_ERA for year in (cycle.plan_from, cycle.plan_to, cycle.fiscal_year))
+    return Frame(
+        plan=document.plan_key, unit=document.unit, level=document.level, first_year=first, last_year=last,
+        fiscal_year=fiscal,
+    )  # fmt: skip
+
+
+def rows_of(session: Session, document: Document) -> list[ContentObject]:
+    """Return the working copy of a plan, parents before their parts; it never has more than `MOST_OBJECTS`."""
+    wanted = select(ContentObject).where(ContentObject.document_id == document.id)
+    return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
+
+
+def in_order(rows: Iterable[ContentObject]) -> list[ContentObject]:
+    """Return rows as a plan has them: each followed by its parts, these by kind and position."""
+    return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
+
+
+def item_of(row: ContentObject) -> Item[Body]:
+    """Return the object of a row."""
+    return Item(
+        uid=row.uid,
+        parent=row.parent,
+        body=read(BODIES[Kind(row.kind)], orjson.loads(row.body)),
+        derived_from=read(Origin, orjson.loads(row.derived_from)) if row.derived_from else None,
+        revision=row.revision,
+        unseen=row.unseen,
+    )
+
+
+def entry_of(row: ContentObject) -> dict[str, object]:
+    """Return an object as the file has it; its body is canonical already, and is not read."""
+    return {
+        "uid": row.uid,
+        "kind": row.kind,
+        "parent": row.parent,
+        "derived_from": orjson.Fragment(row.derived_from) if row.derived_from else None,
+        "body": orjson.Fragment(row.body),
+    }
+
+
+def as_file(frame: Frame, rows: Iterable[ContentObject]) -> bytes:
+    """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
+    return dumps({"schema": SCHEMA, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}).encode()
+
+
+def from_file(file: bytes) -> Content:
+    """Return what a canonical file says."""
+    said = orjson.loads(file)
+    items = (
+        Item(
+            uid=one["uid"],
+            parent=one["parent"],
+            body=read(BODIES[Kind(one["kind"])], one["body"]),
+            derived_from=read(Origin, one["derived_from"]) if one["derived_from"] else None,
+        )
+        for one in said["objects"]
+    )
+    return Content(read(Frame, said["frame"]), items)

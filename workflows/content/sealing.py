@@ -1,0 +1,84 @@
+"""The file of the role `content`: a draft names its hash at every change, and sealing keeps its bytes (ADR 14)."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.content.errors import SealBroken
+from workflows.content.models import ContentFile
+from workflows.content.rows import as_file, frame_of, rows_of
+from workflows.files.intact import Damage
+from workflows.plans.documents import files_changed
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState, FileRole
+
+NAME: Final = "เนื้อหาแผน.json"
+MEDIA_TYPE: Final = "application/json"
+
+
+def file_of(session: Session, edition: Edition) -> PlanFile | None:
+    """Return the file of an edition that is its content; None where it has none."""
+    return session.scalar(select(PlanFile).where(PlanFile.edition_id == edition.id, PlanFile.role == FileRole.CONTENT))
+
+
+def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, actor: Actor, now: dt.datetime) -> None:
+    """Let a draft name its content as it is now, so that its hash changes as it does with any other file."""
+    file = file_of(session, draft)
+    if written is not None:
+        file = file or PlanFile(
+            document_id=draft.document_id, edition_id=draft.id, role=FileRole.CONTENT, name=NAME, media_type=MEDIA_TYPE
+        )
+        file.uploaded_at, file.uploaded_by, file.capacity, file.copied = now, actor.id, actor.capacity, False
+        file.sha256, file.size = hashlib.sha256(written).hexdigest(), len(written)
+        session.add(file)
+    elif file is not None:
+        session.delete(file)
+    session.flush()
+    files_changed(session, draft, now=now)
+
+
+def seal_content(session: Session, file: PlanFile) -> None:
+    """Write the working copy as the file of a draft that is being sealed (plans.written.Writer)."""
+    written = _working_file(session, file)
+    file.sha256, file.size = hashlib.sha256(written).hexdigest(), len(written)  # a name may have been erased since
+    if session.scalar(select(ContentFile.sha256).where(ContentFile.sha256 == file.sha256)) is None:
+        session.add(ContentFile(sha256=file.sha256, body=written.decode()))
+    session.flush()
+
+
+def bytes_of(session: Session, file: PlanFile) -> bytes:
+    """Return a file of the role `content`: as it was sealed, or of a draft the working copy as it stands.
+
+    Raises:
+        SealBroken: What was sealed is gone, or is not what its hash says.
+    """
+    if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
+        return _working_file(session, file)
+    return _sealed(session, file.sha256)
+
+
+def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
+    """Return what is wrong with sealed content; None where it is intact."""
+    try:
+        _sealed(session, sha256)
+    except SealBroken as broken:
+        return Damage(str(broken.facts["damage"]))
+    return None
+
+
+def _sealed(session: Session, sha256: str) -> bytes:
+    body = session.scalar(select(ContentFile.body).where(ContentFile.sha256 == sha256))
+    if body is None or hashlib.sha256(body.encode()).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.GONE if body is None else Damage.ALTERED)
+    return body.encode()
+
+
+def _working_file(session: Session, file: PlanFile) -> bytes:
+    document = session.get_one(Document, file.document_id)
+    return as_file(frame_of(session, document), rows_of(session, document))

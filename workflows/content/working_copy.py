@@ -1,0 +1,195 @@
+"""The working copy of a plan while one command writes it: who may, where an object stands, what goes into the log."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager
+from enum import StrEnum
+from typing import TYPE_CHECKING, Final
+
+import orjson
+from sqlalchemy import insert
+
+from workflows.content.codec import checked, dumps, plain
+from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge
+from workflows.content.kinds import BODIES, Body
+from workflows.content.models import ContentChange, ContentObject
+from workflows.content.rows import MOST_OBJECTS, as_file, entry_of, frame_of, in_order, item_of, rows_of
+from workflows.content.sealing import name_in_draft
+from workflows.content.tree import Content, Item, by_parent, walk
+from workflows.content.values import Kind
+from workflows.organization.authority import Authority
+from workflows.organization.capacities import Directory
+from workflows.plans.copies import working_edition
+from workflows.plans.documents import drafters_of, ensure_at_work, get_document
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+POLICY: Final = Authority(Directory())
+
+
+class Act(StrEnum):
+    """What was done to an object."""
+
+    ADDED = "added"
+    CHANGED = "changed"
+    MOVED = "moved"
+    REMOVED = "removed"
+
+
+def new_uid() -> str:
+    """Return an id that no object has."""
+    return str(uuid.uuid4())
+
+
+def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False) -> Document:
+    """Return a plan that the actor may write; `holds` lets others wait until the transaction ends.
+
+    Raises:
+        PlanNotFound: There is no such plan.
+        NotAuthorized: The actor is none of those who write it.
+        PlanClosed: It has come to its end.
+    """
+    document = get_document(uow.session, plan_key)
+    POLICY.check_position(uow.session, "write_content", uow.actor, uow.now, position=drafters_of(document))
+    if holds:
+        uow.session.refresh(document, with_for_update=True)
+    ensure_at_work(document)
+    return document
+
+
+@contextmanager
+def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
+    """Open the working copy of a plan; raises what `writable` raises.
+
+    What was changed goes into the draft on leaving, which begins the next edition where the last one is sealed.
+    """
+    copy = WorkingCopy(uow, writable(uow, plan_key, holds=True))
+    yield copy
+    copy.save()
+
+
+class WorkingCopy:
+    """The rows of one plan, which nobody else writes until the transaction ends."""
+
+    def __init__(self, uow: UnitOfWork, document: Document) -> None:
+        self.document = document
+        self.frame = frame_of(uow.session, document)
+        self._uow = uow
+        self._rows = {row.uid: row for row in rows_of(uow.session, document)}
+        self._parts = by_parent(self._rows.values())
+        self._log: list[dict[str, object]] = []
+
+    def content(self) -> Content:
+        """Return all of it as it stands."""
+        return Content(self.frame, map(item_of, in_order(self._rows.values())))
+
+    def find(self, uid: str) -> Item[Body] | None:
+        """Return an object, None where the plan has none with this id."""
+        return item_of(self._rows[uid]) if uid in self._rows else None
+
+    def has_parts(self, uid: str | None) -> bool:
+        """Tell whether anything stands below an object, or in the plan."""
+        return bool(self._parts[uid])
+
+    def add(self, item: Item[Body], *, before: str | None = None) -> None:
+        """Add an object below its parent: before another of its kind, else as the last."""
+        if len(self._rows) >= MOST_OBJECTS:
+            raise ContentTooLarge(f"Expected at most {MOST_OBJECTS} objects in a plan, but there would be more.")
+        row = ContentObject(
+            document_id=self.document.id, uid=item.uid, kind=str(item.body.kind), revision=1, unseen=item.unseen,
+            body=dumps(plain(checked(item.body))),
+            derived_from=dumps(plain(item.derived_from)) if item.derived_from else None,
+        )  # fmt: skip
+        self._ensure_place(row, item.parent, before)
+        self._place(row, item.parent, before)
+        self._rows[row.uid] = row
+        self._uow.session.add(row)
+        self._note(row, Act.ADDED, new=entry_of(row))
+
+    def change(self, uid: str, body: Body) -> None:
+        """Let an object say something else; what it says already changes nothing."""
+        row = self._row(uid)
+        if body.kind != row.kind:
+            raise ContentRefused(f"Expected a {row.kind} for {uid}, but got a {body.kind}.", field="kind")
+        written = dumps(plain(checked(body)))
+        if written == row.body:
+            return
+        old, new = orjson.loads(row.body), orjson.loads(written)
+        row.body, row.revision, row.unseen = written, row.revision + 1, False
+        for field in sorted(old.keys() | new.keys()):
+            if old.get(field) != new.get(field):
+                self._note(row, Act.CHANGED, field=field, old=old.get(field), new=new.get(field))
+
+    def move(self, uid: str, parent: str | None, *, before: str | None = None) -> None:
+        """Let an object stand elsewhere with its parts; its revision stays, so that whoever types in it goes on."""
+        row = self._row(uid)
+        self._ensure_place(row, parent, before)
+        alike = [one.uid for one in self._parts[row.parent] if one.kind == row.kind]
+        old = {"parent": row.parent, "before": [*alike, None][alike.index(uid) + 1]}
+        new = {"parent": parent, "before": before}
+        if old != new and before != uid:
+            self._parts[row.parent].remove(row)
+            self._place(row, parent, before)
+            self._note(row, Act.MOVED, old=old, new=new)
+
+    def remove(self, uid: str) -> None:
+        """Take an object out with its parts; the log keeps all that they said."""
+        row = self._row(uid)
+        self._parts[row.parent].remove(row)
+        for gone in (row, *walk(self._parts, uid)):
+            self._note(gone, Act.REMOVED, old=entry_of(gone))
+            self._uow.session.delete(self._rows.pop(gone.uid))
+
+    def mark_seen(self, uid: str) -> None:
+        """Say that somebody has looked at an object; that is no change of the content."""
+        self._row(uid).unseen = False
+
+    def save(self) -> None:
+        """Write rows and log, and tell the draft; where nothing has changed, no edition begins."""
+        session, actor, now = self._uow.session, self._uow.actor, self._uow.now
+        session.flush()
+        if not self._log:
+            return
+        draft = working_edition(session, self.document, actor=actor, now=now)
+        who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+        where = {"document_id": self.document.id, "edition": draft.number}
+        session.connection().execute(insert(ContentChange), [{**one, **where, **who} for one in self._log])
+        written = as_file(self.frame, in_order(self._rows.values())) if self._rows else None
+        name_in_draft(session, draft, written, actor=actor, now=now)
+
+    def _row(self, uid: str) -> ContentObject:
+        if uid not in self._rows:
+            raise PlanNotFound(f"Expected an object {uid!r} in {self.frame.plan}, but there is none.", uid=uid)
+        return self._rows[uid]
+
+    def _ensure_place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
+        above = Kind(self._row(parent).kind) if parent is not None else None
+        allowed = BODIES[Kind(row.kind)].below
+        if above not in allowed:
+            places = " or ".join(kind or "plan" for kind in allowed)
+            raise ContentMisplaced(f"Expected a {row.kind} in a {places}, but got a {above or 'plan'}.", field="parent")
+        if parent in {row.uid, *(one.uid for one in walk(self._parts, row.uid))}:
+            raise ContentMisplaced(f"Expected a place outside of {row.uid}, but got one in it.", field="parent")
+        if before is not None and (self._row(before).parent, self._row(before).kind) != (parent, row.kind):
+            raise ContentMisplaced(f"Expected a {row.kind} in that place, but {before} is none.", field="before")
+
+    def _place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
+        beside = self._parts[parent]
+        row.parent = parent
+        if before is None:
+            last = next((one.position for one in reversed(beside) if one.kind == row.kind), 0)
+            row.position = last + 1
+            beside.append(row)
+            return
+        beside.insert(beside.index(self._rows[before]), row)
+        for position, one in enumerate((one for one in beside if one.kind == row.kind), 1):
+            one.position = position
+
+    def _note(self, row: ContentObject, act: Act, *, field: str = "", old: object = None, new: object = None) -> None:
+        values = {name: None if value is None else dumps(value) for name, value in (("old", old), ("new", new))}
+        self._log.append({"uid": row.uid, "revision": row.revision, "act": str(act), "field": field, **values})
