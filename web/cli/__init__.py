@@ -26,6 +26,7 @@ NOUNS: Final = {
     "bench": "web.cli.bench.command",
     "calendar": "web.cli.calendar",
     "clocks": "web.cli.clocks",
+    "content": "web.cli.content",
     "db": "web.cli.db",
     "decide": "web.cli.decide",
     "demo": "web.cli.demo",

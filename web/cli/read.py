@@ -56,9 +56,10 @@ def staff(*, file: Path, province: str, **how: Any) -> None:
 def projects(*, file: Path, province: str, **how: Any) -> None:
     """Read a list of projects with their money year by year."""
     from workflows.lists.projects import read_projects
+    from workflows.organization.geography import provinces_around
 
     def read() -> ProjectList:
-        return read_projects(file.read_bytes(), province=province, members=_members(province))
+        return read_projects(file.read_bytes(), province=province, members=provinces_around(province))
 
     _tell("projects", file, province, read=read, fields=_project, show=_show_projects, **how)
 
@@ -67,19 +68,12 @@ def projects(*, file: Path, province: str, **how: Any) -> None:
 def indicators(*, file: Path, province: str, **how: Any) -> None:
     """Read the values of indicators by area and year."""
     from workflows.lists.indicators import read_indicators
+    from workflows.organization.geography import provinces_around
 
     def read() -> IndicatorList:
-        return read_indicators(file.read_bytes(), province=province, members=_members(province))
+        return read_indicators(file.read_bytes(), province=province, members=provinces_around(province))
 
     _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
-
-
-def _members(unit: str) -> list[str]:
-    """Return the provinces that a unit lies in or is made of."""
-    from workflows.organization.geography import areas_of_code, province_of, provinces
-
-    own = province_of(unit)
-    return [code for code, one in provinces().items() if code == own or unit in (one.cluster, *areas_of_code(code))]
 
 
 def _tell(
@@ -106,10 +100,10 @@ def _tell(
             click.get_current_context().exit(1)
         if as_json:
             rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
-            say_json({**about, "outcome": "read", "rows": rows, "findings": list(map(_finding, found.findings))})
+            say_json({**about, "outcome": "read", "rows": rows, "findings": list(map(finding_as_json, found.findings))})
         else:
             show(found.lines)
-            _show_findings(len(found.lines), found.findings)
+            show_findings(len(found.lines), found.findings)
 
 
 def _refuse(error: FileUnreadable, name: str, about: Mapping[str, str], *, as_json: bool) -> None:
@@ -170,7 +164,8 @@ def _show_indicators(lines: Sequence[IndicatorLine]) -> None:
         say(_("* provisional"))
 
 
-def _show_findings(count: int, findings: Sequence[Finding]) -> None:
+def show_findings(count: int, findings: Sequence[Finding]) -> None:
+    """Tell how many lines were read, and what is odd about them."""
     from flask_babel import gettext as _
 
     from web.text.lists import finding_words, place_words
@@ -221,7 +216,8 @@ def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
     return {field: canonical(text) if text else None for field, text in texts.items()}
 
 
-def _finding(finding: Finding) -> Mapping[str, object]:
+def finding_as_json(finding: Finding) -> Mapping[str, object]:
+    """Return what is odd about a list, for machines."""
     from web.text.lists import finding_words
 
     told = {

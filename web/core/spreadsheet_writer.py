@@ -11,6 +11,7 @@ import io
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
+from decimal import Decimal
 from typing import TYPE_CHECKING, Final, TypeAlias
 from urllib.parse import quote
 
@@ -22,7 +23,7 @@ if TYPE_CHECKING:
     from openpyxl.cell import WriteOnlyCell
     from openpyxl.worksheet._write_only import WriteOnlyWorksheet
 
-Value: TypeAlias = str | int | dt.date | None
+Value: TypeAlias = str | int | Decimal | dt.date | None
 XLSX: Final = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 THAI_DATE: Final = "[$-107041E]d mmm yyyy"
 """Days as spreadsheets show them with the Thai solar calendar; the value stays a date that can be reckoned with."""
@@ -41,7 +42,7 @@ class Sheet:
 
 def as_file(sheet: Sheet, kind: str) -> Response:
     """Return a table as a file, `csv` (written while it is sent) or `xlsx`."""
-    content, mimetype = (_csv(sheet), "text/csv") if kind == "csv" else (_xlsx(sheet), XLSX)
+    content, mimetype = (_csv(sheet), "text/csv") if kind == "csv" else (as_workbook([sheet]), XLSX)
     answer = Response(content, mimetype=mimetype)
     answer.headers["Content-Disposition"] = f"attachment; filename*=UTF-8''{quote(f'{sheet.name}.{kind}')}"
     return answer
@@ -64,12 +65,21 @@ def _plain(value: Value) -> str:
     return harmless(value)
 
 
-def _xlsx(sheet: Sheet) -> bytes:
+def as_workbook(sheets: Iterable[Sheet]) -> bytes:
+    """Return tables as one XLSX file, a sheet each."""
     from openpyxl import Workbook
-    from openpyxl.utils import get_column_letter
 
     book = Workbook(write_only=True)
-    page = book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31])
+    for sheet in sheets:
+        _fill(book.create_sheet(re.sub(r"[\\/*?:\[\]]", " ", sheet.name)[:31]), sheet)
+    file = io.BytesIO()
+    book.save(file)
+    return file.getvalue()
+
+
+def _fill(page: WriteOnlyWorksheet, sheet: Sheet) -> None:
+    from openpyxl.utils import get_column_letter
+
     page.freeze_panes = "A2"
     rows = list(sheet.rows)
     for number, heading in enumerate(sheet.headings, 1):
@@ -78,9 +88,6 @@ def _xlsx(sheet: Sheet) -> bytes:
     page.append([_cell(page, heading, bold=True) for heading in sheet.headings])
     for row in rows:
         page.append([_cell(page, value) for value in row])
-    file = io.BytesIO()
-    book.save(file)
-    return file.getvalue()
 
 
 def _cell(page: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:

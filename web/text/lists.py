@@ -51,6 +51,10 @@ _NONE_FOUND: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
         _l("No indicators were found in “%(file)s”."),
         _l("Check that the table names its indicators or districts, and the year of each value, and send it again."),
     ),
+    "projects or indicators": (
+        _l("Neither projects nor indicators were found in “%(file)s”."),
+        _l("Check that it has headings such as name of the project or indicator and years, and send it again."),
+    ),
 }
 FIELDS: Final[Mapping[str, LazyString]] = {
     "name": _l("Name"),
@@ -154,7 +158,7 @@ def finding_words(finding: Finding) -> str:
         "other": place_words(finding.other) if finding.other else "",
         "sheet": finding.sheet or "",
         "column": finding.column or "",
-        "field": _field_words(finding.field or ""),
+        "field": field_words(finding.field or ""),
         "difference": baht(finding.difference),
         "text": finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
@@ -182,7 +186,8 @@ def year_words(year: int) -> str:
     return str(_("B.E. %(year)s", year=year + BUDDHIST_ERA))
 
 
-def _field_words(field: str) -> str:
+def field_words(field: str) -> str:
+    """Return what a column is called."""
     year = field.partition(".")[2]  # of money.2028
     return year_words(int(year)) if year.isdecimal() else str(FIELDS.get(field) or FIELDS_OF_PLANS.get(field, field))
 

@@ -1,0 +1,167 @@
+"""What a list would do to a plan, and a workbook that goes out and comes back."""
+
+from __future__ import annotations
+
+import io
+from dataclasses import replace
+from decimal import Decimal
+
+from openpyxl import load_workbook
+
+from tests.support.list_files import workbook
+from tests.unit.content.plans import FRAME, OFFICE, plan
+from web.core.spreadsheet_writer import Sheet, as_workbook
+from workflows.content.findings import Gap, findings_of
+from workflows.content.imports.matching import Surroundings
+from workflows.content.imports.proposal import Proposal, propose
+from workflows.content.imports.reading import read_list
+from workflows.content.imports.workbook import tables_of
+from workflows.content.kinds import Activity, Indicator, Project
+from workflows.content.tree import Content, Item
+from workflows.content.values import Baseline, Money, Typed
+from workflows.organization.office_names import same_name
+
+AROUND = Surroundings("TH-52", {"TH-52": {same_name(OFFICE, province="ลำปาง"): "TH-52-AGRI"}})
+HEADS = ("ชื่อโครงการ", "แผนงาน", "ตัวชี้วัด", "หน่วยงาน", "พื้นที่", "ปี 2571", "ปี 2572", "รวม")
+
+
+def lay(content: Content, file: bytes) -> Proposal:
+    """Propose a file; a second time it changes nothing."""
+    listed = read_list(file, FRAME)
+    proposal = propose(content, listed, AROUND)
+    assert propose(proposal.after, listed, AROUND).items == []
+    return proposal
+
+
+def told(proposal: Proposal) -> list[tuple[str, dict[str, str]]]:
+    return [
+        (
+            line.state,
+            {cell.field: cell.doubt or cell.state for cell in line.cells if cell.state not in {"unchanged", "new"}},
+        )
+        for line in proposal.lines
+    ]
+
+
+def exported(content: Content, *edits: tuple[str, object], copies: bool = False) -> bytes:
+    book = load_workbook(
+        io.BytesIO(as_workbook([Sheet(one.name, one.headings, one.rows) for one in tables_of(content)]))
+    )
+    page = book.worksheets[0]
+    if copies:
+        page.append([cell.value for cell in page[2]])
+    for cell, value in edits:
+        page[cell] = value
+    book.save(written := io.BytesIO())
+    return written.getvalue()
+
+
+def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator() -> None:
+    file = workbook(
+        HEADS,
+        ("สร้างฝาย", "แนวทางที่ ๑ ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร", "ผลผลิตข้าวอินทรีเพิ่มขึ้น ร้อยละ ๖", "สนง.เกษตรจังหวัด", "อ.งาว", 500_000, None, 500_000),
+        ("ขุดสระ", "แผนงานเกษตรปลอดภัย", "ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 20", "ชมรมชาวนา", "ดาวอังคาร", 500_000, None, 500_000),
+    )  # fmt: skip
+
+    found = lay(plan(), file)
+
+    kept = dict.fromkeys(("indicator", "unit", "place"), "kept_as_typed")
+    assert told(found) == [("new", {"indicator": "guessed"}), ("new", kept)]
+    old, weir, pond = (one.body for one in found.after.every(Project))
+    assert old == plan().items["project"].body, "a missing row deletes nothing"
+    assert ([one.uid for one in weir.links], weir.parties[0].unit, weir.places[0].area) == (["guideline", "indicator"], "TH-52-AGRI", "5205")  # fmt: skip
+    assert [one.uid for one in pond.links] == ["programme", None]
+    assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
+
+
+def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
+    file = workbook(
+        ("ชื่อโครงการ", "ปี 2571", "ปี 2575", "รวม"),
+        ("สร้างฝาย", "๒,๕๐๐,๐๐๐", "-", "2,500,000.-"),
+        ("ขุดสระ", 0, "2.5 ล้านบาท", 2_600_000),
+        ("ทำถนน", "รอสำรวจ", "(500)", None),
+        (None, 5_000, None, 5_000),
+    )
+
+    found = lay(Content(FRAME, []), file)
+
+    weir, pond, road = found.after.every(Project)
+    assert [found.after.money(one.uid) for one in (weir, pond, road)] == [{2028: 250_000_000}, {2028: 0, 2032: 250_000_000}, {}]  # fmt: skip
+    assert road.body.typed == (Typed(field="money.2028", text="รอสำรวจ"), Typed(field="money.2032", text="(500)"))
+    assert [state for state, _cells in told(found)] == ["new", "new", "new", "left"]
+    assert (told(found)[1][1], found.is_whole) == ({"total": "doubtful"}, False)
+    of_money = [one for one in findings_of(found.after) if one.code in {Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE}]
+    assert [(one.uid, one.field, one.difference) for one in of_money] == [(pond.uid, "total", 10_000_000), (pond.uid, "money.2032", None)]  # fmt: skip
+    assert lay(found.after, exported(found.after)).items == []
+
+
+def test_a_known_project_changes_by_cell_and_the_same_works_elsewhere_are_another() -> None:
+    file = workbook(
+        HEADS,
+        ("ปลูกข้าวอินทรีย์", None, None, None, "อำเภองาว", 9_000, None, None),
+        ("ปลูกข้าวอินทรีย์", None, None, None, "อำเภอแจ้ห่ม", "-", 2_000, None),
+    )
+
+    found = lay(plan(), file)
+
+    assert told(found) == [("new", {}), ("changed", {"money.2028": "changed"})]
+    assert found.after.items["project"] == plan().items["project"]
+    spent = plan().items["activity"].body.money[1]
+    assert found.after.items["activity"].body.money == (spent, Money(year=2029, satang=200_000, source="งบจังหวัด"))
+
+    divided = plan(Item(uid="second", parent="project", body=Activity(money=(Money(year=2029, satang=1),))))
+    found = lay(divided, file)
+    assert told(found)[1] == ("unchanged", {"money.2028": "divided", "money.2029": "divided"})
+    assert (found.after.money("project"), found.is_whole) == (divided.money("project"), False)
+
+
+def test_figures_become_actuals_targets_and_the_baseline() -> None:
+    def figures(last: float) -> bytes:
+        return workbook(
+            ("ตัวชี้วัด", "หน่วยนับ", "ปี 2568", "ปี 2569", "ปี 2571"),
+            ("รายได้ครัวเรือน", "บาท", "รอผล", last, 30),
+            ("ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", 1, 2, 3),
+        )
+
+    first = lay(plan(), figures(20.5))
+    found = lay(first.after, figures(21))
+
+    assert told(first) == [("new", {"values.2025": "unreadable"}), ("changed", {"targets.2028": "changed"})]
+    known, income = (one.body for one in found.after.every(Indicator))
+    assert [(one.year, one.actual, one.target) for one in income.values] == [(2026, 21, None), (2028, None, 30)]
+    assert (income.baseline, income.typed[0].text) == (Baseline(value=Decimal(21), year=2026), "รอผล")
+    assert known.baseline == Baseline(value=Decimal(0)), "somebody has set it"
+    assert lay(found.after, exported(found.after)).items == []
+
+
+def test_a_workbook_keeps_text_as_text_and_comes_back_unchanged() -> None:
+    names = ("=1+1", "รวม", "- 007", "๐๐๗\nสอง  บรรทัด", "")
+    content = plan(*(Item(uid=f"p{at}", body=Project(name=name)) for at, name in enumerate(names)))
+
+    file = exported(content)
+
+    page = load_workbook(io.BytesIO(file)).worksheets[0]
+    assert [(cell.value, cell.data_type) for cell in page["B"][2:6]] == [(name, "s") for name in names[:4]]
+    assert page["I2"].value == 1_000_000.5
+    assert told(lay(content, file)) == [("unchanged", {})] * 7
+
+
+def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
+    edited = exported(plan(), ("B2", "ปลูกข้าวหอม"))
+    meanwhile = plan(activity={"money": (Money(year=2028, satang=500, source="งบจังหวัด"),)})
+
+    assert [item.body for item in lay(plan(), edited).items] == [
+        replace(plan().items["project"].body, name="ปลูกข้าวหอม")
+    ]
+    assert lay(meanwhile, exported(plan())).items == []
+    conflict = lay(meanwhile, edited)
+    assert (conflict.items, conflict.lines[0].state) == ([], "left")
+    assert ("money.2028", 500, 100_000_050) in [
+        (one.field, one.old, one.new) for one in conflict.lines[0].cells if one.doubt
+    ]
+    negative = lay(plan(), exported(plan(), ("I2", -500))).after
+    assert negative.items["project"].body.typed == (Typed(field="money.2028", text="-500.00"),)
+    assert negative.money("project") == plan().money("project")
+    assert told(lay(plan(without="project activity"), edited))[0][1]["name"] == "gone"
+    copied = lay(plan(), exported(plan(), ("B2", "ปลูกข้าวหอม"), copies=True))
+    assert [(line.state, line.uid == "project") for line in copied.lines[:2]] == [("new", False), ("unchanged", True)]

@@ -1,0 +1,127 @@
+"""`saanphaen content`: what stands inside a plan: take lists in, show it, write it out."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.language import language_option, speaking
+
+if TYPE_CHECKING:
+    from workflows.content.imports.proposal import Proposal
+    from workflows.content.queries import EditionContent
+
+
+def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
+    if not key.isprintable():
+        raise click.BadParameter(f"Expected the key of a plan, CYCLE/UNIT, but got {key!a}.")
+    return key
+
+
+_plan = click.argument("plan", callback=_plan_key)
+_edition = click.option("--edition", type=click.IntRange(1, 1_000_000), metavar="N", help="Default: the newest.")
+_json = click.option("--json", "as_json", is_flag=True, help="For machines.")
+
+
+@click.group("content")
+def command() -> None:
+    """The content of plans: projects, indicators and all else. A plan's key is CYCLE/UNIT, as in its address."""
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--plan", required=True, metavar="KEY", callback=_plan_key, help="Into whose working copy.")
+@click.option("--kind", type=click.Choice(["projects", "indicators"]), help="Default: what the file looks like.")
+@click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
+@_json
+@language_option
+def import_(*, file: Path, plan: str, kind: str | None, dry_run: bool, as_json: bool, language: str | None) -> None:
+    """Take a list of projects or indicators, or an exported workbook, into a plan.
+
+    What the plan has already is found again, and what the list does not name stays. The exit status is 1 when lines or
+    cells were not taken; the others are.
+    """
+    from web.cli.content_reports import tell_import
+
+    with speaking(language):
+        proposal = _import(file, plan, kind, dry_run=dry_run)
+        tell_import(proposal, done=not dry_run, as_json=as_json)
+    click.get_current_context().exit(0 if proposal.is_whole else 1)
+
+
+@command.command()
+@_plan
+@_edition
+@_json
+@language_option
+def show(*, plan: str, edition: int | None, as_json: bool, language: str | None) -> None:
+    """Show the content of an edition with its findings: as it was sealed, or of a draft as it stands."""
+    from web.cli.content_reports import tell_edition
+
+    with speaking(language):
+        tell_edition(_content(plan, edition), as_json=as_json)
+
+
+@command.command()
+@_plan
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--format", "form", required=True, type=click.Choice(["json", "xlsx"]))
+@_edition
+def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
+    """Write an edition: json is its very file, xlsx its projects and indicators, which can be imported again."""
+    from web.core.spreadsheet_writer import Sheet, as_workbook
+    from workflows.content.imports.workbook import tables_of
+
+    found = _content(plan, edition)
+    if form == "json":
+        file.write_bytes(found.file)
+    else:
+        file.write_bytes(as_workbook([Sheet(one.name, one.headings, one.rows) for one in tables_of(found.content)]))
+
+
+@command.command("carry-over")
+@_plan
+@language_option
+def carry_over(*, plan: str, language: str | None) -> None:
+    """Begin an empty plan with the content that its unit has announced last."""
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.output import say
+    from workflows.content import copying
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        count = copying.carry_over(uow, plan)
+    with speaking(language):
+        say(_("Parts that were copied from the last plan: %(count)s", count=count))
+
+
+def _content(plan: str, edition: int | None) -> EditionContent:
+    from web.cli.context import opened
+    from workflows.content.queries import edition_content
+
+    with opened() as engine, engine.reading() as read:
+        return edition_content(read, plan, edition)
+
+
+def _import(file: Path, plan: str, kind: str | None, *, dry_run: bool) -> Proposal:
+    from web.cli.context import opened
+    from web.text.lists import refusal_words
+    from workflows.content.imports.lines import ListKind
+    from workflows.content.imports.reading import read_list
+    from workflows.content.imports.taking import frame_for_list, preview, take
+    from workflows.lists.errors import FileUnreadable
+    from workflows.lists.sheets import LARGEST
+
+    with opened() as engine:
+        with engine.reading() as read:
+            frame = frame_for_list(read, plan)
+        try:
+            with file.open("rb") as given:
+                listed = read_list(given.read(LARGEST + 1), frame, ListKind(kind) if kind else None)
+        except FileUnreadable as error:
+            raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+        with engine.reading() if dry_run else engine.unit_of_work() as unit:
+            return (preview if dry_run else take)(unit, plan, listed)

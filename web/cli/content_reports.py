@@ -1,0 +1,107 @@
+"""What `saanphaen content` tells of an import and of an edition, to people and to machines."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections import Counter, defaultdict
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.cli.output import say, say_json, table
+from web.cli.read import finding_as_json, show_findings
+from web.text.content import GAPS, KINDS, STATES, cell_words, gap_words
+from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
+from workflows.content.codec import plain
+from workflows.content.findings import Finding, Gap, findings_of
+from workflows.content.imports.lines import State
+from workflows.content.imports.proposal import Proposal, ProposedLine
+from workflows.content.queries import EditionContent
+from workflows.content.tree import Content
+from workflows.content.values import Kind
+
+_MOST_NAMED: Final = 5
+"""Of the findings of one code; `--json` has all."""
+
+
+def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
+    """Tell what a list does to each line and cell, and what then is to mend in the plan."""
+    counts = Counter(line.state for line in proposal.lines)
+    counts[State.DOUBTFUL] = sum(cell.state is State.DOUBTFUL for line in proposal.lines for cell in line.cells)
+    if as_json:
+        say_json(
+            {
+                "plan": proposal.after.frame.plan,
+                "done": done,
+                "counts": {str(state): counts[state] for state in State},
+                "lines": [_line(line, done=done) for line in proposal.lines],
+                "list_findings": list(map(finding_as_json, proposal.findings)),
+                "findings": list(map(_finding, findings_of(proposal.after))),
+            }
+        )
+        return
+    doubts: defaultdict[str, list[ProposedLine]] = defaultdict(list)
+    for line in proposal.lines:
+        if line.state is not State.UNCHANGED:
+            say(f"{place_words(line.at)}: {STATES[line.state]}: {' '.join(line.name.split())}")
+        for cell in line.cells:
+            if cell.doubt is not None:
+                doubts[cell_words(cell, line.kind)].append(line)
+            elif line.state is State.CHANGED and cell.state is not State.UNCHANGED and cell.old != cell.new:
+                say(f"    {cell_words(cell, line.kind)}")
+    for words, lines in doubts.items():
+        say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {words}")
+    show_findings(len(proposal.lines), proposal.findings)
+    _show_gaps(proposal.after)
+    told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])
+    say(" · ".join(filter(None, (told, "" if done and proposal.items else _("Nothing has been changed.")))))
+
+
+def tell_edition(found: EditionContent, *, as_json: bool) -> None:
+    """Tell what an edition holds, and what is to mend in it."""
+    content, sha256 = found.content, hashlib.sha256(found.file).hexdigest()
+    if as_json:
+        about = {"plan": content.frame.plan, "edition": found.edition, "sealed": found.sealed, "sha256": sha256}
+        say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings_of(content)))})
+        return
+    state = _("Handed in, so it can no longer change.") if found.sealed else _("Working copy")
+    say(" · ".join((content.frame.plan, _("Edition %(number)s", number=found.edition), state)))
+    say(f"SHA-256 {sha256}")
+    counts = Counter(item.body.kind for item in content.items.values())
+    say(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
+    if money := content.money():
+        heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
+        table("", heads, [list(map(baht, (*money.values(), sum(money.values()))))], right=heads)
+    _show_gaps(content)
+
+
+def _show_gaps(content: Content) -> None:
+    by_code: defaultdict[Gap, list[Finding]] = defaultdict(list)
+    for finding in findings_of(content):
+        by_code[finding.code].append(finding)
+    if by_code:
+        say(_("To mend in the plan:"))
+    for code, findings in by_code.items():
+        if len(findings) > _MOST_NAMED:
+            say(f"    {GAPS[code]} ({len(findings)})")
+            continue
+        for finding in findings:
+            body = content.items[finding.uid].body
+            say(f"    {' '.join(body.name.split()) or KINDS[body.kind]}: {gap_words(finding)}")
+
+
+def _line(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
+    cells = {
+        cell.field: {"state": cell.state, "old": plain(cell.old), "new": plain(cell.new)}
+        | ({"doubt": cell.doubt, "what": cell_words(cell, line.kind)} if cell.doubt else {})
+        for cell in line.cells
+    }
+    uid = line.uid if done or line.state is not State.NEW else None
+    at = {"sheet": line.at.sheet, "row": line.at.row}
+    return {"at": at, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
+
+
+def _finding(finding: Finding) -> Mapping[str, object]:
+    return {**plain(finding), "what": gap_words(finding)}

@@ -1,0 +1,106 @@
+"""The content of plans in words: its kinds, its findings, and what an import does to a cell."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.lists import baht, field_words
+from workflows.content.findings import Finding, Gap
+from workflows.content.imports.lines import TARGETS, Doubt, ListKind, State, Value
+from workflows.content.imports.proposal import Cell
+from workflows.content.values import Kind
+
+KINDS: Final[Mapping[str, LazyString]] = {
+    Kind.SECTION: _l("Chapter"),
+    Kind.NEED: _l("Problem or need"),
+    Kind.TARGET: _l("Development target"),
+    Kind.INDICATOR: _l("Indicator"),
+    Kind.ISSUE: _l("Development issue"),
+    Kind.GUIDELINE: _l("Development guideline"),
+    Kind.PROGRAMME: _l("Programme of work"),
+    Kind.PROJECT_SET: _l("Set of projects"),
+    Kind.PROJECT: _l("Project"),
+    Kind.ACTIVITY: _l("Main activity"),
+}
+STATES: Final[Mapping[State, LazyString]] = {
+    State.NEW: _l("new in the plan"),
+    State.CHANGED: _l("changed by the list"),
+    State.UNCHANGED: _l("as in the plan"),
+    State.DOUBTFUL: _l("cells to check"),
+    State.LEFT: _l("not taken in"),
+}
+_DOUBTS: Final[Mapping[Doubt, LazyString]] = {
+    Doubt.KEPT_AS_TYPED: _l("%(field)s: “%(new)s” is not known here; it is kept as typed."),
+    Doubt.GUESSED: _l("%(field)s: “%(new)s” was taken for “%(other)s”; please check it."),
+    Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is no number that can stand here; it is kept as typed."),
+    Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not taken."),
+    Doubt.CONFLICT: _l(
+        "%(field)s: the file says “%(new)s”, the plan “%(old)s”. The plan has changed since the export; export anew."
+    ),
+    Doubt.GONE: _l("“%(new)s” is not in this plan under its code. To add it as new, empty the last two cells."),
+    Doubt.NAMELESS: _l("This row has no name. Fill it in, and send the file again."),
+}
+GAPS: Final[Mapping[Gap, LazyString]] = {
+    Gap.NO_NAME: _l("It has no name."),
+    Gap.UNREADABLE: _l("A number could not be read."),
+    Gap.UNMATCHED: _l("A typed name is not matched yet."),
+    Gap.LINK_BROKEN: _l("What it was linked to has been removed."),
+    Gap.NEED_WITHOUT_ISSUE: _l("No development issue answers this need."),
+    Gap.ISSUE_WITHOUT_NEED: _l("The issue answers no need."),
+    Gap.ISSUE_WITHOUT_GUIDELINE: _l("The issue has no guideline."),
+    Gap.ISSUE_WITHOUT_INDICATOR: _l("The issue has no indicator."),
+    Gap.ISSUE_NOT_ALIGNED: _l("The issue is linked to no regional or national target."),
+    Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
+    Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
+    Gap.NO_BASELINE: _l("The indicator has no baseline."),
+    Gap.NO_SOURCE: _l("The indicator names no source of its data."),
+    Gap.NO_TARGET: _l("The indicator has no target for a year of the plan."),
+    Gap.SET_WITHOUT_PROJECT: _l("The set has no project."),
+    Gap.PROJECT_WITHOUT_GUIDELINE: _l("The project serves no guideline of the plan."),
+    Gap.PROJECT_WITHOUT_INDICATOR: _l("The project serves no indicator of the plan."),
+    Gap.PROJECT_WITHOUT_ACTIVITY: _l("The project has no main activity."),
+    Gap.NO_PLACE: _l("The project has no place."),
+    Gap.NO_OFFICE: _l("The project names no office."),
+    Gap.ONE_PROVINCE: _l("The project of the cluster lies in one province only."),
+    Gap.NO_MONEY: _l("This project has no money in any year."),
+    Gap.SUM_MISMATCH: _l("The total is not the sum of the years."),
+    Gap.YEAR_OUTSIDE: _l("The year lies outside the plan."),
+    Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
+    Gap.DUPLICATE: _l("The project seems to repeat another."),
+}
+
+
+def gap_words(finding: Finding) -> str:
+    """Return a finding in one line, with the year, the difference or the text that it is about."""
+    about = [_field(finding.field)] if "." in finding.field else []
+    if finding.difference is not None:
+        about.append(_("difference: %(baht)s baht", baht=baht(finding.difference)))
+    if finding.text:
+        about.append(f"“{finding.text}”")
+    return " · ".join([str(GAPS[finding.code]), *about])
+
+
+def cell_words(cell: Cell, kind: ListKind) -> str:
+    """Return what is doubtful about a cell, else how it changes."""
+    field = _("Unit of measure") if (kind, cell.field) == (ListKind.INDICATORS, "unit") else _field(cell.field)
+    old, new = _value(cell.old), _value(cell.new)
+    if cell.doubt is None:
+        return f"{field}: {old} → {new}"
+    return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": cell.taken_for}
+
+
+def _field(field: str) -> str:
+    words = field_words(field)
+    return str(_("Target of %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
+
+
+def _value(value: Value) -> str:
+    if isinstance(value, Decimal):
+        return f"{value.normalize():,f}"
+    return baht(value) if isinstance(value, int) else " ".join((value or "-").split())

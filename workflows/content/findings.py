@@ -1,0 +1,199 @@
+"""What lacks or does not fit in the content of a plan: the chain in both directions, sums, years, baselines, doubles.
+
+The chain: need → issue → guideline → indicator → project → activity, and issue → the levels above the plan.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from enum import StrEnum
+
+from workflows.content.kinds import Activity, Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind, Place
+from workflows.lists import findings as lists
+from workflows.lists.areas import Areas
+from workflows.lists.project_lines import ProjectLine
+from workflows.lists.project_pairs import pairs
+from workflows.organization.geography import provinces_around
+from workflows.plans.states import Level
+
+
+class Gap(StrEnum):
+    """What was found."""
+
+    NO_NAME = "no_name"
+    UNREADABLE = "unreadable"  # `text` was typed where it cannot stand
+    UNMATCHED = "unmatched"  # `text` names nothing that the plan, the register or the province has
+    LINK_BROKEN = "link_broken"  # what it served was removed
+    NEED_WITHOUT_ISSUE = "need_without_issue"
+    ISSUE_WITHOUT_NEED = "issue_without_need"
+    ISSUE_WITHOUT_GUIDELINE = "issue_without_guideline"
+    ISSUE_WITHOUT_INDICATOR = "issue_without_indicator"
+    ISSUE_NOT_ALIGNED = "issue_not_aligned"
+    GUIDELINE_WITHOUT_PROJECT = "guideline_without_project"
+    INDICATOR_WITHOUT_PROJECT = "indicator_without_project"
+    NO_BASELINE = "no_baseline"
+    NO_SOURCE = "no_source"
+    NO_TARGET = "no_target"  # in the year of `field`
+    SET_WITHOUT_PROJECT = "set_without_project"
+    PROJECT_WITHOUT_GUIDELINE = "project_without_guideline"
+    PROJECT_WITHOUT_INDICATOR = "project_without_indicator"
+    PROJECT_WITHOUT_ACTIVITY = "project_without_activity"
+    NO_PLACE = "no_place"
+    NO_OFFICE = "no_office"
+    ONE_PROVINCE = "one_province"  # of a cluster's project
+    NO_MONEY = "no_money"
+    SUM_MISMATCH = "sum_mismatch"
+    YEAR_OUTSIDE = "year_outside"
+    PERIOD_REVERSED = "period_reversed"
+    DUPLICATE = "duplicate"  # of `other`, which is called `text`
+
+
+@dataclass(frozen=True, slots=True)
+class Finding:
+    """One thing to mend, and the field of the object to which it leads."""
+
+    code: Gap
+    uid: str
+    field: str = ""
+    text: str = ""
+    difference: int | None = None  # written less computed, in satang
+    other: str | None = None
+
+
+def findings_of(content: Content) -> list[Finding]:
+    """Return all findings, object by object; doubles come last."""
+    projects = content.every(Project)
+    served = {uid for project in projects for uid in _served(content, project)}
+    joined = {link.uid for one in (*content.every(Need), *content.every(Issue)) for link in one.body.links}
+    found = [one for item in content.items.values() for one in _of_any(content, item)]
+    alone = (one for one in content.every(Need) if one.uid not in joined and not _links(content, one, Kind.ISSUE))
+    found += [Finding(Gap.NEED_WITHOUT_ISSUE, one.uid, "links") for one in alone]
+    for issue in content.every(Issue):
+        found += _of_issue(content, issue, is_wanted=issue.uid in joined)
+    found += [
+        Finding(Gap.GUIDELINE_WITHOUT_PROJECT, one.uid) for one in content.every(Guideline) if one.uid not in served
+    ]
+    for indicator in content.every(Indicator):
+        found += _of_indicator(content, indicator, is_served=indicator.uid in served)
+    empty = (one for one in content.every(ProjectSet) if not content.parts(one.uid, Project))
+    found += [Finding(Gap.SET_WITHOUT_PROJECT, one.uid) for one in empty]
+    for project in projects:
+        found += [*_of_project(content, project), *_of_money(content, project)]
+    places = {uid: place for place, uid in enumerate(content.items)}
+    return [*sorted(found, key=lambda one: places[one.uid]), *_doubles(content, projects)]
+
+
+def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
+    body = item.body
+    if not body.name.strip():
+        yield Finding(Gap.NO_NAME, item.uid, "name")
+    yield from (Finding(Gap.UNREADABLE, item.uid, one.field, one.text) for one in body.typed if one.field != "source")
+    for link in body.links:
+        if link.uid not in content.items:
+            yield Finding(Gap.LINK_BROKEN if link.uid else Gap.UNMATCHED, item.uid, link.kind, link.typed)
+    if isinstance(body, Project | Activity):
+        yield from (Finding(Gap.UNMATCHED, item.uid, "unit", one.name) for one in body.parties if one.unit is None)
+    yield from (Finding(Gap.UNMATCHED, item.uid, "place", one.text) for one in _places(body) if one.area is None)
+
+
+def _of_issue(content: Content, issue: Item[Issue], *, is_wanted: bool) -> Iterator[Finding]:
+    if not is_wanted and not _links(content, issue, Kind.NEED):
+        yield Finding(Gap.ISSUE_WITHOUT_NEED, issue.uid, "links")
+    if not content.parts(issue.uid, Guideline):
+        yield Finding(Gap.ISSUE_WITHOUT_GUIDELINE, issue.uid)
+    if not any(isinstance(one.body, Indicator) for one in content.within(issue.uid)):
+        yield Finding(Gap.ISSUE_WITHOUT_INDICATOR, issue.uid)
+    if not issue.body.alignments:
+        yield Finding(Gap.ISSUE_NOT_ALIGNED, issue.uid, "alignments")
+
+
+def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bool) -> Iterator[Finding]:
+    """Data for development are asked for nothing, unless a project serves them."""
+    body, above = indicator.body, content.above(indicator)
+    targets = {one.year for one in body.values if one.target is not None}
+    if above is None and not is_served:
+        return
+    yield from (
+        Finding(Gap.YEAR_OUTSIDE, indicator.uid, f"targets.{y}") for y in sorted(targets - {*content.frame.years})
+    )
+    if above is not None and isinstance(above.body, Project | Activity):
+        return
+    if not is_served and above is not None and isinstance(above.body, Issue | Guideline):
+        yield Finding(Gap.INDICATOR_WITHOUT_PROJECT, indicator.uid)
+    if body.baseline is None:
+        yield Finding(Gap.NO_BASELINE, indicator.uid, "baseline")
+    if not body.source.strip():
+        yield Finding(Gap.NO_SOURCE, indicator.uid, "source")
+    yield from (Finding(Gap.NO_TARGET, indicator.uid, f"targets.{y}") for y in content.frame.years if y not in targets)
+
+
+def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
+    body, uid, parts = project.body, project.uid, [one.body for one in content.within(project.uid)]
+    kinds = {content.items[one].body.kind for one in _served(content, project)}
+    if Kind.GUIDELINE not in kinds:
+        yield Finding(Gap.PROJECT_WITHOUT_GUIDELINE, uid, Kind.GUIDELINE)
+    if Kind.INDICATOR not in kinds:
+        yield Finding(Gap.PROJECT_WITHOUT_INDICATOR, uid, Kind.INDICATOR)
+    if not content.parts(uid, Activity):
+        yield Finding(Gap.PROJECT_WITHOUT_ACTIVITY, uid)
+    working = [one for one in parts if isinstance(one, Project | Activity)]
+    if not any(one.parties for one in working):
+        yield Finding(Gap.NO_OFFICE, uid, "unit")
+    areas = [place.area for one in working for place in one.places]
+    if not areas:
+        yield Finding(Gap.NO_PLACE, uid, "place")
+    is_known = content.frame.level == Level.CLUSTER and None not in areas and content.frame.unit not in areas
+    if is_known and len({str(area).removeprefix("TH-")[:2] for area in areas}) == 1:
+        yield Finding(Gap.ONE_PROVINCE, uid, "place")
+    if body.first_year and body.last_year and body.first_year > body.last_year:
+        yield Finding(Gap.PERIOD_REVERSED, uid, "last_year")
+
+
+def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
+    money, stated = content.money(project.uid), project.body.stated_total
+    total = sum(money.values())
+    if not total:
+        yield Finding(Gap.NO_MONEY, project.uid, "total")
+    if stated is not None and stated != total:
+        yield Finding(Gap.SUM_MISMATCH, project.uid, "total", difference=stated - total)
+    for year, amount in money.items():
+        if amount and year not in content.frame.years:
+            yield Finding(Gap.YEAR_OUTSIDE, project.uid, f"money.{year}")
+
+
+def _doubles(content: Content, projects: list[Item[Project]]) -> Iterator[Finding]:
+    """Yield the projects that repeat another, by the rule of lists."""
+    lines = [
+        ProjectLine(
+            at=lists.Place(None, row), name=one.body.name, place=" ".join(its.text for its in one.body.places),
+            area=next((its.area for its in one.body.places), None), set=None, programme=None, issue=None,
+            indicator=None, unit=None, money={}, total=None, source=None,
+        )
+        for row, one in enumerate(projects)
+    ]  # fmt: skip
+    for pair in pairs(lines, Areas(content.frame.unit, provinces_around(content.frame.unit))):
+        if pair.at is not None and pair.other is not None:
+            first, again = projects[pair.at.row], projects[pair.other.row]
+            yield Finding(Gap.DUPLICATE, again.uid, "name", first.body.name, other=first.uid)
+
+
+def _served(content: Content, project: Item[Project]) -> set[str]:
+    """Return what a project serves: by its links and those of its set and parts; with an indicator, its parent."""
+    above = content.above(project)
+    items = [*content.within(project.uid), *([above] if above is not None else [])]
+    linked = [one for item in items for link in item.body.links if (one := content.linked(link))]
+    measured = {one.parent for one in linked if isinstance(one.body, Indicator) and one.parent is not None}
+    return {one.uid for one in linked} | measured
+
+
+def _links(content: Content, item: Item[Body], kind: Kind) -> bool:
+    return any(link.kind is kind and link.uid in content.items for link in item.body.links)
+
+
+def _places(body: Body) -> tuple[Place, ...]:
+    if isinstance(body, Need | Indicator):
+        return (body.place,) if body.place is not None else ()
+    return body.places if isinstance(body, Project | Activity) else ()

@@ -1,0 +1,116 @@
+"""The lines of a list as cells by field, whoever made the file, and what would become of each."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from enum import StrEnum
+from typing import Final
+
+from workflows.content.codec import clean, dumps, plain
+from workflows.content.kinds import Body
+from workflows.content.tree import Item
+from workflows.content.values import Typed
+from workflows.lists.findings import Finding, Place
+from workflows.lists.sheets import narrow
+from workflows.thai import canonical
+
+Value = str | int | Decimal | None
+"""Money is satang, a figure a decimal; either is the text that was typed where it cannot be read."""
+
+MONEY, VALUES, TARGETS, TOTAL = "money", "values", "targets", "total"
+"""The first three have a cell a year: `money.2028`."""
+_STAMP: Final = 12
+
+
+class ListKind(StrEnum):
+    """What a line is."""
+
+    PROJECTS = "projects"
+    INDICATORS = "indicators"
+
+
+class State(StrEnum):
+    """What becomes of a line or a cell."""
+
+    NEW = "new"
+    CHANGED = "changed"
+    UNCHANGED = "unchanged"
+    DOUBTFUL = "doubtful"  # of a cell: it is taken as well as can be, and somebody should look at it
+    LEFT = "left"  # it is not taken
+
+
+class Doubt(StrEnum):
+    """Why a cell should be looked at; the last four are not taken."""
+
+    KEPT_AS_TYPED = "kept_as_typed"  # nothing of that name is in the plan, the register or the province
+    GUESSED = "guessed"  # it was taken for one that is spelt a little otherwise
+    UNREADABLE = "unreadable"  # it is no amount or figure, and is kept as typed
+    DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
+    CONFLICT = "conflict"  # the plan has changed it, too, since the workbook was written
+    GONE = "gone"  # the plan has no such object any more, or never had
+    NAMELESS = "nameless"
+
+
+NOT_TAKEN: Final = frozenset({Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS})
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Line:
+    """One project or indicator. An empty text says nothing; an empty cell of a year says that there is none."""
+
+    kind: ListKind
+    at: Place
+    cells: Mapping[str, Value]
+    area: str | None = None  # as the reader of lists has found it
+    provisional: Collection[int] | None = None  # None: the list does not say
+    uid: str | None = None  # of a workbook of ours, with the stamp of the cells as they were written
+    stamp: str = ""
+
+    def text(self, name: str) -> str:
+        """Return a cell of text, empty where the line has none."""
+        return clean(str(self.cells.get(name) or "")).strip()
+
+    def of_years(self, name: str) -> dict[int, Value]:
+        """Return the cells that there is one of a year."""
+        return {int(key.partition(".")[2]): value for key, value in self.cells.items() if key.startswith(f"{name}.")}
+
+
+@dataclass(frozen=True, slots=True)
+class Listed:
+    """What a file says, and what its reader has found odd."""
+
+    lines: Sequence[Line]
+    findings: Sequence[Finding] = ()
+
+
+@dataclass(slots=True)
+class Outcome:
+    """What a line would do to the plan: the objects as they would be, parents first, and by field why."""
+
+    uid: str
+    before: Mapping[str, Value] = field(default_factory=dict)
+    items: list[Item[Body]] = field(default_factory=list)
+    changed: set[str] = field(default_factory=set)
+    doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)  # with the name that was guessed
+
+    def keep_typed(self, typed: tuple[Typed, ...], name: str, text: str | None) -> tuple[Typed, ...]:
+        """Return what an object keeps as typed, with this text for a field, or without any for it."""
+        wanted = [Typed(field=name, text=clean(text))] if text else []
+        if [one for one in typed if one.field == name] == wanted:
+            return typed
+        self.changed.add(name)
+        return (*(one for one in typed if one.field != name), *wanted)
+
+
+def compared(value: Value) -> str:
+    """Return a cell in the form in which it is the same before and after a spreadsheet has had it."""
+    return "" if value is None else canonical(narrow(clean(str(plain(value)))))
+
+
+def stamp_of(cells: Mapping[str, Value]) -> str:
+    """Return what tells whether any cell of a line has changed."""
+    said = {name: text for name, value in cells.items() if (text := compared(value))}
+    return "v" + hashlib.sha256(dumps(said).encode()).hexdigest()[:_STAMP]

@@ -1,0 +1,186 @@
+"""Projects as lines of a list: which one a line means, its cells, and what the line does to it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import Final, TypeVar
+
+from workflows.content.imports.lines import Doubt, Line, Outcome, Value, compared
+from workflows.content.imports.matching import Names, Surroundings, key_of
+from workflows.content.imports.project_money import money_cells, with_money
+from workflows.content.kinds import BODIES, Activity, Body, Indicator, Project, ProjectSet
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind, Link, Part, Party, Place
+from workflows.content.working_copy import new_uid
+from workflows.lists.findings import Code
+
+T = TypeVar("T")
+
+_LINKED: Final = {
+    "issue": (Kind.ISSUE,),
+    "programme": (Kind.PROGRAMME, Kind.GUIDELINE),  # offices write either in this column
+    "indicator": (Kind.INDICATOR,),
+}
+
+
+def project_cells(content: Content, project: Item[Project]) -> dict[str, Value]:
+    """Return a project as the cells of its line; several names in one cell stand below each other."""
+    body, above = project.body, content.above(project)
+    links = {
+        name: "\n".join(_link_name(content, link) for link in body.links if link.kind in kinds)
+        for name, kinds in _LINKED.items()
+    }
+    return {
+        "set": above.body.name if above is not None else None,
+        "name": body.name,
+        **links,
+        "unit": "\n".join(_party_name(party) for party in body.parties if party.part is Part.LEADS),
+        "place": "\n".join(map(place_name, body.places)),
+        **money_cells(body, content.parts(project.uid, Activity)),
+    }
+
+
+def place_name(place: Place) -> str:
+    """Return what a list writes for a place."""
+    return place.text or place.area or ""
+
+
+class ProjectLines:
+    """Lays lines beside the projects of a plan."""
+
+    def __init__(self, content: Content, around: Surroundings) -> None:
+        self._content = content
+        self._around = around
+        self._sets = {key_of(one.body.name): one for one in reversed(content.every(ProjectSet))}
+        self._named: defaultdict[str, list[Item[Project]]] = defaultdict(list)
+        for project in content.every(Project):
+            self._named[key_of(project.body.name)].append(project)
+        self._names = {
+            name: Names([one for kind in kinds for one in content.every(BODIES[kind]) if self._is_of_the_plan(one)])
+            for name, kinds in _LINKED.items()
+        }
+
+    def meant(self, line: Line) -> list[Item[Project]]:
+        """Return the projects that a line may be: of its name and place. The same works elsewhere are another."""
+        place = key_of(line.text("place"))
+        there = [
+            (one, key_of(" ".join(its.text for its in one.body.places)))
+            for one in self._named[key_of(line.text("name"))]
+        ]
+        return [one for one, its in there if its == place] or [one for one, its in there if not (its and place)]
+
+    def outcome(self, line: Line, known: Item[Project] | None) -> Outcome:
+        """Return what a line does to a project, or makes as a new one."""
+        project = known or Item(uid=new_uid(), body=Project())
+        outcome = Outcome(project.uid, project_cells(self._content, known) if known else {})
+        body, parent = project.body, project.parent
+        if (named := line.text("set")) and key_of(named) != key_of(str(outcome.before.get("set") or "")):
+            gathering = self._sets.setdefault(key_of(named), Item(uid=new_uid(), body=ProjectSet(name=named)))
+            parent = gathering.uid
+            outcome.items.append(gathering)
+            outcome.changed.add("set")
+        if line.text("name") and compared(line.text("name")) != compared(body.name):
+            body = replace(body, name=line.text("name"))
+            outcome.changed.add("name")
+        for name in _LINKED:
+            body = self._linked(line, name, body, outcome)
+        body = self._placed(line, self._led(line, body, outcome), outcome)
+        activities = self._content.parts(project.uid, Activity)
+        body, activity = with_money(line, body, activities, outcome)
+        outcome.items.append(replace(project, body=body, parent=parent))
+        if len(activities) == 1:
+            outcome.items.append(replace(activities[0], body=activity))
+        elif activity.money:
+            outcome.items.append(Item(uid=new_uid(), body=activity, parent=project.uid))
+        return outcome
+
+    def _linked(self, line: Line, name: str, body: Project, outcome: Outcome) -> Project:
+        kinds = _LINKED[name]
+        had = [link for link in body.links if link.kind in kinds]
+
+        def link(typed: str, known: Link | None) -> Link:
+            if known is not None and known.uid in self._content.items:
+                return known
+            found, is_guessed = self._names[name].find(typed)
+            if found is None:
+                outcome.doubts[name] = (Doubt.KEPT_AS_TYPED, "")
+                return known or Link(kind=kinds[0], typed=typed)
+            if is_guessed:
+                outcome.doubts.setdefault(name, (Doubt.GUESSED, found.body.name))
+            same = next((one for one in had if one.uid == found.uid), None)
+            return same or Link(kind=found.body.kind, uid=found.uid, typed=typed, reason=known.reason if known else "")
+
+        links = _listed(line, name, had, lambda one: (_link_name(self._content, one), one.typed), link, outcome=outcome)
+        return body if links == had else replace(body, links=(*(one for one in body.links if one not in had), *links))
+
+    def _led(self, line: Line, body: Project, outcome: Outcome) -> Project:
+        had = [party for party in body.parties if party.part is Part.LEADS]
+
+        def party(typed: str, known: Party | None) -> Party:
+            found = known if known and known.unit else Party(name=typed, unit=self._around.office(typed))
+            if found.unit is None:
+                outcome.doubts["unit"] = (Doubt.KEPT_AS_TYPED, "")
+                return known or found
+            return next((one for one in had if one.unit == found.unit), found)
+
+        leads = _listed(line, "unit", had, lambda one: (_party_name(one),), party, outcome=outcome)
+        return (
+            body if leads == had else replace(body, parties=(*leads, *(one for one in body.parties if one not in had)))
+        )
+
+    def _placed(self, line: Line, body: Project, outcome: Outcome) -> Project:
+        def place(typed: str, known: Place | None) -> Place:
+            if known is not None and known.area:
+                return known
+            found, doubt = self._around.place(typed)
+            if doubt is not None:
+                guessed = doubt is Code.AREA_GUESSED
+                outcome.doubts["place"] = (Doubt.GUESSED, found.area or "") if guessed else (Doubt.KEPT_AS_TYPED, "")
+            return replace(known, area=found.area) if known else found
+
+        places = _listed(line, "place", body.places, lambda one: (place_name(one),), place, outcome=outcome)
+        if not places and line.area:  # its name says where it is
+            places = [Place(area=line.area)]
+            outcome.changed.add("place")
+        return replace(body, places=tuple(places))
+
+    def _is_of_the_plan(self, item: Item[Body]) -> bool:
+        """Tell whether projects can serve it: not the figure of one district, nor the measure of another project."""
+        above = self._content.above(item)
+        if not isinstance(item.body, Indicator):
+            return True
+        return item.body.place is None if above is None else not isinstance(above.body, Project | Activity)
+
+
+def _listed(
+    line: Line,
+    name: str,
+    had: Sequence[T],
+    called: Callable[[T], Sequence[str]],
+    make: Callable[[str, T | None], T],
+    *,
+    outcome: Outcome,
+) -> list[T]:
+    """Return what a cell lists, a name a line; `make` gets the one that had it already. An empty cell keeps all."""
+    text = line.text(name)
+    if not text:
+        return list(had)
+    known = {key_of(typed): one for one in had for typed in called(one) if typed}
+    if compared(text) == compared(outcome.before.get(name)):
+        listed = [make(called(one)[0], one) if called(one)[0] else one for one in had]
+    else:
+        listed = [make(typed, known.get(key_of(typed))) for typed in map(str.strip, text.split("\n")) if typed]
+    if listed != list(had):
+        outcome.changed.add(name)
+    return listed
+
+
+def _link_name(content: Content, link: Link) -> str:
+    linked = content.linked(link)
+    return linked.body.name if linked is not None else link.typed
+
+
+def _party_name(party: Party) -> str:
+    return party.name or party.unit or ""

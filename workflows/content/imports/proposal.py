@@ -1,0 +1,173 @@
+"""What a list would do to a plan, line by line and cell by cell; nothing is written."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass, replace
+from typing import Any, Final, Protocol
+
+from workflows.content.imports.indicators import IndicatorLines
+from workflows.content.imports.lines import (
+    NOT_TAKEN,
+    TOTAL,
+    Doubt,
+    Line,
+    Listed,
+    ListKind,
+    Outcome,
+    State,
+    Value,
+    compared,
+    stamp_of,
+)
+from workflows.content.imports.matching import Surroundings
+from workflows.content.imports.projects import ProjectLines
+from workflows.content.kinds import Body, Indicator, Project
+from workflows.content.tree import Content, Item
+from workflows.lists.findings import Code, Finding, Place
+
+NAMES: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
+"""The cell by which a line is called."""
+_BODIES: Final = {ListKind.PROJECTS: Project, ListKind.INDICATORS: Indicator}
+_OF_THE_TOTAL: Final = (Code.SUM_MISMATCH, Code.NO_MONEY)
+_MOST_COMPARED: Final = 30
+"""Objects of one name in one place."""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Cell:
+    """One cell of a line: what the plan has, and what the list says."""
+
+    field: str
+    state: State
+    old: Value
+    new: Value
+    doubt: Doubt | None = None
+    taken_for: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class ProposedLine:
+    """What becomes of one line; `uid` is None where it is left."""
+
+    kind: ListKind
+    at: Place
+    name: str
+    uid: str | None
+    state: State
+    cells: Sequence[Cell]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Proposal:
+    """What becomes of a list. Whatever it does not name stays as it is."""
+
+    lines: Sequence[ProposedLine]
+    findings: Sequence[Finding]  # of the reader
+    items: Sequence[Item[Body]]  # those that are new or another, parents first
+    after: Content
+
+    @property
+    def is_whole(self) -> bool:
+        """Whether every cell is taken."""
+        return not any(cell.state is State.LEFT for line in self.lines for cell in line.cells)
+
+
+class _Lines(Protocol):
+    def meant(self, line: Line) -> Sequence[Item[Any]]: ...
+
+    def outcome(self, line: Line, known: Item[Any] | None) -> Outcome: ...
+
+
+def propose(content: Content, listed: Listed, around: Surroundings) -> Proposal:
+    """Lay a list beside the content of a plan."""
+    kinds: dict[ListKind, _Lines] = {
+        ListKind.PROJECTS: ProjectLines(content, around),
+        ListKind.INDICATORS: IndicatorLines(content, around),
+    }
+    odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
+    for finding in listed.findings:
+        odd[finding.at].append(finding)
+    owners = _owners(content, listed.lines)
+    claimed: set[str] = set()
+    lines: list[ProposedLine] = []
+    items: dict[str, Item[Body]] = {}
+    for given in listed.lines:
+        line = given if owners.get(given.uid) is given else replace(given, uid=None)
+        of_kind = kinds[line.kind]
+        outcome = _by_uid(line, of_kind, content) if line.uid else _by_name(line, of_kind, claimed, owners)
+        claimed.add(outcome.uid)
+        items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
+        lines.append(_proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items))
+    after = Content(content.frame, {**content.items, **items}.values())
+    return Proposal(lines=lines, findings=listed.findings, items=list(items.values()), after=after)
+
+
+def _owners(content: Content, lines: Sequence[Line]) -> dict[str | None, Line]:
+    """Return the line of each uid: where a row was copied, the one that kept the name; the others are new."""
+
+    def is_renamed(line: Line) -> bool:
+        known = content.items.get(line.uid or "")
+        return known is None or compared(known.body.name) != compared(line.text(NAMES[line.kind]))
+
+    owners: dict[str | None, Line] = {}
+    for line in sorted(lines, key=is_renamed):
+        owners.setdefault(line.uid, line)
+    return owners
+
+
+def _by_name(line: Line, lines: _Lines, claimed: set[str], named: Collection[str | None]) -> Outcome:
+    """Of several that a line may be, it is the one that it changes least; each is meant by one line only."""
+    name = NAMES[line.kind]
+    if not line.text(name):
+        return Outcome("", doubts={name: (Doubt.NAMELESS, "")})
+    free = [one for one in lines.meant(line) if one.uid not in claimed and one.uid not in named]
+    outcomes = []
+    for known in free[:_MOST_COMPARED]:
+        outcomes.append(lines.outcome(line, known))
+        if not outcomes[-1].changed:
+            break
+    return min(outcomes, key=lambda one: len(one.changed)) if outcomes else lines.outcome(line, None)
+
+
+def _by_uid(line: Line, lines: _Lines, content: Content) -> Outcome:
+    """A line that nobody touched changes nothing; one that was changed here and there is left, with both versions."""
+    known = content.items.get(line.uid or "")
+    if known is None or not isinstance(known.body, _BODIES[line.kind]):
+        return Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
+    outcome = lines.outcome(line, known)
+    if stamp_of(line.cells) == line.stamp:
+        return Outcome(known.uid, outcome.before)
+    if stamp_of(outcome.before) == line.stamp or not outcome.changed:
+        return outcome
+    differing = (
+        name for name in outcome.changed if compared(line.cells.get(name)) != compared(outcome.before.get(name))
+    )
+    return Outcome(known.uid, outcome.before, doubts=dict.fromkeys(differing, (Doubt.CONFLICT, "")))
+
+
+def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_new: bool) -> ProposedLine:
+    name = NAMES[line.kind]
+    odd = {
+        one.field or (TOTAL if one.code in _OF_THE_TOTAL else name) for one in findings if one.code is not Code.JOINED
+    }
+    is_left = not outcome.items and bool(outcome.doubts)
+    cells = []
+    for field in dict.fromkeys((*line.cells, *outcome.doubts)):
+        old, new = outcome.before.get(field), line.cells.get(field)
+        doubt, taken_for = outcome.doubts.get(field, (None, ""))
+        if doubt in NOT_TAKEN or (is_left and is_new):
+            state = State.LEFT
+        elif doubt is not None or field in odd:
+            state = State.DOUBTFUL
+        elif field in outcome.changed:
+            state = State.CHANGED if compared(old) else State.NEW
+        else:
+            state = State.UNCHANGED
+        if compared(old) or compared(new) or doubt or field in odd:
+            cells.append(Cell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=taken_for))
+    whole = State.LEFT if is_left else State.NEW if is_new else State.CHANGED if outcome.changed else State.UNCHANGED
+    return ProposedLine(
+        kind=line.kind, at=line.at, name=line.text(name), uid=outcome.uid or None, state=whole, cells=cells
+    )

@@ -1,0 +1,86 @@
+"""Reads a file as lines: a workbook of ours, or a list of projects or indicators as an office has it."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+
+from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
+from workflows.content.imports.workbook import read_workbook
+from workflows.content.tree import Frame
+from workflows.lists.errors import FileUnreadable, Reason, no_table
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.indicators import read_indicators
+from workflows.lists.projects import read_projects
+from workflows.organization.geography import provinces_around
+
+_TEXTS = ("set", "name", "issue", "programme", "indicator", "unit", "place", "source")
+_OF_PLACES = (Code.UNKNOWN_AREA, Code.AREA_GUESSED)
+
+
+def read_list(file: bytes, frame: Frame, kind: ListKind | None = None) -> Listed:
+    """Read a file for a plan; without a kind it is a list of projects where it can be, else one of indicators.
+
+    Raises:
+        FileUnreadable: It is none; `reason` says why.
+    """
+    own = read_workbook(file)
+    if own is not None:
+        return replace(own, lines=[line for line in own.lines if kind in (None, line.kind)])
+    members = provinces_around(frame.unit)
+    causes: list[Finding] = []
+    for one, read in ((ListKind.PROJECTS, _projects), (ListKind.INDICATORS, _indicators)):
+        try:
+            if kind in (None, one):
+                return read(file, frame, members)
+        except FileUnreadable as error:
+            if kind is not None or error.reason is not Reason.NO_TABLE:
+                raise
+            causes += error.causes
+    raise no_table("projects or indicators", list(dict.fromkeys(causes)))
+
+
+def _projects(file: bytes, frame: Frame, members: Collection[str]) -> Listed:
+    found = read_projects(file, province=frame.unit, members=members)
+    typed = _unreadable(found.findings)
+    lines = []
+    for line in found.lines:
+        cells: dict[str, Value] = {name: getattr(line, name) for name in _TEXTS}
+        cells |= {f"{MONEY}.{year}": amount for year, amount in line.money.items()} | {TOTAL: line.total}
+        lines.append(Line(kind=ListKind.PROJECTS, at=line.at, cells=cells | typed.pop(line.at, {}), area=line.area))
+    told = {line.at for line in lines}
+    return Listed(lines, [one for one in found.findings if not _is_told_at_its_cell(one, told)])
+
+
+def _indicators(file: bytes, frame: Frame, members: Collection[str]) -> Listed:
+    """A value of a year that is still to come for this cycle is a target."""
+    found = read_indicators(file, province=frame.unit, members=members)
+    typed = _unreadable(found.findings)
+    lines = []
+    for line in found.lines:
+        cells: dict[str, Value] = {"measure": line.measure, "unit": line.unit, "place": line.place or line.area}
+        for year, value in line.values.items():
+            said = typed[line.at].pop(f"{VALUES}.{year}", None) if value is None else value
+            cells[f"{TARGETS if year >= frame.fiscal_year else VALUES}.{year}"] = said
+        lines.append(
+            Line(kind=ListKind.INDICATORS, at=line.at, cells=cells, area=line.area, provisional=line.provisional)
+        )
+    return Listed(lines, found.findings)
+
+
+def _unreadable(findings: Sequence[Finding]) -> defaultdict[Place | None, dict[str, Value]]:
+    """Return what stands in the cells of amounts and figures that are none."""
+    typed: defaultdict[Place | None, dict[str, Value]] = defaultdict(dict)
+    for one in filter(_is_of_a_number, findings):
+        typed[one.at][one.field or ""] = one.text
+    return typed
+
+
+def _is_of_a_number(finding: Finding) -> bool:
+    name, _point, year = (finding.field or "").partition(".")
+    return finding.code is Code.UNREADABLE and (name == TOTAL or (name in (MONEY, VALUES) and year.isdecimal()))
+
+
+def _is_told_at_its_cell(finding: Finding, lines: Collection[Place]) -> bool:
+    return finding.at in lines and (finding.code in (*_OF_PLACES, Code.MISSING) or _is_of_a_number(finding))

@@ -1,0 +1,132 @@
+"""The workbook in which projects and indicators go out and come back: its sheets and columns, in both directions.
+
+Each line carries its uid and a stamp of its cells, by which it is known on return who has changed it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from workflows.content.imports.indicators import indicator_cells
+from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value, stamp_of
+from workflows.content.imports.projects import project_cells
+from workflows.content.kinds import Indicator, Project
+from workflows.content.tree import Content
+from workflows.lists.amounts import SATANG, read_money, read_number, says_nothing
+from workflows.lists.findings import Code, Finding, Place
+from workflows.lists.opening import open_file
+from workflows.lists.sheets import Sheet, letters, shown
+from workflows.lists.years import read_year
+from workflows.thai import BUDDHIST_ERA, canonical
+
+_UID, _STAMP = "uid", "stamp"
+_OURS: Final = {_UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
+_SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด"}
+_HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
+    ListKind.PROJECTS: {
+        "set": "ชุดโครงการ", "name": "ชื่อโครงการ", "issue": "ประเด็นการพัฒนา", "programme": "แผนงาน",
+        "indicator": "ตัวชี้วัด", "unit": "หน่วยงานรับผิดชอบ", "place": "พื้นที่ดำเนินการ", "source": "แหล่งงบประมาณ",
+        MONEY: "งบประมาณ (บาท) พ.ศ.", TOTAL: "รวม (บาท)", **_OURS,
+    },
+    ListKind.INDICATORS: {
+        "measure": "ชื่อตัวชี้วัด", "unit": "หน่วยนับ", "place": "พื้นที่", VALUES: "ค่าจริง พ.ศ.",
+        TARGETS: "ค่าเป้าหมาย พ.ศ.", **_OURS,
+    },
+}  # fmt: skip
+_YEARLY: Final = (MONEY, VALUES, TARGETS)
+_MOST_DIGITS: Final = 15
+"""That a spreadsheet keeps of a number."""
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """One sheet, to be written; money is in baht."""
+
+    name: str
+    headings: Sequence[str]
+    rows: Sequence[Sequence[Value]]
+
+
+def tables_of(content: Content) -> list[Table]:
+    """Return the projects and the indicators of a plan as the sheets of a workbook."""
+    projects = {one.uid: project_cells(content, one) for one in content.every(Project)}
+    indicators = {one.uid: indicator_cells(one) for one in content.every(Indicator)}
+    return [_table(ListKind.PROJECTS, projects, content), _table(ListKind.INDICATORS, indicators, content)]
+
+
+def read_workbook(file: bytes) -> Listed | None:
+    """Return the lines of a workbook of ours; None of any other file.
+
+    Raises:
+        FileUnreadable: It is no spreadsheet at all.
+    """
+    opened = open_file(file)
+    kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows]
+    if not any(kind for _sheet, kind in kinds):
+        return None
+    findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
+    findings += [Finding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
+    return Listed([line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)], findings)
+
+
+def _table(kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content) -> Table:
+    used = {name for cells in lines.values() for name in cells}
+    used |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
+    columns: dict[str, str] = {}
+    for name, heading in _HEADINGS[kind].items():
+        years = sorted(int(year) for one in used if (year := one.removeprefix(f"{name}.")).isdecimal())
+        of_years = {f"{name}.{year}": f"{heading} {year + BUDDHIST_ERA}" for year in years}
+        columns |= of_years if name in _YEARLY else {name: heading}
+    whole = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
+    rows = [[_written(cells.get(name)) for name in columns] for cells in whole]
+    return Table(_SHEETS[kind], list(columns.values()), rows)
+
+
+def _written(value: Value) -> Value:
+    number = Decimal(value) / SATANG if isinstance(value, int) else value
+    if isinstance(number, Decimal) and len(number.normalize().as_tuple().digits) > _MOST_DIGITS:
+        return f"{number:f}"
+    return None if number == "" else number
+
+
+def _kind_of(sheet: Sheet) -> ListKind | None:
+    said = {canonical(shown(value)) for value in sheet.rows[0].values}
+    named = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
+    return next((kind for kind, name in named.items() if {_OURS[_UID], _HEADINGS[kind][name]} <= said), None)
+
+
+def _field_of(kind: ListKind, heading: str) -> str | None:
+    for name, called in _HEADINGS[kind].items():
+        if name not in _YEARLY and heading == called:
+            return name
+        if name in _YEARLY and heading.startswith(called) and (year := read_year(heading.removeprefix(called))):
+            return f"{name}.{year}"
+    return None
+
+
+def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Line]:
+    columns: dict[str, int] = {}
+    for at, heading in enumerate(canonical(shown(value)) for value in sheet.rows[0].values):
+        if (name := _field_of(kind, heading)) and name not in columns:
+            columns[name] = at
+        elif heading:
+            findings.append(Finding(code=Code.COLUMN_UNUSED, sheet=sheet.name, column=letters(at), text=heading))
+    for row, column in sheet.uncomputed:
+        findings.append(Finding(code=Code.UNCOMPUTED, at=Place(sheet.name, row), text=f"{letters(column)}{row}"))
+    unknown = set(sheet.uncomputed)
+    for row_of in sheet.rows[1:]:
+        cells: dict[str, Value] = {}
+        for name, at in columns.items():
+            value = row_of.values[at] if at < len(row_of.values) else None
+            if (row_of.number, at) in unknown:
+                continue
+            if name.partition(".")[0] not in (*_YEARLY, TOTAL):
+                cells[name] = shown(value).strip()
+            else:
+                number = read_money(value) if kind is ListKind.PROJECTS else read_number(value)
+                cells[name] = number if number is not None or says_nothing(value) else shown(value)
+        uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))
+        yield Line(kind=kind, at=Place(sheet.name, row_of.number), cells=cells, uid=uid or None, stamp=stamp)
