@@ -76,11 +76,11 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
 
 def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
     file = workbook(
-        ("ชื่อโครงการ", "ปี 2571", "ปี 2575", "รวม"),
+        ("ชื่อโครงการ", "ปี 2571", "ปี 2575", "รวม", "หน่วยงาน"),
         ("สร้างฝาย", "๒,๕๐๐,๐๐๐", "-", "2,500,000.-"),
         ("ขุดสระ", 0, "2.5 ล้านบาท", 2_600_000),
         ("ทำถนน", "รอสำรวจ", "(500)", None),
-        (None, 5_000, None, 5_000),
+        (None, 5_000, None, 5_000, "ชมรมชาวนา"),
     )
 
     found = lay(Content(FRAME, []), file)

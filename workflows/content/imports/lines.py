@@ -68,6 +68,7 @@ class Line:
     provisional: Collection[int] | None = None  # None: the list does not say
     uid: str | None = None  # of a workbook of ours, with the stamp of the cells as they were written
     stamp: str = ""
+    written: Mapping[str, str] = field(default_factory=dict)  # its amounts and figures before they were read
 
     def text(self, name: str) -> str:
         """Return a cell of text, empty where the line has none."""

@@ -136,6 +136,8 @@ def _by_uid(line: Line, lines: _Lines, content: Content) -> Outcome:
     known = content.items.get(line.uid or "")
     if known is None or not isinstance(known.body, _BODIES[line.kind]):
         return Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
+    kept = (one for one in known.body.typed if compared(one.text) == compared(line.written.get(one.field)))
+    line = replace(line, cells={**line.cells, **{one.field: one.text for one in kept}})  # it is not read anew
     outcome = lines.outcome(line, known)
     if stamp_of(line.cells) == line.stamp:
         return Outcome(known.uid, outcome.before)

@@ -119,6 +119,7 @@ def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Li
     unknown = set(sheet.uncomputed)
     for row_of in sheet.rows[1:]:
         cells: dict[str, Value] = {}
+        written: dict[str, str] = {}
         for name, at in columns.items():
             value = row_of.values[at] if at < len(row_of.values) else None
             if (row_of.number, at) in unknown:
@@ -127,6 +128,9 @@ def _lines(sheet: Sheet, kind: ListKind, findings: list[Finding]) -> Iterator[Li
                 cells[name] = shown(value).strip()
             else:
                 number = read_money(value) if kind is ListKind.PROJECTS else read_number(value)
+                written[name] = shown(value)
                 cells[name] = number if number is not None or says_nothing(value) else shown(value)
         uid, stamp = (str(cells.pop(name, "")) for name in (_UID, _STAMP))
-        yield Line(kind=kind, at=Place(sheet.name, row_of.number), cells=cells, uid=uid or None, stamp=stamp)
+        yield Line(
+            kind=kind, at=Place(sheet.name, row_of.number), cells=cells, uid=uid or None, stamp=stamp, written=written
+        )
