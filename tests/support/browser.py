@@ -19,7 +19,7 @@ from werkzeug.serving import make_server
 
 from engine import SYSTEM
 from tests.support.system_packages import find_chromium
-from tests.support.turns import has_turn
+from tests.support.turns import IN_FULL, has_turn
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -37,18 +37,16 @@ ARGUMENTS = [
     "--disable-sync",
     "--no-first-run",
     "--js-flags=--max-opt=1",  # no page lives long enough to repay the optimising of its scripts
+    # The next page is drawn in the frame of the last one. This replaces Playwright's list, hence the first two.
+    "--enable-features=CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies,RenderDocument:level/crashed-frame",
     "--font-render-hinting=none",  # letters as wide as in a browser with windows
 ]
 SIZES = {"desk": (1280, 800), "phone": (360, 740)}
 HOME = re.compile(r"/(tasks|first-steps)(\?|$)")
 """Where one is after signing in: with the inbox, or with what begins an installation."""
 AXE = Path(__file__).resolve().parents[2] / "web" / "frontend" / "node_modules" / "axe-core" / "axe.min.js"
-LOOK = """async rules => {
-  const bars = [...document.querySelectorAll(".rail, .topbar")].filter(bar => ["fixed", "sticky"].includes(getComputedStyle(bar).position));
-  for (const bar of bars) bar.style.setProperty("position", "static");
-  try { return await axe.run(document, {runOnly: rules, resultTypes: ["violations"], selectors: false}); }
-  finally { for (const bar of bars) bar.style.removeProperty("position"); }
-}"""
+AXE_ADDRESS = "/axe.js"  # beside the product: a browser fetches and compiles it once for all its pages
+LOOK = Path(__file__).with_name("accessibility.js").read_text("utf-8")
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
 
 
@@ -63,8 +61,8 @@ def launch(playwright: Playwright) -> Browser:
 
 @contextmanager
 def served(app: Flask) -> Iterator[str]:
-    """Serve an application on a free port of this machine."""
-    server = make_server("127.0.0.1", 0, _answers_whole(app), threaded=True)
+    """Serve an application, and axe, on a free port of this machine."""
+    server = make_server("127.0.0.1", 0, _with_axe(_answers_whole(app)), threaded=True)
     thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True)
     thread.start()
     try:
@@ -73,6 +71,16 @@ def served(app: Flask) -> Iterator[str]:
         server.shutdown()
         thread.join(timeout=10)
         server.server_close()
+
+
+def _with_axe(app: WSGIApplication) -> WSGIApplication:
+    def answer(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        if environ["PATH_INFO"] != AXE_ADDRESS:
+            return app(environ, start_response)
+        start_response("200 OK", [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")])
+        return [AXE.read_bytes()]
+
+    return answer
 
 
 def _answers_whole(app: Flask) -> WSGIApplication:
@@ -167,13 +175,10 @@ def wait_until(page: Page, holds: str) -> None:
 
 
 def violations(page: Page) -> list[str]:
-    """Return what axe finds on a page; what a bar lies over may be scrolled free, so bars stand aside."""
-    if not page.evaluate("'axe' in window"):
-        page.evaluate(AXE.read_text("utf-8"))
-    found = page.evaluate(LOOK, RULES)
+    """Return what axe finds on a page; in short, it looks at two of each kind of row, item and shape."""
     return [
         f"{violation['id']}: {violation['help']}: {[node['html'][:160] for node in violation['nodes'][:3]]}"
-        for violation in found["violations"]
+        for violation in page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
     ]
 
 
