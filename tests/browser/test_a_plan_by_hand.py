@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
+from urllib.parse import quote
 
 import pytest
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
@@ -22,6 +23,7 @@ GOVERNOR = "ผู้ว่าราชการจังหวัดลำพ�
 AGENCY = "สำนักงานเกษตรและสหกรณ์จังหวัดลำพูน"
 SCREENER = "ทีมบูรณาการกลาง"
 NETWORK = "เครือข่ายลุ่มน้ำกวง (สมมติ)"
+TAKEABLE = "/tasks?tab=takeable"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 
 
@@ -31,17 +33,21 @@ class Desk:
     def __init__(self, page: Page, address: str) -> None:
         self.page = page
         self._address = address
+        self._has_sat_down = False
 
     def sit_down(self, position: str) -> Desk:
-        """Become the person who holds a position."""
-        self.page.goto(f"{self._address}/sign-in")
+        """Become the person who holds a position, and come to the tasks that can be taken."""
+        self.page.goto(f"{self._address}/sign-in?next={quote(TAKEABLE)}")
         self.page.get_by_role("button", name=position).first.click()
-        self.page.wait_for_url("**/tasks*")
+        self.page.wait_for_url(f"{self._address}{TAKEABLE}")
+        self._has_sat_down = True
         return self
 
     def take(self, task: str) -> Locator:
         """Find a task among those that can be taken, open it and take it; returns its form."""
-        self.page.goto(f"{self._address}/tasks?tab=takeable")
+        if not self._has_sat_down:
+            self.page.goto(f"{self._address}{TAKEABLE}")
+        self._has_sat_down = False
         row = self.page.locator("a[data-task-link]").filter(has_text=task).first
         self.page.goto(f"{self._address}{row.get_attribute('href')}")
         self.page.get_by_role("button", name="รับงานนี้").click()
@@ -85,9 +91,9 @@ class Exchange:
 
     def open(self, windows: int = 1) -> None:
         """Look at the draft while it is one."""
-        for used in self._context.pages:
-            used.close()
-        self._windows = [self._context.new_page() for _window in range(windows)]
+        while len(self._context.pages) < windows:
+            self._context.new_page()
+        self._windows = self._context.pages[:windows]
         sign_in(self._windows[0], self._address, PLANNER)
         for page in self._windows:
             page.goto(self._documents)
@@ -123,7 +129,7 @@ def write_date(form: Locator, legend: str, day: dt.date) -> None:
 @pytest.fixture
 def desk(product: Product, chromium: Browser) -> Iterator[Desk]:
     width, height = SIZES["desk"]
-    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH")
+    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH", reduced_motion="reduce")
     with served(product.app) as address:
         yield Desk(context.new_page(), address)
     context.close()
@@ -131,7 +137,7 @@ def desk(product: Product, chromium: Browser) -> Iterator[Desk]:
 
 @pytest.fixture
 def other_desk(chromium: Browser) -> Iterator[BrowserContext]:
-    with chromium.new_context(locale="th-TH") as context:
+    with chromium.new_context(locale="th-TH", reduced_motion="reduce") as context:
         yield context
 
 
@@ -354,7 +360,8 @@ def test_a_task_of_an_office_with_a_long_name_fits_a_phone(product: Product, pho
     product.open_cycle([LAMPHUN])
 
     with served(product.app) as address:
-        Desk(phone, address).sit_down("สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ")
+        sign_in(phone, address, "สำนักงานสภาพัฒนาการเศรษฐกิจและสังคมแห่งชาติ")
+        phone.goto(f"{address}/tasks")
         phone.get_by_role("link", name="ปิดรับแผนชุดนี้").click()
         expect(phone.get_by_role("button", name="รับงานนี้")).to_be_visible()
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, look, served, sign_in
+from tests.support.browser import Complaints, flaws, served, sign_in
 from tests.support.product import Product
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
@@ -24,12 +24,12 @@ def product(product: Product) -> Product:
     return product
 
 
-def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, sized: Page) -> None:
+def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, phone: Page) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
     task, before = product.task(key, "close_collection").id, product.open(key)
     with served(product.app) as address:
-        page, complaints = sized, Complaints(sized)
+        page, complaints = phone, Complaints(phone)
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         page.goto(f"{address}/tasks/{task}")
         page.get_by_role("button", name="รับงาน").click()
@@ -38,7 +38,7 @@ def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, 
 
         question = page.get_by_role("status", name="ผลที่จะเกิดขึ้น")
         expect(question).to_contain_text(f"งานที่ยังไม่เสร็จ {before.count('return_data')} งานจะสิ้นสุดลง")
-        look(page, "question")
+        assert flaws(page) == []
         question.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")
         question.get_by_role("button", name="ค้นหา").click()
         expect(question.locator("tbody tr")).to_have_count(1)
@@ -51,7 +51,7 @@ def test_whose_work_ends_is_searched_confirmed_and_taken_back(product: Product, 
         page.goto(f"{address}/tasks/{task}")
         page.get_by_role("link", name="ดึงงานกลับ").click()
         page.get_by_role("button", name="ดึงงานกลับ").click()
-        look(page, "taking-back")
+        assert flaws(page) == []
         page.get_by_role("button", name="ดึงงานกลับ").click()
         expect(page.get_by_label("บันทึกการปิดรับ")).to_have_value("ปิดก่อนกำหนด")
         assert product.open(key) == before

@@ -44,7 +44,6 @@ def test_both_editors_find_an_office(product: Product, address: str, desk: Page)
     desk.set_viewport_size({"width": 360, "height": 740})
     search.fill("เรือนจำกลาง")
     desk.get_by_role("option", name=PRISON).click()
-    look(desk, "office-in-list")
     assert flaws(desk) == []
     desk.locator("#step-form .btn-primary").click()
     expect(desk.get_by_text(f"({PRISON})")).to_be_visible()

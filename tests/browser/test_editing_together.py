@@ -5,13 +5,13 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, DiagramSteps
+from engine import SYSTEM, DiagramSteps, with_layout
+from tests.support.bpmn import process
 from tests.support.browser import open_editor, sign_in, violations
-from tests.support.web import Office
-from workflows.definitions import bundle
+from tests.support.web import DECIDE_FILE, PLANNERS, Office
 
 pytestmark = pytest.mark.browser
-FILE = "provincial-plan.bpmn"
+FILE = "own.bpmn"
 RENAME = """([id, name]) => {
   const { modeler } = window.saanphaenEditor;
   modeler.get("modeling").updateProperties(modeler.get("elementRegistry").get(id), { name });
@@ -22,8 +22,10 @@ RENAME = """([id, name]) => {
 def draft(office: Office, address: str, desk: Page, other_desk: Page) -> int:
     """A draft, and two administrators at their desks."""
     office.hire("wanida", "วนิดา พรหมมา", "system_admin@TH")
+    plan = process("own", "จัดทำแผน").start().user_task("survey", name="สำรวจ", groups=PLANNERS, form="decide")
+    plan.user_task("draft", name="ยกร่าง", groups=PLANNERS, form="decide").end()
     with office.engine.unit_of_work(SYSTEM) as uow:
-        draft = uow.drafts.create(bundle("provincial-plan")).id
+        draft = uow.drafts.create({FILE: with_layout(plan.xml()), DECIDE_FILE[0]: DECIDE_FILE[1]}).id
     sign_in(desk, address, "ผู้ดูแล ระบบ")
     sign_in(other_desk, address, "วนิดา พรหมมา")
     return draft

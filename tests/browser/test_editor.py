@@ -7,9 +7,9 @@ import re
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import DiagramSteps, InstanceState, validate, with_layout
+from engine import SYSTEM, DiagramSteps, InstanceState, validate, with_layout
 from tests.support.bpmn import process
-from tests.support.browser import Complaints, edit_new_draft, overflow, select_element, violations
+from tests.support.browser import Complaints, edit_new_draft, overflow, select_element, sign_in, violations
 from tests.support.played_pieces import play_pieces
 from tests.support.web import PLANNERS, Office
 from web.processes.drafts.new_diagram import new_diagram
@@ -49,15 +49,26 @@ WRITE_CONDITION = """([id, body]) => {
 def _open(page: Page, address: str, office: Office) -> None:
     with office.engine.reading() as read:
         version = read.deployments.latest("plan").id
-    page.goto(address)
-    page.get_by_role("button", name="ผู้ดูแลระบบ").click()
+    sign_in(page, address, "ผู้ดูแลระบบ")
     page.goto(f"{address}/processes/{version}")
     page.get_by_role("button", name="แก้ไขกระบวนการนี้").click()
     page.wait_for_selector("[data-editor][data-state=ready]")
 
 
+def _with_nothing_selected_the_side_tells_what_the_process_is(desk: Page) -> None:
+    side = desk.locator(".editor-findings")
+    expect(side.get_by_role("heading", name="จัดทำแผน")).to_be_visible()
+    expect(side).to_contain_text("เริ่มจากรุ่นที่ 1")
+    expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
+    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
+    assert violations(desk) == []
+    select_element(desk, "draft")
+    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
+
+
 def test_a_step_is_drawn_mended_and_kept(desk: Page, address: str, office: Office) -> None:
     _open(desk, address, office)
+    _with_nothing_selected_the_side_tells_what_the_process_is(desk)
 
     desk.evaluate(APPEND, "bpmn:CallActivity")
     expect(desk.locator(".finding.is-refusing").first).to_be_visible()  # it calls nothing yet, says the server
@@ -81,7 +92,9 @@ def test_a_step_is_drawn_mended_and_kept(desk: Page, address: str, office: Offic
 def test_a_finding_on_the_draft_s_page_leads_to_its_field(desk: Page, address: str, office: Office) -> None:
     plan = process("check", "ตรวจเอกสาร").start().user_task("look", name="ตรวจ", groups=PLANNERS)
     plan.user_task("sign", name="ลงนาม", groups=PLANNERS, form="missing").end()
-    draft = edit_new_draft(desk, address, office, {"check.bpmn": with_layout(plan.xml())})
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.create({"check.bpmn": with_layout(plan.xml())}).id
+    sign_in(desk, address, "ผู้ดูแลระบบ")
     desk.goto(f"{address}/processes/drafts/{draft}")
 
     line = desk.locator(".problem-list li").filter(has_text="ลงนาม")
@@ -91,35 +104,6 @@ def test_a_finding_on_the_draft_s_page_leads_to_its_field(desk: Page, address: s
     expect(desk.locator("[data-entry-id=form] select")).to_be_focused()
     expect(desk.locator(".bio-properties-panel-header")).to_contain_text("ลงนาม")
     expect(desk.locator(".finding.is-wanted")).to_contain_text("ลงนาม")
-
-
-def test_with_nothing_selected_the_side_tells_what_the_process_is_and_how_one_begins(
-    desk: Page, address: str, office: Office
-) -> None:
-    _open(desk, address, office)
-
-    side = desk.locator(".editor-findings")
-    expect(side.get_by_role("heading", name="จัดทำแผน")).to_be_visible()
-    expect(side).to_contain_text("เริ่มจากรุ่นที่ 1")
-    expect(side).to_contain_text("ไม่มีสิ่งที่ต้องแก้")
-    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_visible()
-    assert violations(desk) == []
-    select_element(desk, "draft")
-    expect(side.get_by_role("link", name="ทดลองกระบวนการ")).to_be_hidden()
-
-
-def test_on_a_phone_the_diagram_of_several_pools_stands_above_what_is_said_of_it(
-    desk: Page, address: str, office: Office
-) -> None:
-    edit_new_draft(desk, address, office, bundle("provincial-plan"))
-
-    desk.set_viewport_size({"width": 360, "height": 740})
-
-    canvas, side = (desk.locator(name).bounding_box() for name in (".editor-canvas", ".editor-findings"))
-    assert canvas is not None
-    assert side is not None
-    assert canvas["height"] > 300
-    assert side["y"] >= canvas["y"] + canvas["height"] - 1
 
 
 @pytest.mark.parametrize("name", ["collect-inputs", "consultation-round"])  # all of them: test_ready_pieces.py

@@ -8,7 +8,7 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import HOME, edit_new_draft, wait_until
+from tests.support.browser import click_to_sign_in, edit_new_draft, wait_until
 from tests.support.web import Office
 from workflows.definitions import bundle
 
@@ -54,7 +54,13 @@ def _taken(editor: Page, kind: str) -> bytes:
     return taken.value.path().read_bytes()
 
 
-def test_the_drawing_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
+def test_the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
+    palette = editor.locator(".djs-palette").bounding_box()
+    pool = editor.locator('[data-element-id="pool-provincial-plan"] .djs-visual > rect').first.bounding_box()
+    assert palette is not None
+    assert pool is not None
+    assert pool["x"] > palette["x"] + palette["width"]
+
     drawing = etree.fromstring(_taken(editor, "svg"))
     assert "ยกร่างแผน" in "".join(drawing.itertext())
     assert "font/woff2" in "".join(drawing.itertext())  # the letters come along
@@ -72,7 +78,18 @@ def test_the_drawing_is_taken_along_as_svg_and_png_and_printed_alone(editor: Pag
     expect(editor.locator(".frame")).to_be_hidden()
 
 
-def test_keys_work_whatever_a_thai_keyboard_types_with_them(editor: Page) -> None:
+def test_findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(editor: Page) -> None:
+    findings, panel = editor.locator(".editor-findings"), editor.locator(".editor-panel")
+    before = findings.bounding_box()
+
+    editor.evaluate(SELECT)
+
+    expect(panel.get_by_label("ชื่อ", exact=True)).to_have_value("สำรวจความคิดเห็นประชาชน")
+    after = findings.bounding_box()
+    assert before is not None
+    assert after is not None
+    assert before["height"] > 2 * after["height"]
+
     editor.evaluate(SELECT)
     editor.keyboard.press("Delete")
     assert editor.evaluate(NAMES) == 0
@@ -85,20 +102,18 @@ def test_keys_work_whatever_a_thai_keyboard_types_with_them(editor: Page) -> Non
         assert editor.evaluate(NAMES) == count, code
 
 
-def test_the_mark_of_bpmn_io_is_uncovered_in_every_width(editor: Page) -> None:
-    for width in (360, 480, 768, 992, 1280, 1920):
-        editor.set_viewport_size({"width": width, "height": 800})
+def test_the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(editor: Page) -> None:
+    for width in (1280, 1920, 992, 768, 480, 360):
+        editor.set_viewport_size({"width": width, "height": 740})
         wait_until(editor, UNCOVERED)  # the canvas follows the window a little later
+    canvas, side = (editor.locator(name).bounding_box() for name in (".editor-canvas", ".editor-findings"))
+    assert canvas is not None
+    assert side is not None
+    assert canvas["height"] > 300
+    assert side["y"] >= canvas["y"] + canvas["height"] - 1  # on a phone, what is said of it stands below
 
 
-def test_the_tools_of_a_selected_step_leave_the_mark_uncovered(editor: Page) -> None:
-    editor.evaluate(SELECT)
-    editor.evaluate(MEET)
-    expect(editor.locator(".djs-context-pad.open")).to_be_visible()
-    assert editor.evaluate(COVERING) == 0
-
-
-def test_the_drawing_has_most_of_the_window_whatever_the_check_finds(editor: Page) -> None:
+def test_neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_and_mark(editor: Page) -> None:
     editor.locator("[data-findings]").evaluate(
         "list => list.append(...Array.from({ length: 30 }, () => Object.assign(document.createElement('li'), { textContent: 'x' })))"
     )
@@ -106,41 +121,22 @@ def test_the_drawing_has_most_of_the_window_whatever_the_check_finds(editor: Pag
     assert drawing is not None
     assert drawing["height"] > 560  # of a window of 800
 
-
-def test_a_large_diagram_opens_beside_the_palette(editor: Page) -> None:
-    palette = editor.locator(".djs-palette").bounding_box()
-    pool = editor.locator('[data-element-id="pool-provincial-plan"] .djs-visual > rect').first.bounding_box()
-
-    assert palette is not None
-    assert pool is not None
-    assert pool["x"] > palette["x"] + palette["width"]
-
-
-def test_what_the_check_finds_has_the_room_of_the_panel_until_a_step_is_selected(editor: Page) -> None:
-    findings, panel = editor.locator(".editor-findings"), editor.locator(".editor-panel")
-    before = findings.bounding_box()
-
     editor.evaluate(SELECT)
-
-    expect(panel.get_by_label("ชื่อ", exact=True)).to_have_value("สำรวจความคิดเห็นประชาชน")
-    after = findings.bounding_box()
-    assert before is not None
-    assert after is not None
-    assert before["height"] > 2 * after["height"]
+    editor.evaluate(MEET)
+    expect(editor.locator(".djs-context-pad.open")).to_be_visible()
+    assert editor.evaluate(COVERING) == 0
 
 
 def test_pages_of_ordinary_users_never_load_the_editor(desk: Page, address: str, office: Office) -> None:
     task = office.taken()
     loaded: list[str] = []
     desk.on("request", lambda request: loaded.append(request.url))
-    desk.goto(f"{address}/sign-in")
-    desk.get_by_role("button", name="สมชาย ใจดี").click()
-    desk.wait_for_url(HOME)
-    for page in ("/tasks", f"/tasks/{task.id}", "/plans", "/settings/notifications"):
+    click_to_sign_in(desk, address, "สมชาย ใจดี")
+    for page in ("/plans", "/settings/notifications", f"/tasks/{task.id}"):
         desk.goto(f"{address}{page}")
-    desk.goto(f"{address}/tasks/{task.id}")
     desk.get_by_text("แผนภาพขั้นตอน").click()
     expect(desk.locator(".token-badge")).to_have_text("1")  # the diagram is there, by the viewer alone
+    expect(desk.locator(".bjs-powered-by")).to_be_visible()
 
     assert any("/viewer-" in url for url in loaded)
     assert [url for url in loaded if "modeler" in url or "/editor-" in url] == []

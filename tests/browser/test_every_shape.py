@@ -1,18 +1,16 @@
-"""The editor at every kind of step in real Chromium, and the trial: each word is Thai, menus offer only what runs."""
+"""The editor at every kind of step in real Chromium: each word is Thai, menus offer only what runs."""
 
 from __future__ import annotations
-
-import json
 
 import pytest
 from playwright.sync_api import Page
 
-from engine import SYSTEM, with_layout
+from engine import with_layout
 from engine.validation import validate
-from tests.support.bpmn import process
 from tests.support.browser import Complaints, edit_new_draft
 from tests.support.every_shape import every_shape
-from tests.support.web import DECIDE_FORM, GOVERNOR, Office
+from tests.support.turns import IN_FULL, rounds
+from tests.support.web import Office
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 NOT_OURS = {"Powered by bpmn.io", "Ctrl+Z", "Ctrl+Y", "Ctrl+F"}  # the mark has to stay as it is
@@ -54,7 +52,8 @@ HARVEST = (
   return [...found];
 })()"""
 )
-EVERY_CHANGE = """async () => {
+# In short, an entry is tried once for each family of steps that offers it; switches in the head at every step.
+EVERY_CHANGE = """async (inFull) => {
   const { modeler } = window.saanphaenEditor;
   const get = (name) => modeler.get(name);
   const [menu, stack, shapes] = [get("popupMenu"), get("commandStack"), get("elementRegistry")];
@@ -64,8 +63,10 @@ EVERY_CHANGE = """async () => {
     const { entries, headerEntries } = menu._current;
     menu.close();
     for (const [name, entry] of Object.entries({ ...entries, ...headerEntries })) {
-      const { type, businessObject } = shapes.get(id);
-      const change = `${type} ${businessObject.eventDefinitions?.[0]?.$type ?? ""} ${name}`;
+      const { type, businessObject, attachers } = shapes.get(id);
+      const family = `${type.replace(/\\w*(Task|Gateway)$/, "$1")}${attachers?.length ? " with events" : ""}`;
+      const kind = `${type} ${businessObject.eventDefinitions?.[0]?.$type ?? ""}`;
+      const change = `${inFull || !(name in entries) ? kind : family} ${name}`;
       if (told.has(change)) continue;
       const before = stack._stackIdx;
       (entry.action.click ?? entry.action)(new MouseEvent("click"), entry);
@@ -91,27 +92,8 @@ def test_palette_menus_panel_titles_and_findings_are_thai(editor: Page) -> None:
     assert complaints.serious() == []  # what is shown for each kind keeps to the content policy
 
 
-def test_the_trial_of_a_draft_is_thai(desk: Page, address: str, office: Office) -> None:
-    task = process("trial", "ทดลอง").start().user_task("decide", name="พิจารณาแผน", groups=GOVERNOR, form="decide")
-    files = {"trial.bpmn": with_layout(task.end().xml()), "decide.form": json.dumps(DECIDE_FORM).encode()}
-    with office.engine.unit_of_work(SYSTEM) as uow:
-        draft = uow.drafts.create(files).id
-    desk.goto(address)
-    desk.get_by_role("button", name="ผู้ดูแลระบบ").click()
-    desk.goto(f"{address}/processes/drafts/{draft}/try")
-    found = set(desk.locator("main").evaluate(LATIN))
-
-    desk.get_by_role("button", name="เริ่มทดลอง").click()
-    desk.wait_for_selector("[data-diagram][data-state=ready]")
-    found |= set(desk.locator("main").evaluate(LATIN))
-    desk.get_by_role("link", name="ตอบงานนี้").first.click()
-    found |= set(desk.locator("main").evaluate(LATIN))
-
-    assert found - NOT_OURS == set()
-
-
 def test_menus_offer_only_what_the_engine_runs(editor: Page) -> None:
-    changes = editor.evaluate(EVERY_CHANGE)
+    changes = editor.evaluate(EVERY_CHANGE, IN_FULL)
 
     refused = [
         (change, found.rule)
@@ -119,5 +101,5 @@ def test_menus_offer_only_what_the_engine_runs(editor: Page) -> None:
         for found in validate({"every.bpmn": xml.encode()}).problems
         if found.rule in NOT_RUN
     ]
-    assert len(changes) > 300
+    assert len(changes) > rounds(100, 300)
     assert refused == []

@@ -80,25 +80,19 @@ def test_what_is_typed_is_there_again_after_closing_the_page(office: Office, add
     expect(desk.get_by_label("งบประมาณ")).to_have_value("1,250")
 
 
-def test_a_tick_brings_the_question_that_depends_on_it(office: Office, address: str, desk: Page) -> None:
+def test_enter_in_a_field_does_not_decide_and_a_tick_brings_its_question(
+    office: Office, address: str, desk: Page
+) -> None:
     task = office.taken()
     sign_in(desk, address, "สมชาย ใจดี")
     desk.goto(f"{address}/tasks/{task.id}")
     expect(desk.get_by_label("เปลี่ยนเพราะอะไร")).to_be_hidden()
 
+    desk.get_by_label("ชื่อแผน").fill("แผน")
+    desk.get_by_label("ชื่อแผน").press("Enter")
     desk.get_by_label("สาระสำคัญเปลี่ยน").check()
 
     expect(desk.get_by_label("เปลี่ยนเพราะอะไร")).to_be_visible()
-
-
-def test_enter_in_a_field_does_not_decide(office: Office, address: str, desk: Page) -> None:
-    task = office.taken()
-    sign_in(desk, address, "สมชาย ใจดี")
-    desk.goto(f"{address}/tasks/{task.id}")
-
-    desk.get_by_label("ชื่อแผน").fill("แผน")
-    desk.get_by_label("ชื่อแผน").press("Enter")
-
     expect(desk).to_have_url(f"{address}/tasks/{task.id}")
     assert office.engine.task(task.id).state == "assigned"
 
@@ -146,16 +140,6 @@ def test_finishing_in_the_pane_opens_the_next_task_there(office: Office, address
 
     expect(desk.get_by_text("เลขอ้างอิง")).to_be_visible()
     expect(desk.locator("[data-inbox-pane] article")).to_have_attribute("data-task", second.id)
-
-
-def test_the_diagram_shows_the_token_and_leaves_the_mark_visible(office: Office, address: str, desk: Page) -> None:
-    task = office.taken()
-    sign_in(desk, address, "สมชาย ใจดี")
-    desk.goto(f"{address}/tasks/{task.id}")
-    desk.get_by_text("แผนภาพขั้นตอน").click()
-
-    expect(desk.locator(".token-badge")).to_have_text("1")
-    expect(desk.locator(".bjs-powered-by")).to_be_visible()
 
 
 def test_thai_labels_break_between_words_only(office: Office, address: str, desk: Page) -> None:

@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.bpmn import process
-from tests.support.browser import HOME, flaws, overflow, sign_in, violations
+from tests.support.browser import flaws, overflow, sign_in, violations
 from tests.support.web import Office
 from tests.web.test_migrating_pages import DUE, deploy_longer
 
@@ -49,9 +49,7 @@ def _deploy_twice(office: Office) -> int:
 def test_plans_are_tried_out_moved_and_taken_back(phone: Page, address: str, office: Office) -> None:
     runs = [office.start(f"plan:{number}", due=DUE).instance_id for number in range(11)]
     old, _new = deploy_longer(office, "P9D")
-    phone.goto(f"{address}/sign-in")
-    phone.get_by_role("button", name="ผู้ดูแล ระบบ").click()
-    phone.wait_for_url(HOME)
+    sign_in(phone, address, "ผู้ดูแล ระบบ")
 
     phone.goto(f"{address}/processes/{old}")
     phone.get_by_role("link", name="ย้ายเรื่องที่กำลังดำเนินการไปใช้อีกรุ่นหนึ่ง").click()

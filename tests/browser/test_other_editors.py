@@ -9,6 +9,7 @@ from lxml import etree
 from playwright.sync_api import Page, expect
 
 from engine import InstanceState, Rehearsal, validate
+from tests.support.browser import sign_in
 from tests.support.camunda_modeler import DIAGRAM, FORM
 from tests.support.web import Office
 from workflows.install import rules
@@ -31,8 +32,7 @@ def test_what_the_camunda_modeler_wrote_is_opened_run_and_taken_along_whole(
     diagram, form = tmp_path / "budget.bpmn", tmp_path / "check.form"
     diagram.write_text(DIAGRAM)
     form.write_text(FORM)
-    desk.goto(address)
-    desk.get_by_role("button", name="ผู้ดูแลระบบ").click()
+    sign_in(desk, address, "ผู้ดูแลระบบ")
     desk.goto(f"{address}/processes/drafts")
     desk.get_by_label("แผนภาพที่วาดจากโปรแกรมอื่น").set_input_files([diagram, form])
     desk.get_by_role("button", name="เปิดเป็นร่าง").click()

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Page, expect
+from playwright.sync_api import Browser, Page, expect
 
 from tests.support.browser import Complaints, flaws, served, sign_in
 from tests.support.drafting import CYCLE, LAMPANG, open_drafting, prepare_drafting
@@ -40,10 +40,19 @@ def site(product: Product) -> Iterator[str]:
         yield url
 
 
-def choose(page: Page, *files: tuple[str, bytes]) -> None:
-    chosen = [{"name": name, "mimeType": "application/pdf", "buffer": content} for name, content in files]
-    page.locator("#upload-file").set_input_files(chosen)  # type: ignore[arg-type]  # plain dictionaries are taken too
+def choose(page: Page, file: tuple[str, bytes] | Path) -> None:
+    page.locator("#upload-file").set_input_files(
+        file if isinstance(file, Path) else {"name": file[0], "mimeType": "application/pdf", "buffer": file[1]}
+    )
     page.get_by_role("button", name="เพิ่มไฟล์", exact=True).click()
+
+
+@pytest.fixture
+def large(tmp_path: Path) -> Path:
+    """A file of 8 MB, which the browser reads by itself: handed over as bytes it takes seconds."""
+    path = tmp_path / "large.pdf"
+    path.write_bytes(A_PDF + b"0" * 8_000_000)
+    return path
 
 
 def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
@@ -91,20 +100,6 @@ def test_a_fault_of_ours_is_told_with_its_reference_until_the_upload_works(
     expect(told).to_have_count(0)
 
 
-def test_the_present_stage_is_the_largest(product: Product, site: str, desk: Page) -> None:
-    sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}")
-
-    sizes = {
-        stage.get_attribute("id"): (stage.locator(".path-mark").bounding_box() or {}).get("width", 0)
-        for stage in desk.locator(".path-stage").all()
-    }
-
-    largest = desk.locator('.path-stage[aria-current="step"]').get_attribute("id")
-    assert max(sizes, key=lambda stage: sizes[stage]) == largest
-    assert list(sizes.values()).count(max(sizes.values())) == 1
-
-
 def test_a_part_opens_without_leaving_the_place_and_has_an_address(product: Product, site: str, desk: Page) -> None:
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}")
@@ -120,8 +115,8 @@ def test_a_part_opens_without_leaving_the_place_and_has_an_address(product: Prod
     expect(desk.get_by_role("button", name="เพิ่มไฟล์", exact=True)).to_be_visible()
 
 
-def test_without_scripts_parts_open_and_files_are_sent(product: Product, site: str, desk: Page) -> None:
-    context = desk.context.browser.new_context(java_script_enabled=False, locale="th-TH")  # type: ignore[union-attr]
+def test_without_scripts_parts_open_and_files_are_sent(product: Product, site: str, chromium: Browser) -> None:
+    context = chromium.new_context(java_script_enabled=False, locale="th-TH")
     page = context.new_page()
     sign_in(page, site, PLANNER)
     page.goto(f"{site}/plans/{LAMPANG}")
@@ -133,16 +128,6 @@ def test_without_scripts_parts_open_and_files_are_sent(product: Product, site: s
 
     expect(page.get_by_text("เพิ่ม 1 ไฟล์ในฉบับที่ 1 แล้ว")).to_be_visible()
     context.close()
-
-
-def test_rows_of_the_list_are_walked_by_keys(product: Product, site: str, desk: Page) -> None:
-    sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans")
-
-    desk.keyboard.press("KeyJ")
-    desk.keyboard.press("Enter")
-
-    desk.wait_for_url(f"**/plans/{LAMPANG}")
 
 
 def test_a_file_added_beside_the_task_is_chosen_and_what_was_typed_stays(
@@ -170,14 +155,16 @@ def test_a_file_added_beside_the_task_is_chosen_and_what_was_typed_stays(
 
 # The parser of a request whose line is cut leaves its temporary file to the garbage collector.
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
-def test_an_upload_shows_how_far_it_is_and_can_be_given_up(product: Product, site: str, desk: Page) -> None:
+def test_an_upload_shows_how_far_it_is_and_can_be_given_up(
+    product: Product, site: str, desk: Page, large: Path
+) -> None:
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}")
     # A line as weak as in the hills: the bar must be seen.
     line = desk.context.new_cdp_session(desk)
     slow = {"offline": False, "latency": 0, "downloadThroughput": -1, "uploadThroughput": 300_000}
     line.send("Network.emulateNetworkConditions", slow)
-    choose(desk, ("ใหญ่.pdf", A_PDF + b"0" * 3_000_000))
+    choose(desk, large)
 
     expect(desk.locator("[data-upload-words]")).to_contain_text("ร้อยละ")
     desk.get_by_role("button", name="ยกเลิก").click()
@@ -203,15 +190,15 @@ def test_what_is_too_large_is_said_before_it_is_sent(product: Product, site: str
 
 
 def test_a_browser_without_the_check_still_gets_the_page_with_the_limit(
-    product: Product, site: str, desk: Page
+    product: Product, site: str, chromium: Browser, large: Path
 ) -> None:
     product.app.config["MAX_CONTENT_LENGTH"] = 100_000
-    context = desk.context.browser.new_context(java_script_enabled=False, locale="th-TH")  # type: ignore[union-attr]
+    context = chromium.new_context(java_script_enabled=False, locale="th-TH")
     page = context.new_page()
     sign_in(page, site, PLANNER)
     page.goto(f"{site}/plans/{LAMPANG}")
 
-    choose(page, ("ใหญ่.pdf", A_PDF + b"0" * 8_000_000))
+    choose(page, large)
 
     expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")
     expect(page.locator("form[data-upload]").first).to_be_visible()
@@ -237,3 +224,20 @@ def test_a_file_that_is_chosen_and_not_added_holds_the_task_back(product: Produc
     phone.get_by_role("button", name="ไม่ใช้ไฟล์นี้").click()
     send.click()
     expect(phone.get_by_text("เลขอ้างอิง")).to_be_visible()
+
+
+def test_a_plan_is_opened_by_keys_and_its_present_stage_is_the_largest(product: Product, site: str, desk: Page) -> None:
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/plans")
+
+    desk.keyboard.press("KeyJ")
+    desk.keyboard.press("Enter")
+
+    desk.wait_for_url(f"**/plans/{LAMPANG}")
+    sizes = {
+        stage.get_attribute("id"): (stage.locator(".path-mark").bounding_box() or {}).get("width", 0)
+        for stage in desk.locator(".path-stage").all()
+    }
+    largest = desk.locator('.path-stage[aria-current="step"]').get_attribute("id")
+    assert max(sizes, key=lambda stage: sizes[stage]) == largest
+    assert list(sizes.values()).count(max(sizes.values())) == 1

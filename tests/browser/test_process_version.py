@@ -19,8 +19,7 @@ LINES = """(cell) => {
 def test_decision_tables_can_be_read_by_everybody(phone: Page, address: str, office: Office) -> None:
     files = {"plan.bpmn": plan_diagram(), DECIDE_FILE[0]: DECIDE_FILE[1], "risks.dmn": RISKS.encode()}
     version = office.engine.deploy(files, actor="admin").definitions[0].id
-    phone.goto(address)
-    phone.get_by_role("button", name="ผู้ดูแลระบบ").click()
+    sign_in(phone, address, "ผู้ดูแลระบบ")
 
     phone.goto(f"{address}/processes/{version}")
 

@@ -59,14 +59,17 @@ def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keybo
     office: Office, address: str, phone: Page
 ) -> None:
     complaints = Complaints(phone)
-    phone.route("**/modeler*", lambda route: route.abort())
+    line = phone.context.new_cdp_session(phone)  # with a route of Playwright's, each page would fetch everything anew
+    line.send("Network.enable")
+    line.send("Network.setBlockedURLs", {"urls": ["*/modeler*"]})
     with office.engine.reading() as read:
         version = read.deployments.latest("plan").id
     phone.goto(f"{address}/sign-in")
     phone.get_by_role("button", name="ผู้ดูแล ระบบ").press("Enter")
     phone.wait_for_url(HOME)
     phone.goto(f"{address}/processes/{version}")
-    press(phone, "แก้ไขกระบวนการนี้")
+    with phone.expect_event("requestfailed", lambda request: "/modeler" in request.url):
+        press(phone, "แก้ไขกระบวนการนี้")
     phone.goto(phone.url.replace("/edit", "/steps"))
 
     press(phone, "2. ยกร่างแผน")

@@ -207,7 +207,7 @@ def _context(chromium: Browser, app: Flask, site: str, office: str) -> BrowserCo
     assert client.post("/demo/switch", {"person": person, "capacity": ""}).status_code == 303
     cookie = client.client.get_cookie("saanphaen")
     assert cookie is not None
-    context = chromium.new_context(viewport={"width": 1280, "height": 800}, locale="th-TH")
+    context = chromium.new_context(viewport={"width": 1280, "height": 800}, locale="th-TH", reduced_motion="reduce")
     context.add_cookies([{"name": "saanphaen", "value": cookie.value, "url": site}])
     context.add_init_script(WATCH)
     return context

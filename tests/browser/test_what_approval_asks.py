@@ -48,14 +48,15 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
         days.locator("input").blur()
         expect(days.locator("input")).to_have_value(shown)
         expect(days.locator("input")).to_have_attribute("aria-invalid", is_wrong)
-        look(desk, f"days-{is_wrong}")
+        if is_wrong == "true":
+            look(desk, "wrong-days")
+    look(desk, "days")
     select_element(desk, "")
     expect(findings).to_have_text([re.compile(f"มติ.*{LAW}")])
     expect(desk.locator("[data-save-state]")).to_contain_text("บันทึก")
     findings.get_by_role("link", name="ระบุกฎหมายที่แก้ไข").click()
 
     expect(desk.locator("[data-second-people]")).to_contain_text("ยังไม่มีผู้ใดอนุมัติเรื่องนี้ได้")
-    look(desk, "nobody-may-approve")
     assert flaws(desk) == []
     third = product.holder("nesdc@TH").actor.id
     with product.engine.unit_of_work() as uow:
@@ -74,7 +75,6 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
     desk.goto(proposal)
     desk.get_by_label(f"ข้าพเจ้า {name}").check()
     desk.set_viewport_size({"width": 360, "height": 740})
-    look(desk, "law-confirmed")
     assert flaws(desk) == []
     desk.locator("form[action$=approve] button[type=submit]").click()
 
