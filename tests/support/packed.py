@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 import sys
+import sysconfig
 import tarfile
 import venv
 import zipfile
 import zlib
+from importlib.metadata import distribution
 from pathlib import Path
 
+from packaging.requirements import Requirement
+
+from tests.support.turns import IN_FULL
 from web.core.assets import DIST
+from web.release.shipped import PRODUCT_LOCK
 
 ROOT = Path(__file__).resolve().parents[2]
 _SOMEBODY = ("-c", "user.name=x", "-c", "user.email=x@example.go.th", "-c", "commit.gpgsign=false")
@@ -66,17 +73,22 @@ def _copy_of_the_sources(folder: Path) -> Path:
 def install(wheel: Path, place: Path) -> Path:
     """Install a wheel with its lock into a new environment; return the command `saanphaen`."""
     venv.create(place, with_pip=False)
-    pip = [
-        sys.executable,
-        "-m",
-        "pip",
-        "--python",
-        place / "bin/python",
-        "install",
-        "--quiet",
-        "--no-deps",
-        "--no-compile",
-    ]
-    subprocess.run([*pip, "--require-hashes", "-r", ROOT / "constraints-product.txt"], check=True)
-    subprocess.run([*pip, wheel], check=True)
+    pip = [sys.executable, "-m", "pip", "--python", place / "bin/python", "install", "--quiet", "--no-deps"]
+    subprocess.run([*pip, "--no-compile", wheel], check=True)
+    if IN_FULL:
+        subprocess.run([*pip, "--no-compile", "--require-hashes", "-r", PRODUCT_LOCK], check=True)
+    else:
+        _lend_what_is_locked(Path(sysconfig.get_path("purelib", "venv", {"base": str(place)})))
     return place / "bin" / "saanphaen"
+
+
+def _lend_what_is_locked(packages: Path) -> None:
+    """Link the packages of the product's lock, and no others: pip has installed them here, by the same hashes."""
+    for line in re.findall(r"^\w[^\\\n]*", PRODUCT_LOCK.read_text("utf-8"), re.MULTILINE):
+        locked = Requirement(line)
+        if locked.marker is None or locked.marker.evaluate():
+            ours = distribution(locked.name)
+            assert ours.version in locked.specifier, f"Expected {locked}, but found {ours.version}: make setup"
+            for name in {file.parts[0] for file in ours.files or ()} - {"..", "__pycache__"}:
+                if (there := Path(str(ours.locate_file(name)))).exists():  # an egg lists its sources, too
+                    (packages / name).symlink_to(there)

@@ -186,7 +186,7 @@ def test_a_second_start_serves_with_its_worker_loads_nothing_and_ends_within_sec
     assert workers(folder) == 0  # it has said good-bye
 
 
-def test_what_administrators_changed_is_still_there_after_a_restart(folder: Path) -> None:
+def test_a_restart_keeps_what_administrators_changed_and_its_parts_end_even_when_it_is_killed(folder: Path) -> None:
     url = f"sqlite:///{folder / 'demo.db'}"
     engine = open_engine(url)
     with engine.reading() as read:
@@ -198,21 +198,15 @@ def test_what_administrators_changed_is_still_there_after_a_restart(folder: Path
     engine.close()
 
     with running(folder) as demo:
-        demo.port()
+        port = demo.port()
+        demo.process.kill()
+        demo.ends()
+        wait_for(lambda: is_free(port), within=30)
 
     engine = open_engine(url)
     with engine.reading() as read:
         assert read.deployments.latest("cluster-plan").version == shipped.version + 1
     engine.close()
-
-
-def test_its_parts_end_even_when_it_is_killed(folder: Path) -> None:
-    with running(folder) as demo:
-        port = demo.port()
-        demo.process.kill()
-        demo.ends()
-
-        wait_for(lambda: is_free(port), within=30)
 
 
 def test_a_database_that_it_did_not_make_is_refused_untouched(sqlite_url: str, tmp_path: Path) -> None:
