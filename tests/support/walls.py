@@ -94,7 +94,7 @@ class Walls:
     def keep(self) -> None:
         """Remember the database as it is: this is what `restore` brings back."""
         self._live.backup(self._kept)
-        self._seen = self._version()
+        self._seen, self._tables = self._version(), self._schema()
         self._rows: dict[str, list[tuple[Any, ...]]] | None = None  # of the kept database, once somebody has asked
 
     @contextmanager
@@ -105,16 +105,21 @@ class Walls:
         yield
         self._kept.close()
         self._kept = before
-        self._seen, self._rows = -1, None
+        self._seen, self._tables, self._rows = -1, -1, None
 
     def has_changed(self) -> bool:
         """Tell whether anything was written since the last look, by whomever."""
         return self._version() != self._seen
 
     def restore(self) -> None:
-        """Bring the kept database back."""
+        """Bring the kept database back; told that its tables are the same, SQLite prepares no statement anew."""
+        if not self.has_changed():
+            return
+        is_same = self._schema() == self._tables
         self._kept.backup(self._live)
-        self._seen = self._version()
+        if is_same:
+            self._live.execute(f"PRAGMA schema_version = {self._tables}")
+        self._seen, self._tables = self._version(), self._schema()
 
     def dump(self) -> dict[str, list[tuple[Any, ...]]]:
         """Return every row of every table."""
@@ -173,6 +178,9 @@ class Walls:
 
     def _version(self) -> int:
         return int(self._live.execute("PRAGMA data_version").fetchone()[0])
+
+    def _schema(self) -> int:
+        return int(self._live.execute("PRAGMA schema_version").fetchone()[0])
 
 
 def build_walls(database_url: str, folder: Path) -> Walls:
