@@ -16,10 +16,11 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
-from tests.support.compiled_once import share_what_is_compiled
+from tests.support.compiled_once import keep_templates_in, share_what_is_compiled
 from tests.support.longest_first import place_of
+from tests.support.made_once import migrate_empty_files_once
 from tests.support.no_installation import know_no_installation
-from tests.support.quick_storage import LARGE_PAGES, UNSYNCED, keep_temporary_files_in_memory
+from tests.support.quick_storage import LARGE_PAGES, UNSYNCED, OnOneLine, keep_temporary_files_in_memory
 from tests.support.turns import IN_FULL
 from tests.support.warm_starts import Starter, starter
 from web.accounts import passwords
@@ -39,6 +40,7 @@ if not IN_FULL and "FUZZ_RUNS" not in os.environ:
 keep_temporary_files_in_memory()
 know_no_installation()
 share_what_is_compiled()
+migrate_empty_files_once()
 
 
 def pytest_configure(config: pytest.Config) -> None:
@@ -84,6 +86,17 @@ def pytest_collection_finish() -> None:
     gc.freeze()
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> Iterator[None]:
+    """Let it pass over what outlives a module, too: what was compiled grows to millions of objects."""
+    try:
+        return (yield)
+    finally:
+        if nextitem is not None and nextitem.path != item.path:
+            gc.collect()
+            gc.freeze()
+
+
 @pytest.fixture(scope="session", autouse=True)
 def cheap_hashes() -> Iterator[None]:
     """Hash passwords at next to no cost: thousands of sign-ins of tests are no attack that must be slowed down."""
@@ -94,10 +107,20 @@ def cheap_hashes() -> Iterator[None]:
         yield
 
 
+@pytest.fixture(scope="session", autouse=True)
+def shared_folder(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """What all workers of this run, and their commands, have in common: the compiled templates."""
+    own = tmp_path_factory.getbasetemp()
+    folder = (own.parent if hasattr(request.config, "workerinput") else own) / "shared"
+    folder.mkdir(exist_ok=True)
+    keep_templates_in(folder)
+    return folder
+
+
 @pytest.fixture(scope="session")
-def warm_starter(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Starter]:
+def warm_starter(shared_folder: Path) -> Iterator[Starter]:
     """A process that has imported the product."""
-    with starter(tmp_path_factory.mktemp("starter")) as waiting:
+    with starter(shared_folder) as waiting:
         yield waiting
 
 
@@ -216,7 +239,7 @@ def _repeats_sql(item: pytest.Item) -> bool:
 
 
 def _prepared(url: str) -> Iterator[Postgres]:
-    server = Postgres(url)
+    server = OnOneLine(url)
     _know_the_country(server.prepare())
     yield server
     server.close()

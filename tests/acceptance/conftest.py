@@ -4,7 +4,8 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -14,6 +15,7 @@ from sqlalchemy.orm import Session
 from engine import Variables
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
+from tests.support.made_once import fill_once
 from workflows.calendar import end_of, read_period
 from workflows.install import deploy_definitions, open_with
 from workflows.plans.parties import Party
@@ -62,8 +64,14 @@ def days_between(_session: Session, start: dt.datetime, end: dt.datetime, _unit:
 def begun_story(database_url: str, folder: Path, **parts: Any) -> Iterator[Story]:
     """Open an engine with the shipped processes and these parts, and close it after the story."""
     clock = ManualClock()
-    engine = open_with(database_url, clock=clock, parties=NoParties(), roles=ROLES, **parts)
-    deploy_definitions(engine)
+    open_engine = partial(open_with, database_url, clock=clock, parties=NoParties(), roles=ROLES, **parts)
+
+    def deploy() -> None:
+        with closing(open_engine()) as first:
+            deploy_definitions(first)
+
+    fill_once(database_url, "story", deploy)
+    engine = open_engine()
     yield Story(engine, clock, folder / "files")
     engine.close()
 

@@ -18,7 +18,7 @@ SEED = 20261125
 @pytest.fixture
 def place(tmp_path: Path, postgres: Postgres) -> Iterator[Place]:
     """A folder, and databases of both kinds."""
-    place = Place(tmp_path, postgres)
+    place = Place(tmp_path, postgres, has_template=True)
     yield place
     place.close()
 

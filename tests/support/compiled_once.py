@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from functools import lru_cache
+from pathlib import Path
 from types import CodeType
 from typing import Any, ClassVar
 
 from flask import Flask
-from jinja2 import BytecodeCache
+from jinja2 import BytecodeCache, FileSystemBytecodeCache
 from jinja2.bccache import Bucket
 from sqlalchemy import Engine
 from typing_extensions import override
@@ -25,18 +27,33 @@ _compile = Rule.compile
 
 
 class _Memory(BytecodeCache):
-    """Keeps compiled templates as long as this process lives, by name and checksum of their source."""
+    """Keeps compiled templates by name and checksum of their source: in this process, and in a folder for the others."""
 
     def __init__(self) -> None:
         self._kept: dict[tuple[str, str], CodeType | None] = {}
+        self.files: BytecodeCache | None = None
 
     @override
     def load_bytecode(self, bucket: Bucket) -> None:
         bucket.code = self._kept.get((bucket.key, bucket.checksum))
+        if bucket.code is None and self.files is not None:
+            self.files.load_bytecode(bucket)
+            self._kept[bucket.key, bucket.checksum] = bucket.code
 
     @override
     def dump_bytecode(self, bucket: Bucket) -> None:
         self._kept[bucket.key, bucket.checksum] = bucket.code
+        if self.files is not None:
+            with suppress(OSError):  # a test has filled the disk, or become somebody else
+                self.files.dump_bytecode(bucket)
+
+
+_templates = _Memory()
+
+
+def keep_templates_in(folder: Path) -> None:
+    """Share compiled templates with the processes that name the same folder."""
+    _templates.files = FileSystemBytecodeCache(str(folder))
 
 
 def _known_parts(rule: Any) -> None:
@@ -116,6 +133,6 @@ def share_what_is_compiled() -> None:
     gate.check_file = lru_cache(maxsize=100)(gate.check_file)
     model_cache.read = lru_cache(maxsize=500)(model_cache.read)
     model_cache.build = _known_model
-    Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": _Memory()}
+    Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": _templates}
     Rule.compile = _known_parts  # type: ignore[method-assign]
     routing_map.StateMachineMatcher = _Matcher  # type: ignore[attr-defined,misc]

@@ -39,8 +39,11 @@ WAITING_TIMERS = """
     SELECT 'timer', 'waiting', {no}, t.created_at, coalesce(t.due_at, t.created_at), 3, 0
     FROM bpm_task t WHERE t.state <> 'completed' AND t.due_at > '2026-12-01'"""
 
-# Workers have kept up until today: no message of a ladder is owed.
-KEPT_UP = f"UPDATE clock_clock SET next_rung = NULL, next_at = NULL WHERE next_at <= '{NOW}'"
+# Workers have kept up until today: no message of a ladder is owed, and only the planners of Lampang are new.
+KEPT_UP = (
+    f"UPDATE clock_clock SET next_rung = NULL, next_at = NULL WHERE next_at <= '{NOW}'",
+    f"UPDATE org_holding SET welcomed_at = valid_from WHERE position <> '{PLANNER}'",
+)
 
 
 class Country:
@@ -53,7 +56,8 @@ class Country:
         self.database: Engine = self.engine._database.engine
         with self.database.begin() as connection:
             connection.execute(text(WAITING_TIMERS.format(no="false" if self.is_postgresql else "0")))
-            connection.execute(text(KEPT_UP))
+            for statement in KEPT_UP:
+                connection.execute(text(statement))
         if self.is_postgresql:
             self._settle()
         settings = Settings(database_url=url, data_dir=folder, secret_key="k" * 40)

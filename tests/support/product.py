@@ -11,8 +11,9 @@ from typing import Any
 from flask import Flask
 from sqlalchemy import delete
 
-from engine import SYSTEM, Task, UnitOfWork, sqlite3
+from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
+from tests.support.made_once import fill_once
 from tests.support.web import Browser
 from web import create_app
 from web.accounts.demo import create_demo_accounts
@@ -29,23 +30,19 @@ from workflows.replay.cast import Performer, office_holder, seed
 
 NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok
-_prepared: dict[tuple[str, bytes] | None, bytes] = {}
-"""What the first one of these has made of an empty database: the next one in the same state becomes the same at once."""
-
-
-def _content(file: Path) -> bytes:
-    """Return a database as one file, with what still stands in its journal."""
-    copy = file.with_name(f"{file.name}.copy")
-    with closing(sqlite3.connect(file)) as live, closing(sqlite3.connect(copy)) as written:
-        live.backup(written)
-    content = copy.read_bytes()
-    copy.unlink()
-    return content
 
 
 def leave_to_one(uow: UnitOfWork) -> None:
     """Let one administrator do everything alone, so that a test is about the act itself; `for_two` undoes it."""
     save_rule(uow.session, [], reason="tests of single acts", actor=SYSTEM, now=uow.now)
+
+
+def _prepare(database_url: str, clock: ManualClock) -> None:
+    with closing(install.open_engine(database_url, clock=clock, deploy=True)) as engine:
+        with engine.unit_of_work() as uow:
+            seed(uow.session, uow.now)
+            leave_to_one(uow)
+        create_demo_accounts(engine)
 
 
 class Product:
@@ -56,20 +53,9 @@ class Product:
     ) -> None:
         """Open it; a copy of a database that another one of these has prepared needs no second time."""
         self.clock = ManualClock(morning)
-        file = Path(database_url.removeprefix("sqlite:///"))
-        is_whole = file.is_file() and not file.with_name(f"{file.name}-wal").exists()
-        empty = (morning, file.read_bytes()) if is_whole and not prepared else None
-        if empty in _prepared:
-            file.write_bytes(_prepared[empty])
-            prepared = True
-        self.engine = install.open_engine(database_url, clock=self.clock, deploy=not prepared)
         if not prepared:
-            with self.engine.unit_of_work() as uow:
-                seed(uow.session, uow.now)
-                leave_to_one(uow)
-            create_demo_accounts(self.engine)
-            if empty is not None:
-                _prepared[empty] = _content(file)
+            fill_once(database_url, ("product", morning), lambda: _prepare(database_url, self.clock))
+        self.engine = install.open_engine(database_url, clock=self.clock)
         settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **given)
         self.app: Flask = create_app(settings, engine=self.engine, people=OrganizationDirectory())
 

@@ -9,7 +9,13 @@ import os
 import shutil
 import tempfile
 from pathlib import Path
-from typing import Final
+from typing import Final, LiteralString
+
+import psycopg
+from sqlalchemy import make_url
+from typing_extensions import override
+
+from web.cli.bench.throwaway_postgres import Postgres
 
 _IN_MEMORY: Final = Path("/dev/shm")
 _ROOM: Final = 4 * 2**30  # bytes free; several runs at once have filled 1.7 GB
@@ -26,3 +32,21 @@ def keep_temporary_files_in_memory() -> None:
     if "TMPDIR" in os.environ or not os.access(_IN_MEMORY, os.W_OK) or shutil.disk_usage(_IN_MEMORY).free < _ROOM:
         return
     os.environ["TMPDIR"] = tempfile.tempdir = str(_IN_MEMORY)
+
+
+class OnOneLine(Postgres):
+    """Makes and drops all databases over one connection: each new one costs the server a process."""
+
+    def __init__(self, admin_url: str) -> None:
+        super().__init__(admin_url)
+        plain = make_url(admin_url).set(drivername="postgresql").render_as_string(hide_password=False)
+        self._line = psycopg.connect(plain, autocommit=True)
+
+    @override
+    def close(self) -> None:
+        with self._line:
+            super().close()
+
+    @override
+    def _run(self, statement: LiteralString) -> None:
+        self._line.execute(statement, prepare=False)

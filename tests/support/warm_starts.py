@@ -1,7 +1,7 @@
 """Starts commands of the product from a process that has imported it already: importing is most of what a start takes.
 
 What `subprocess.Popen` returns is a child of the test as ever, with its own environment, folder, files and signals.
-The first start of each command is from nothing, so that its own imports are tried. What Python itself takes from the
+The first start of each command in a run is from nothing, so that its own imports are tried. What Python itself takes from the
 environment (locale, time zone) is not for the tests that ask for the fixture `warm_starts`. Linux only.
 """
 
@@ -36,9 +36,9 @@ _start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-define
 class Starter:
     """The line to the process that has imported everything."""
 
-    def __init__(self, line: socket.socket) -> None:
+    def __init__(self, line: socket.socket, folder: Path) -> None:
         self._line = line
-        self._begun: set[str] = set()
+        self._folder = folder
 
     def start(self, popen: Any, *given: Any) -> None:
         """Do what `Popen._execute_child` does; other programs than ours are left to it."""
@@ -64,20 +64,21 @@ class Starter:
         popen._close_pipe_fds(*(asked[name] for name in pipes))
 
     def _is_first(self, arguments: list[str]) -> bool:
-        new = (NOUNS.keys() & arguments) - self._begun
-        self._begun |= new
+        new = [mark for noun in NOUNS.keys() & arguments if not (mark := self._folder / f"{noun}.begun").exists()]
+        for mark in new:
+            mark.touch()
         return bool(new)
 
 
 @contextmanager
 def starter(folder: Path) -> Iterator[Starter]:
-    """Keep such a process; the templates that its commands compile are kept in the folder."""
+    """Keep such a process; the folder, which workers share, keeps compiled templates and which commands have begun."""
     ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
     command = [sys.executable, "-m", __name__, str(theirs.fileno()), str(folder)]
     quiet: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL}
     with subprocess.Popen(command, cwd=_ROOT, pass_fds=[theirs.fileno()], **quiet), ours:
         theirs.close()
-        yield Starter(ours)
+        yield Starter(ours, folder)
 
 
 def _of_python(command: Any) -> list[str] | None:
@@ -91,15 +92,12 @@ def _of_python(command: Any) -> list[str] | None:
 
 
 def _warm_up(folder: Path) -> None:
-    from flask import Flask
-    from jinja2 import FileSystemBytecodeCache
-
-    from tests.support.compiled_once import share_what_is_compiled
+    from tests.support.compiled_once import keep_templates_in, share_what_is_compiled
     from web.cli.serve.application import make_application
     from web.core.config.settings import Settings
 
     share_what_is_compiled()
-    Flask.jinja_options = {**Flask.jinja_options, "bytecode_cache": FileSystemBytecodeCache(str(folder))}
+    keep_templates_in(folder)
     for module in (*NOUNS.values(), "psycopg", "sqlalchemy.dialects.postgresql.psycopg"):
         importlib.import_module(module)
     app = make_application(Settings(database_url="sqlite://", secret_key="k" * 40, data_dir=folder))

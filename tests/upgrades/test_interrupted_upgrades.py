@@ -86,6 +86,7 @@ def _shape(url: str) -> dict[str, list[str]]:
 def test_a_set_up_that_is_killed_leaves_nothing_and_is_started_again(empty_url: str) -> None:
     database = open_database(empty_url)
     statements = _count_statements(database)
+    assert statements > 100
     whole = _shape(empty_url)
     downgrade(database, "base")
     with database.begin() as connection:

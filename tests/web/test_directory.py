@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
+from contextlib import closing
 
 import pytest
 from flask import Flask
 
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
+from tests.support.made_once import fill_once
 from tests.support.web import Browser
 from web import create_app
 from web.accounts.demo import create_demo_accounts
@@ -33,10 +35,14 @@ def clock() -> ManualClock:
 
 @pytest.fixture
 def engine(sqlite_url: str, clock: ManualClock) -> Iterator[ProcessEngine]:
+    def seed() -> None:
+        with closing(install.open_engine(sqlite_url, clock=clock)) as first:
+            with first.unit_of_work() as uow:
+                cast.seed(uow.session, uow.now)
+            create_demo_accounts(first)
+
+    fill_once(sqlite_url, ("cast with accounts", clock.now()), seed)
     opened = install.open_engine(sqlite_url, clock=clock)
-    with opened.unit_of_work() as uow:
-        cast.seed(uow.session, uow.now)
-    create_demo_accounts(opened)
     yield opened
     opened.close()
 

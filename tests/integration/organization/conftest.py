@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import shutil
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -13,6 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, ProcessEngine, open_database
 from tests.support.clock import ManualClock
+from tests.support.made_once import fill_once
 from web.cli.bench.throwaway_postgres import Postgres
 from workflows import install
 from workflows.replay import cast
@@ -64,9 +66,13 @@ def clock() -> ManualClock:
 @pytest.fixture
 def staffed_engine(database_url: str, clock: ManualClock) -> Iterator[ProcessEngine]:
     """The whole domain plugged in, with the people of the cast."""
+
+    def seed() -> None:
+        with closing(install.open_engine(database_url, clock=clock)) as opened, opened.unit_of_work() as uow:
+            cast.seed(uow.session, uow.now)
+
+    fill_once(database_url, ("cast", clock.now()), seed)
     engine = install.open_engine(database_url, clock=clock)
-    with engine.unit_of_work() as uow:
-        cast.seed(uow.session, uow.now)
     yield engine
     engine.close()
 

@@ -21,9 +21,10 @@ STORES: Final = ("sqlite", "postgresql")
 class Place:
     """A folder and a server; databases are made ready once and copied."""
 
-    def __init__(self, folder: Path, postgres: Postgres) -> None:
+    def __init__(self, folder: Path, postgres: Postgres, *, has_template: bool = False) -> None:
         self.folder = folder
         self.postgres = postgres
+        self._has_template = has_template
         self._ready: Path | None = None
         self._made: list[str] = []
 
@@ -31,7 +32,8 @@ class Place:
         """Return the url of a database of one's own, with the country, its staff and their accounts."""
         home = self.home(name)
         if store == "postgresql":
-            url = self.empty()
+            url = self.postgres.create() if self._has_template else self.postgres.create_empty()
+            self._made.append(url)
             _prepare(url)
             return url
         if self._ready is None:
