@@ -175,6 +175,7 @@ def _is_well(site: Installation, but=()) -> None:
 def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str) -> None:
     browser = site.browser(address)
     browser.get("/forgotten")
+    before = len(mail.raw())
     assert browser.post("/forgotten", {"login": address}).status == 200
     codes: list[str] = []
 
@@ -183,7 +184,7 @@ def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str
         codes[:] = [code for one in letters for code in re.findall(r"/begin#([\w-]+)", _text(one))]
         return bool(codes)
 
-    wait_for(came, "the letter with the link")
+    wait_for(lambda: len(mail.raw()) > before and came(), "the letter with the link")
     site.sign_in_by(codes[-1], NEXT_PASSWORD)
     browser.sign_in(NEXT_PASSWORD)
 

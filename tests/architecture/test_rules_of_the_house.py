@@ -53,12 +53,13 @@ def test_a_module_opens_with_a_sentence_and_stays_readable(sources: dict[str, st
 
 
 def test_every_test_function_is_collected() -> None:
-    lost = []
-    for path in TESTS:
-        tree = ast.parse(path.read_text("utf-8"))
-        has_tests = any(isinstance(n, ast.FunctionDef) and n.name.startswith("test_") for n in ast.walk(tree))
-        if has_tests and not (path.name.startswith("test_") or path.name == "conftest.py"):
-            lost.append(str(path.relative_to(ROOT)))
+    lost = [
+        str(path.relative_to(ROOT))
+        for path in TESTS
+        if not (path.name.startswith("test_") or path.name == "conftest.py")
+        for node in ast.walk(ast.parse(path.read_text("utf-8")))
+        if isinstance(node, ast.FunctionDef) and node.name.startswith("test_")
+    ]
 
     assert not lost, "a file with tests is named test_*.py"
 
@@ -76,7 +77,8 @@ def test_no_browser_test_waits_for_text_that_the_content_policy_refuses() -> Non
     waiting = [
         f"{path.relative_to(ROOT)}:{line}"
         for path in TESTS
-        for name, line in _calls(ast.parse(path.read_text("utf-8")))
+        if "wait_for_function" in (text := path.read_text("utf-8"))
+        for name, line in _calls(ast.parse(text))
         if name == "wait_for_function"
     ]
 

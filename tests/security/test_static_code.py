@@ -102,24 +102,23 @@ def _reason(name: str, what: str) -> tuple[str, str] | None:
     return next((key for key in ALLOWED if key[1] == what and name.startswith(key[0])), None)
 
 
-def test_nothing_dangerous_stands_outside_the_list() -> None:
-    found = [
-        f"{path.relative_to(ROOT)}:{line}: {what}"
+@pytest.fixture(scope="module")
+def found() -> list[tuple[str, int, str]]:
+    """File, line and danger of all that the search finds."""
+    return [
+        (str(path.relative_to(ROOT)), line, what)
         for path in SOURCES
         for what, line in dangers(path, path.read_text("utf-8"))
-        if _reason(str(path.relative_to(ROOT)), what) is None
     ]
 
+
+def test_nothing_dangerous_stands_outside_the_list(found: list[tuple[str, int, str]]) -> None:
     assert len(SOURCES) > 300
-    assert found == []
+    assert [f"{name}:{line}: {what}" for name, line, what in found if _reason(name, what) is None] == []
 
 
-def test_the_list_holds_nothing_that_is_gone() -> None:
-    used = {
-        _reason(str(path.relative_to(ROOT)), what)
-        for path in SOURCES
-        for what, _line in dangers(path, path.read_text("utf-8"))
-    }
+def test_the_list_holds_nothing_that_is_gone(found: list[tuple[str, int, str]]) -> None:
+    used = {_reason(name, what) for name, _line, what in found}
 
     assert {key for key in ALLOWED if (ROOT / key[0]).exists()} - used == set()
 

@@ -34,8 +34,7 @@ def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     home = tmp_path_factory.mktemp("site")
     with Site(f"sqlite:///{home / 'saanphaen.db'}", home, web=1) as site:
         site.environment["SAANPHAEN_LOG_LEVEL"] = "INFO"
-        assert site.run("db", "upgrade").returncode == 0
-        with closing(open_engine(site.url)) as engine:
+        with closing(open_engine(site.url, migrate=True)) as engine:
             hire(engine)
         site.serve()
         site.wait_until_it_answers()
