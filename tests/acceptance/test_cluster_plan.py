@@ -120,6 +120,7 @@ def test_an_input_stays_taken_in_only_if_the_signed_files_can_hold_it(
     assert states(story) == {"TH-52": state}
 
 
+@pytest.mark.repeats_sql
 def test_a_signed_plan_takes_no_input_in_until_it_is_sent_back(story: Story) -> None:
     with_a_late_input(story, sealed_before=True)
     story.do("sign_submission", LETTER, "sign", unit="NU1")

@@ -20,6 +20,7 @@ from workflows.plans.queries.board import CellState
 from workflows.plans.queries.path import StageState
 
 
+@pytest.mark.repeats_sql
 def test_a_plan_page_says_where_it_stands_with_whom_and_what_comes_next(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")

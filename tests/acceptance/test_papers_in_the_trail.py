@@ -116,6 +116,7 @@ def test_what_lay_before_the_screener_stays(story: Story) -> None:
     ]
 
 
+@pytest.mark.repeats_sql
 def test_each_submission_keeps_its_own_letter(story: Story) -> None:
     story.open_cycle(LAMPANG)
     story.to_review(LAMPANG)

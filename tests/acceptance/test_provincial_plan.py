@@ -32,6 +32,7 @@ def test_a_revised_edition_goes_from_the_circular_to_its_announcement(story: Sto
     assert story.engine.verify_audit().verified
 
 
+@pytest.mark.repeats_sql
 def test_no_change_is_a_valid_decision_that_ends_at_the_national_office(story: Story) -> None:
     story.open_cycle("TH-52")
 
@@ -88,6 +89,7 @@ def test_no_correction_frees_a_plan_of_a_consultation_that_it_still_owes(story: 
     assert story.open("TH-52") == ["committee_resolution"]
 
 
+@pytest.mark.repeats_sql
 def test_the_governor_may_return_what_the_committee_approved(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_committee("TH-52")

@@ -45,6 +45,7 @@ def test_a_meeting_is_announced_in_time(story: Story) -> None:
     refused(story, NoticeTooShort, "plan_meeting", meeting, unit="TH-52")
 
 
+@pytest.mark.repeats_sql
 def test_each_plan_that_is_held_up_gets_its_reason(story: Story) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")

@@ -146,6 +146,7 @@ def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session
 
 
 @pytest.mark.parametrize("told", [at("21:00", 8), at("00:05", 9), at("11:00", 10), at("07:30", 11)])
+@pytest.mark.repeats_sql
 def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     session: Session, told: dt.datetime
 ) -> None:

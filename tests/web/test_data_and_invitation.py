@@ -91,6 +91,7 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
         assert kept in named_files(read.session.connection())
 
 
+@pytest.mark.repeats_sql
 def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_no_task(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

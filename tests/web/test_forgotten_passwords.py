@@ -51,6 +51,7 @@ def plain(page: str) -> str:
 
 
 @pytest.mark.parametrize("typed", ["KANDA@lampang.go.th", "๔๘๒ ๗๑๐"])
+@pytest.mark.repeats_sql
 def test_a_letter_brings_a_new_password_and_the_old_one_stays_until_then(staffed: Staffed, typed: str) -> None:
     before = staffed.visitor()
     before.post("/sign-in", {"login": "482710", "password": PASSWORD})
@@ -106,6 +107,7 @@ def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(s
     assert len(answer(staffed)) == 1  # three requests, one letter
 
 
+@pytest.mark.repeats_sql
 def test_an_administrator_gives_a_link_by_mail_or_on_paper(staffed: Staffed) -> None:
     admin, account = staffed.admin(), staffed.account("kanda")
     assert account is not None

@@ -143,6 +143,7 @@ def test_shared_addresses_get_a_letter_for_each_reader_when_asked(staffed: Staff
     assert "นางวิภา คำปัน" in browser.post("/begin", {"code": code}).text
 
 
+@pytest.mark.repeats_sql
 def test_letters_leave_at_night_and_a_new_one_takes_the_place_of_the_one_before(staffed: Staffed) -> None:
     staffed.clock.set("2026-11-27T22:30:00+07:00")  # Friday
     admin = staffed.admin()
@@ -262,6 +263,7 @@ def correct(staffed: Staffed, person: str, name: str, email: str) -> str:
     return staffed.admin().post(f"/people/{person}", form, follow_redirects=True).text
 
 
+@pytest.mark.repeats_sql
 def test_a_corrected_address_moves_the_letter_and_leaves_paper_alone(staffed: Staffed) -> None:
     admin = staffed.admin()
     admin.post(LAMPANG, {"who": "ticked", "way": "mail", "person": "kanda"})

@@ -64,6 +64,7 @@ def signing(product: Product) -> tuple[Browser, str, str]:
     return governor, key, task
 
 
+@pytest.mark.repeats_sql
 def test_another_edition_is_told_and_looked_at_before_it_is_signed(
     product: Product, signing: tuple[Browser, str, str]
 ) -> None:

@@ -84,6 +84,7 @@ def test_the_last_second_of_the_due_day_is_on_time_as_a_whole(clockwork: Clockwo
 
 
 @pytest.mark.parametrize(("done", "late"), [("2026-01-20", 1), ("2026-01-24", 4), ("2026-01-26", 5)])
+@pytest.mark.repeats_sql
 def test_a_task_done_later_has_missed_it_by_working_days(clockwork: Clockwork, done: str, late: int) -> None:
     clockwork.begin()
     task = clockwork.driver.task("draft")

@@ -189,6 +189,7 @@ def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) 
         ("act", Rung(days=1, acts=(Act(Deed.ESCALATION, ""),))),
     ],
 )
+@pytest.mark.repeats_sql
 def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: Rung) -> None:
     with pytest.raises(LadderRefused) as refused:
         change(clockwork, rung)

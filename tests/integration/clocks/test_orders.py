@@ -128,6 +128,7 @@ def test_a_timer_that_stands_for_the_due_date_follows_the_clock(clockwork: Clock
         ("running", "resume", (), {}),
     ],
 )
+@pytest.mark.repeats_sql
 def test_an_order_that_lacks_something_changes_nothing(
     clockwork: Clockwork, why: str, act: str, arguments: tuple[object, ...], what: dict[str, object]
 ) -> None:

@@ -263,6 +263,7 @@ def test_openssl_verifies_an_anchor_as_the_guide_says(exported: Path, tmp_path: 
     assert "Verified Successfully" in answer.stdout
 
 
+@pytest.mark.repeats_sql
 def test_a_change_of_keys_leaves_old_anchors_verifiable(
     installation: Installation, exported: Path, tmp_path: Path
 ) -> None:

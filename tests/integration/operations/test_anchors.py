@@ -243,6 +243,7 @@ def test_an_anchor_reads_back_from_its_file(engine: ProcessEngine, key: SigningK
 
 
 @pytest.mark.parametrize("content", [b"", b"{}\nAAAA\n", b"x", b"[1]\n!!\n", b"a\nb\nc\n", b"\xff\xfe\n\n"])
+@pytest.mark.repeats_sql
 def test_what_is_no_anchor_is_refused_in_one_line(installation: Installation, tmp_path: Path, content: bytes) -> None:
     installation.work(1)
     (tmp_path / "anchor-1.txt").write_bytes(content)

@@ -40,6 +40,7 @@ def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path)
     assert json.loads(healthy("doctor", "--json").stdout)["status"] == "good"
 
 
+@pytest.mark.repeats_sql
 def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
     assert checks(healthy)["website"][0] == "good"
     with pages("<h1>It works!</h1>") as port:
@@ -53,6 +54,7 @@ def test_pages_that_do_not_run_are_found(healthy: Installation) -> None:
     assert f"http://127.0.0.1:{closed}. On the server, “systemctl start saanphaen-web” starts them" in told
 
 
+@pytest.mark.repeats_sql
 def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
     healthy: Installation, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -84,6 +86,7 @@ def test_a_machine_for_workers_alone_needs_neither_pages_nor_backups(
         assert told() == {"failing"}
 
 
+@pytest.mark.repeats_sql
 def test_it_speaks_both_languages(healthy: Installation) -> None:
     assert "ฐานข้อมูลตอบสนองปกติ" in healthy("doctor", "--language", "th").stdout
     assert "The database answers." in healthy("doctor", "--language", "en").stdout
@@ -183,6 +186,7 @@ def test_a_clock_that_went_back_is_found(healthy: Installation) -> None:
     assert checks(healthy)["clock"][0] == "failing"
 
 
+@pytest.mark.repeats_sql
 def test_a_data_folder_that_takes_no_files_is_found(healthy: Installation, tmp_path: Path) -> None:
     (tmp_path / "blocked").write_text("a file, no folder")
     healthy.data_dir = tmp_path / "blocked"
@@ -226,6 +230,7 @@ def test_a_worker_of_before_the_clock_was_set_back_proves_nothing(healthy: Insta
     assert (found["clock"][0], found["worker"][0]) == ("failing", "failing")
 
 
+@pytest.mark.repeats_sql
 def test_only_what_is_wrong_is_said_and_sent_to_the_administrators(healthy: Installation, tmp_path: Path) -> None:
     healthy.complete(healthy.work(1)[0])  # left open, its task would reach nobody
     healthy.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)

@@ -66,6 +66,7 @@ def test_a_mail_server_that_does_not_take_our_sender_is_found(healthy: Installat
     assert clerk.letters == []
 
 
+@pytest.mark.repeats_sql
 def test_a_virus_scanner_is_tried_just_below_and_above_its_limit(healthy: Installation, tmp_path: Path) -> None:
     """clamd.conf(5): files above MaxFileSize are not scanned, and answered like clean ones unless AlertExceedsMax is set."""
     limit = 300_000
@@ -112,6 +113,7 @@ def test_the_documented_limits_count_in_a_file_that_has_others(tmp_path: Path) -
     ]
 
 
+@pytest.mark.repeats_sql
 def test_a_key_of_web_push_that_cannot_be_used_is_found_and_none_is_made(
     healthy: Installation, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:

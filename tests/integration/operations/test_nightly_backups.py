@@ -57,6 +57,7 @@ def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
     ("days", "status", "words"),
     [([0, 9], "good", ": 2."), ([2], "warning", "48 hours old"), ([8], "failing", "192 hours old"), ([], "failing", "no good")],
 )  # fmt: skip
+@pytest.mark.repeats_sql
 def test_the_doctor_tells_when_the_last_good_one_is_too_old(
     installation: Installation, tmp_path: Path, days: list[int], status: str, words: str
 ) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from pathlib import Path
 
+import pytest
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
@@ -16,6 +17,7 @@ from tests.support.mail_clerk import mail_clerk
 from web.cli.init.administrator import Newcomer, make_administrator
 
 
+@pytest.mark.repeats_sql
 def test_the_address_that_people_type_is_asked(
     healthy: Installation, known_hosts: dict[str, tuple[str, int]], running_pages: str
 ) -> None:

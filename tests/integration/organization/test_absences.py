@@ -82,6 +82,7 @@ def test_who_comes_back_early_has_everything_again_at_once(staffed_engine: Proce
         assert [found.valid_to for found in absences_of(read.session, head)] == [NOW + DAY * 2]
 
 
+@pytest.mark.repeats_sql
 def test_an_absence_needs_a_colleague_who_is_there_and_an_order_for_the_head_of_an_office(
     staffed_engine: ProcessEngine,
 ) -> None:
@@ -106,6 +107,7 @@ def test_an_absence_needs_a_colleague_who_is_there_and_an_order_for_the_head_of_
     assert all(why == said for why, said in refused.items()), refused
 
 
+@pytest.mark.repeats_sql
 def test_who_fell_ill_some_days_ago_says_so_and_the_colleague_acts_from_now_on(staffed_engine: ProcessEngine) -> None:
     head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
 
@@ -145,6 +147,7 @@ def test_who_may_act_for_whom_follows_from_their_offices(staffed_engine: Process
         assert set(able_positions(read.session, "auditor@TH", NOW, without=["demo-th-auditor"])) == {"auditor@TH"}
 
 
+@pytest.mark.repeats_sql
 def test_rights_of_another_office_stay_when_a_colleague_does_the_rest(staffed_engine: ProcessEngine) -> None:
     head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
     with staffed_engine.unit_of_work() as uow:

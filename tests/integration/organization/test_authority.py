@@ -243,6 +243,7 @@ def staffed_engine_tasks(read, actor: Actor) -> list[Task]:
     return read.tasks.find(TaskFilter(actor=actor), limit=100)
 
 
+@pytest.mark.repeats_sql
 def test_a_task_returns_to_the_group_at_the_moment_an_order_expires(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:

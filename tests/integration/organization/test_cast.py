@@ -88,6 +88,7 @@ def test_somebody_of_the_demo_holds_a_position_and_acts_in_another_by_order(staf
     assert acting.dated
 
 
+@pytest.mark.repeats_sql
 def test_an_office_without_anybody_says_so(staffed_engine: ProcessEngine) -> None:
     with pytest.raises(UnknownPerson):
         cast.office_holder(staffed_engine, "governor@TH-57", NOW)

@@ -89,6 +89,7 @@ def test_the_last_one_stays_and_another_one_may_go(engine: ProcessEngine, clock:
         WAYS[way](uow)
 
 
+@pytest.mark.repeats_sql
 def test_nobody_is_left_alone_until_the_next_one_begins(engine: ProcessEngine, clock: ManualClock) -> None:
     with engine.unit_of_work() as uow:
         hire(uow, "later", start=uow.now + 10 * DAY)

@@ -57,6 +57,7 @@ def test_what_was_done_by_order_stays_covered_when_the_new_holder_came_earlier(s
     assert names(session, GOVERNOR) == {governor}
 
 
+@pytest.mark.repeats_sql
 def test_who_left_some_days_ago_may_do_nothing_from_now_on_and_has_done_what_was_done(
     staffed_engine: ProcessEngine, clock: ManualClock
 ) -> None:

@@ -66,6 +66,7 @@ def add_step(
         (-7, (CellState.LATE, 7, Standing.LATE)),
     ],
 )
+@pytest.mark.repeats_sql
 def test_an_open_step_is_on_time_due_soon_or_late(
     session: Session, cycle: Cycle, lampang: Document, days: int, expected: tuple[CellState, int, Standing]
 ) -> None:

@@ -155,6 +155,7 @@ def test_observations_stay_open_for_the_drafter_of_the_next_edition(
 
 
 @pytest.mark.parametrize("outcome", ["return", "reject", "defer"])
+@pytest.mark.repeats_sql
 def test_an_outcome_that_holds_a_plan_up_needs_a_reason(
     session: Session, cycle: Cycle, lampang: Document, outcome: str
 ) -> None:

@@ -114,6 +114,7 @@ def test_what_is_over_its_time_goes_and_the_rest_stays(product: Product, store: 
     assert product.engine.verify_audit().verified
 
 
+@pytest.mark.repeats_sql
 def test_bytes_in_use_stay_and_lost_ones_go_after_a_day(product: Product, store: DirectoryStore) -> None:
     used, lost, fresh = (store.put(io.BytesIO(content)) for content in (PDF, office(), PDF + b"%%EOF"))
     with product.engine.unit_of_work(SYSTEM) as uow:
@@ -147,6 +148,7 @@ def test_bytes_that_are_sent_again_meanwhile_are_not_taken_for_lost(store: Direc
     assert path.is_file()
 
 
+@pytest.mark.repeats_sql
 def test_the_worker_sweeps_at_its_first_look_and_then_once_a_day(product: Product, store: DirectoryStore) -> None:
     daily = DailySweep(product.engine, Settings(), store)
     now = product.clock.now()

@@ -72,6 +72,7 @@ def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:
     assert len(office.clock().history) == 2
 
 
+@pytest.mark.repeats_sql
 def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(office: Announcements) -> None:
     office.begin()
     office.set_due(end_of(SPECIAL), reason="ตามปฏิทิน", order_ref="ว 9")
@@ -289,6 +290,7 @@ def test_the_preview_tells_what_will_happen_and_changes_nothing(office: Announce
         (Change(withdraw=[10**9]), "n", HolidayNotFound),
     ],
 )
+@pytest.mark.repeats_sql
 def test_what_does_not_fit_is_refused_and_nothing_is_changed(
     office: Announcements, change: Change, note: str, refused: type[Exception]
 ) -> None:
