@@ -20,7 +20,7 @@ from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
 from workflows.organization.authority import administers, appoints_outside, orders_outside
-from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.models import ActingOrder, Holding, Position, Unit, overlaps
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
 from workflows.organization.staff_lists.proposal import Proposal
@@ -55,10 +55,28 @@ def placed_outside(read: Reading, people: Collection[str]) -> set[str]:
     return {person for person, position in held if outside(position)} - {author().id}
 
 
+def named_by_two(read: Reading, people: Collection[str]) -> set[str]:
+    """Return those whom nobody renames alone: who is, or will be, in a position of another office or not below one."""
+    held: list[tuple[str, str]] = []
+    for table in (Holding, ActingOrder) if people else ():
+        theirs = select(table.person_id, table.position).where(table.person_id.in_(people))
+        held += [(person, at) for person, at in read.session.execute(theirs.where(overlaps(table, read.now, None)))]
+    return {person for person, position in held if outside(position) or not_superior(position)} - {author().id}
+
+
+def said_of_names(read: Reading, names: Mapping[str, str]) -> list[str]:
+    """Return in words those of some new names that are for two, as an appointment is."""
+    return [f"{_('Name')}: {with_positions(read, one)} → {names[one]}" for one in sorted(named_by_two(read, names))]
+
+
 def list_is_outside(read: Reading, found: Proposal) -> bool:
-    """Tell whether a list of staff is for two by what it lets begin or go on, or by whose address it changes."""
+    """Tell whether a list of staff is for two by what it lets begin or go on, or by new addresses and names."""
     begins = outside(*(term.position for term in found.terms if term.written_from(read.now)))
-    return begins or bool(placed_outside(read, _readdressed(found)))
+    return begins or bool(placed_outside(read, _readdressed(found)) or named_by_two(read, _renamed(found)))
+
+
+def _renamed(found: Proposal) -> dict[str, str]:
+    return {one.person.id: one.name for one in found.people if one.person and "name" in differs(one)}
 
 
 def _readdressed(found: Proposal) -> dict[str, str]:
@@ -131,7 +149,8 @@ def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, li
     """Return as which act a list of staff is for two, and in words what it is; no words where a head takes it alone."""
     acts, addresses = said_of_addresses(read, _readdressed(found))
     said = _("List of staff of %(province)s: %(count)s lines", province=area_name(province), count=len(found.lines))
-    return as_one(read, ["appoint", *acts] if list_is_outside(read, found) else acts, [said, *addresses])
+    names = said_of_names(read, _renamed(found))
+    return as_one(read, ["appoint", *acts] if list_is_outside(read, found) else acts, [said, *addresses, *names])
 
 
 def as_one(read: Reading, acts: Sequence[str], said: list[str]) -> tuple[str, list[str]]:

@@ -38,6 +38,7 @@ from web.staffing.person_corrections import (
     ACTS,
     CORRECT,
     chosen_holding,
+    corrected_words,
     may_return,
     mend,
     open_correction,
@@ -252,7 +253,7 @@ def _carry_out(uow: UnitOfWork, person_id: str, act: str, bound: BoundForm) -> S
         )  # fmt: skip
         follow_names(uow, [person_id] if person.name != name else [])
         follows = follow_addresses(uow, [person_id]) if person.email != earlier else ()
-        return [str(_("Name and address are corrected.")), *follows]
+        return [corrected_words(name=person.name != name, address=person.email != earlier), *follows]
     held, reason = _held(uow, person_id), str(values["reason"])
     if act == "move":
         target = str(values["position"])

@@ -12,12 +12,13 @@ from web.core.second_person import author, with_positions
 from web.staffing.for_others import (
     as_one,
     for_others,
+    named_by_two,
     not_superior,
     outside,
-    placed_outside,
     said_days,
     said_of,
     said_of_addresses,
+    said_of_names,
     said_of_term,
     said_reason,
 )
@@ -31,16 +32,19 @@ from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.organization.reversals import ended_by_leave, gives_way_to, moved_from, moved_to
 from workflows.plans.values import as_day
+from workflows.thai import tidy
 
 
 def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) -> tuple[str, list[str]]:
-    """Return as which act another address, a move or a leave is for two, and its words."""
+    """Return as which act another name or address, a move or a leave is for two, and its words."""
     values = bound.values
     if act == "correct":
         address = address_of(str(values.get("email") or ""))
         acts, said = said_of_addresses(read, {person.id: address or ""} if address != person.email else {})
-        renamed = [f"{_('Name')}: {person.name} → {values['name']}"] if values["name"] != person.name else []
-        return as_one(read, acts, [*said, *renamed, *said_reason(values)])
+        name = tidy(str(values["name"]))
+        by_two = said_of_names(read, {person.id: name} if name != person.name else {})
+        renamed = by_two or ([f"{_('Name')}: {person.name} → {name}"] if name != person.name else [])
+        return as_one(read, [*acts, "appoint"] if by_two else acts, [*said, *renamed, *said_reason(values)])
     if act == "move":
         position = str(values["position"])
         return "appoint", said_of(read, position, bound, person=person.id) if outside(position) else []
@@ -75,7 +79,7 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
 def hints_of(read: Reading, person: Person, chosen: Holding | None, staffed: Collection[str]) -> dict[str, str]:
     """Return as which acts each form of the page can be for two, so that it says where one does that alone."""
     acts = {
-        "correct": ["account_access", *(["appoint"] if placed_outside(read, [person.id]) else [])],
+        "correct": ["account_access", *(["appoint"] if named_by_two(read, [person.id]) else [])],
         "move": ["appoint"] if for_others() or any(province_of(home_of(one)) for one in staffed) else [],
         RETURN: _acts_of_return(read, person),
     }

@@ -112,7 +112,14 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
         end=holding.valid_to if last_day(holding.valid_to) == last_day(end) else end,
         reason=str(bound.values.get("reason") or "") if bound is not None else "", **said,
     )  # fmt: skip
-    return str(_("Corrected. What stood there before is kept below."))
+    return str(_("Corrected. What stood there before is kept on the page of the person."))
+
+
+def corrected_words(*, name: bool, address: bool) -> str:
+    """Return which of name and address was corrected."""
+    if name:
+        return str(_("Name and address are corrected.") if address else _("The name is corrected."))
+    return str(_("The address is corrected.") if address else _("Name and address are as they were."))
 
 
 def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, title: str) -> str:

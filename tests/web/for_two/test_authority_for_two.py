@@ -135,6 +135,15 @@ def test_a_list_of_a_head_that_changes_such_an_address_waits_for_an_administrato
     second.post("/approvals/1/approved")
     assert kept(two, address) == ["mine@example.go.th"]
 
+    with two.engine.unit_of_work() as uow:
+        deputy = uow.session.get_one(Person, DEPUTY)
+        deputy.name, deputy.email = "นางสาวรอง หนึ่งดี", "deputy@example.go.th"
+    row = (1, "นางรอง หนึ่งดี", "รองผู้ว่าราชการจังหวัด", "สำนักงานจังหวัดลำปาง", "deputy@example.go.th")
+    listed = send(head, workbook(row), address="/people/import/TH-52").location
+    head.post(listed, {**fields(head.get(listed).text), "act": "take"})
+    assert name(two, DEPUTY) == "นางสาวรอง หนึ่งดี"
+    assert "→ นางรอง หนึ่งดี" in second.get("/approvals/2").text
+
 
 def test_no_page_makes_an_administrator_the_only_one_without_the_other(two, first, second) -> None:
     held, why = str(holding(two, SECOND, "system_admin@TH")), {"v:reason": "ย้าย"}

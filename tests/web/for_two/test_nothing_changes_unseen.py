@@ -40,7 +40,8 @@ def test_a_signature_keeps_the_name_of_its_time_and_who_is_renamed_is_told(two) 
     two.clock.advance(minutes=1)
 
     for other in ("นายคนกลาง ระหว่างทาง", "นายคนอื่น ไม่ได้ลงนาม"):
-        two.browser(FIRST).post(f"/people/{GOVERNOR}", {"act": "correct", "v:name": other, "v:email": address or ""})
+        form = {"act": "correct", "v:name": other, "v:email": address or ""}
+        two.browser(SECOND).post(two.browser(FIRST).post(f"/people/{GOVERNOR}", form).location + "/approved")
 
     governor, history = two.browser(GOVERNOR), f"/plans/{LAMPANG}?tab=history"
     both = f"{signer} (ปัจจุบันชื่อ นายคนอื่น ไม่ได้ลงนาม)"

@@ -109,8 +109,22 @@ def test_the_place_of_a_holder_outside_is_not_given_away_by_another_address(two:
         head.post(page, {"act": "correct", "v:name": "นางอื่น สมมติ", "v:email": f"other{number}@example.go.th"})
 
     assert addresses() == [None, "other1@example.go.th"]
-    assert "นายวาระ สมมติ → นางอื่น สมมติ" in approve(two, second)
+    assert "นายวาระ สมมติ (สำนักงาน" in approve(two, second)
     assert addresses() == ["other0@example.go.th", "other1@example.go.th"]
+
+
+def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, second: Browser) -> None:
+    head, renaming = two.browser(HEAD), {"act": "correct", "v:name": "นางอื่น สมมติ"}
+    below = head.post(placed(two, "province_strategy@TH-52")[0], renaming)
+    assert "แก้ไขชื่อแล้ว" in head.get(below.location).text
+    assert asked_as(two) == []
+
+    for position in (AGENCY, "deputy_governor@TH-52"):
+        page = placed(two, position)[0]
+        head.post(page, renaming)
+        assert "<h1>นายวาระ สมมติ</h1>" in head.get(page).text
+        assert ") → นางอื่น สมมติ" in approve(two, second)
+        assert "<h1>นางอื่น สมมติ</h1>" in head.get(page).text
 
 
 def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: Product, second: Browser) -> None:
