@@ -20,7 +20,7 @@ from web.accounts.models import Account, OneTimeLink, SecondFactor
 from web.accounts.service import any_account, create_account, disable_account
 from workflows.organization.capacities import holders_of
 from workflows.organization.last_administrator import stands_alone
-from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.models import ActingOrder, Holding, Person, Unit
 from workflows.organization.second_person import save_rule
 from workflows.plans.models import Step
 from workflows.repairs.models import ActRequest
@@ -135,13 +135,18 @@ def test_a_list_of_a_head_that_changes_such_an_address_waits_for_an_administrato
     second.post("/approvals/1/approved")
     assert kept(two, address) == ["mine@example.go.th"]
 
+    officer = two.holder("agency@TH-52-AGRI").actor.id
     with two.engine.unit_of_work() as uow:
-        deputy = uow.session.get_one(Person, DEPUTY)
-        deputy.name, deputy.email = "นางสาวรอง หนึ่งดี", "deputy@example.go.th"
-    row = (1, "นางรอง หนึ่งดี", "รองผู้ว่าราชการจังหวัด", "สำนักงานจังหวัดลำปาง", "deputy@example.go.th")
+        person, office = uow.session.get_one(Person, officer), uow.session.get_one(Unit, "TH-52-AGRI").name_th
+        person.name, person.email = "นางสาวรอง หนึ่งดี", "officer@example.go.th"
+    row = (1, "นางรอง หนึ่งดี", "นักวิชาการเกษตร", office, "officer@example.go.th")
     listed = send(head, workbook(row), address="/people/import/TH-52").location
-    head.post(listed, {**fields(head.get(listed).text), "act": "take"})
-    assert name(two, DEPUTY) == "นางสาวรอง หนึ่งดี"
+    ((asked, answer),) = re.findall(
+        r'name="([^"]+)" value="([^"]+)"(?:(?!<input).)*\(ตามรายชื่อ', head.get(listed).text, re.DOTALL
+    )
+    for _time in ("answers", "takes"):
+        head.post(listed, {**fields(head.get(listed).text), asked: html.unescape(answer), "act": "take"})
+    assert name(two, officer) == "นางสาวรอง หนึ่งดี"
     assert "→ นางรอง หนึ่งดี" in second.get("/approvals/2").text
 
 
