@@ -82,7 +82,7 @@ def test_who_came_is_pasted_by_name_or_in_order(pasted: str, at: str, expected: 
     [
         ('ประชาชน\t\tน้ำ\t"ข้อ ๑\nข้อ ๒"', ["citizen", "", "น้ำ", "ข้อ ๑\nข้อ ๒"]),
         ("1.\tอปท.\tเทศบาล\tน้ำ\tขอฝาย", ["local", "เทศบาล", "น้ำ", "ขอฝาย"]),
-        ("เทศบาล\tน้ำ\tขอฝาย", ["", "เทศบาล", "น้ำ", "ขอฝาย"]),
+        ("ชมรม\tน้ำ\tขอฝาย", ["", "ชมรม", "น้ำ", "ขอฝาย"]),
         ("ที่\tความเห็น\tภาคส่วน\tเรื่อง\tผู้ให้ความเห็น\n1\tขอฝาย\tเอกชน\tน้ำ\tหอการค้า", ["business", "หอการค้า", "น้ำ", "ขอฝาย"]),
     ],
 )
@@ -214,7 +214,9 @@ def test_what_fits_nowhere_is_told_once_a_column() -> None:
     ]
 
 
-@pytest.mark.parametrize("pasted", [NOTES, "รับ\t\nไม่รับ\tเกินกรอบงบประมาณ\nรับบางส่วน\tปีถัดไป"])
+@pytest.mark.parametrize(
+    "pasted", [NOTES, *(f"รับ{more}\t\nไม่รับ{more}\tเกินกรอบงบประมาณ\nรับ{more}บางส่วน\tปีถัดไป" for more in ("", "ไว้"))]
+)
 def test_pasted_answers_find_their_opinions(pasted: str) -> None:
     texts = ["ขอให้แก้ปัญหาฝุ่น", "ขอให้ขุดลอกคลอง", "ขอให้ขุดลอกคลอง"]
     known = {"unanswered": [{"id": number, "text": text} for number, text in enumerate(texts)]}

@@ -55,6 +55,14 @@ def test_offices_are_found_by_their_abbreviations_and_without_their_person() -> 
     assert remarks(bound) == []
 
 
+def test_a_part_of_just_one_name_finds_its_row_unless_another_line_has_it() -> None:
+    bound = minutes("attendance", f"สาธารณสุขจังหวัด\tไม่มา\nจังหวัดลำพูน\tไม่มา\nบริหารส่วนจังหวัด\tไม่มา\n{LOCAL}\tผู้แทน")
+
+    assert table(bound, "attendance")[:2] == [["absent"], ["represented"]]
+    assert remarks(bound)[:2] == [stranger(2, "จังหวัดลำพูน ไม่มา"), stranger(3, "บริหารส่วนจังหวัด ไม่มา")]
+    assert table(minutes("opinions", "ผู้เสนอ\tความเห็น\nสาธารณสุขจังหวัด\tขอยา"), "opinions")[0][0] == "regional"
+
+
 def test_a_row_whose_line_may_be_one_that_was_not_read_does_not_stay_as_proposed() -> None:
     bound = minutes("attendance", "หมออารี\tไม่มา\nอบจ.ลำพูน\tมา\nนางบัว คำดี\tมา")
 

@@ -13,6 +13,7 @@ from web.task_forms.headings import columns_of
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import Node
 from web.task_forms.values import Raw
+from workflows.lists.pasted import row_holding
 from workflows.organization.abbreviations import in_full
 from workflows.thai import canonical
 
@@ -36,6 +37,8 @@ class Known:
         """Return what stands beside a name; nothing where no row has it, or those that have it differ."""
         said = parts_of(name)
         found = {words for parts, words in self.rows if any(_means(one, part) for one in said for part in parts)}
+        if not found and (row := row_holding(said, [" ".join(parts) for parts, _words in self.rows])) is not None:
+            return self.rows[row][1]
         return found.pop() if len(found) == 1 else ""
 
 

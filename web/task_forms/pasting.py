@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -26,6 +27,7 @@ FILL: Final = "fill"
 """That of the button which puts it into the rows."""
 _WORDS: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA, FieldType.NUMBER})
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT, FieldType.REFERENCE})
+_PARTICLES: Final = re.compile("ไว้|แล้ว|ครับ|ค่ะ")  # they leave a choice what it is: รับไว้, มาแล้ว
 OptionsOf = Callable[[Field], Sequence[Option]]
 
 
@@ -169,8 +171,12 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
         told = read_cell(cell, month_first=month_first)
         return show_value(field, told.first) if told is not None and told.first == told.last else {}
     if field.type in _CHOICES:
+        said = canonical(cell)
         same = (
-            one.code for one in options(field) if canonical(cell) in map(canonical, (one.label, one.code, *one.also))
+            one.code
+            for word in dict.fromkeys((said, _PARTICLES.sub("", said).strip() or said))
+            for one in options(field)
+            if word in map(canonical, (one.label, one.code, *one.also))
         )
         code = next(same, None)
         return {field.name: [code]} if code is not None else {}

@@ -13,7 +13,7 @@ from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside
 from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import MAX_ROWS, Node
-from workflows.lists.pasted import Line, row_named
+from workflows.lists.pasted import Line, row_holding, row_named
 
 AT: Final = "pasted-at"
 """Part of the name under which a list is told in which of its inputs somebody pasted."""
@@ -84,8 +84,8 @@ def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> i
 def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, first: int) -> Put:
     """Set the choice of each row that a line names; lines that hold nothing but a choice go in order."""
     asked, *why = _asked(node.field)
-    naming = [child.key for child in node.field.children if child.shown][-1:]
-    names = [" ".join(str(row.base.get(key) or "") for key in naming) for row in node.children]
+    naming = [child for child in node.field.children if child.shown][-1:]
+    names = [" ".join(str(row.base.get(one.key) or "") for one in naming) for row in node.children]
     columns: list[Field | None] = []
     if lines and _is_heading(lines[0], node.field.children, written):
         columns = columns_of(lines[0].cells, node.field.children)
@@ -97,6 +97,8 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
         for line, own, at in zip(lines, said, because, strict=True)
     ]
     named = _rows_named(rest, names)
+    if all(one.type is not FieldType.TEXTAREA for one in naming):  # any word may occur in a long text
+        named = _with_parts(named, rest, names)
     beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
     in_order = all(row is None for row in named) and all(map(_counts, beside))
     put, taken = Put(), set[int]()
@@ -150,6 +152,16 @@ def _rows_named(lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[in
             row = next((at for at, name in enumerate(names) if name == names[row] and at not in found), row)
         found.append(row)
     return found
+
+
+def _with_parts(named: Sequence[int | None], lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[int | None]:
+    """Give a line that names no row the one of whose name it has a part, unless another line may mean that too."""
+    names = [written_out(name) for name in names]
+    meant = [
+        row_holding([written_out(cell) for cell in line], names) if row is None else row
+        for row, line in zip(named, lines, strict=True)
+    ]
+    return [one if meant.count(one) == 1 else row for row, one in zip(named, meant, strict=True)]
 
 
 def _reason_at(line: Line, chosen: Sequence[str], columns: Sequence[Field | None], why: Sequence[Field]) -> int | None:

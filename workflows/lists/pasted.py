@@ -106,6 +106,15 @@ def row_named(cells: Sequence[str], names: Sequence[str]) -> int | None:
     return None
 
 
+def row_holding(cells: Sequence[str], names: Sequence[str]) -> int | None:
+    """Return the only row of whose name a cell is a part, as เกษตรจังหวัด is of its office's."""
+    plain = [_plain(name) for name in names]
+    said = (word for cell in cells if len(word := _plain(cell)) >= _SHORTEST)
+    holding = ([row for row, name in enumerate(plain) if word in name] for word in said)
+    found = {rows[0] for rows in holding if len(rows) == 1}
+    return found.pop() if len(found) == 1 else None
+
+
 def without_name(line: Line, name: str) -> list[str]:
     """Return the cells of a line without the name of its row, behind which a date may stand in the same cell."""
     found = []
