@@ -190,11 +190,11 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
 
     summary = "//*[contains(@class, 'error-summary')]//li"
     assert [line for line in words(back, summary) if line.startswith("ยังขาด")] == [], "a return needs no files"
-    day_off, missing, newer, _again = words(first, summary)
+    day_off, missing, newer = words(first, summary)
     assert "(วันเสาร์)" in day_off
     assert missing.startswith("ยังขาด: แบบ จ.1")
     assert newer.startswith("มีร่างที่ใหม่กว่าคือฉบับที่ 2")
-    assert newer.endswith("มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1")
+    assert "มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1" in newer
     (sure,) = html.fromstring(first).xpath("//input[@name='sure']/@value")
     second = sent | TYPED | {"shown": mark_of(first), "sure": sure}
     assert governor.post(f"/tasks/{task}/complete", second).status_code == 303

@@ -28,7 +28,9 @@ def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> li
     decides, sends = shown_by(read.session, task), chosen_edition(form)
     if not decides and sends is None:
         return []
-    unseen = _unseen(read, task, decides, sends, mark) if mark else ()
+    unseen = list(_unseen(read, task, decides, sends, mark)) if mark else []
+    if any(isinstance(one, NewerDraftUntold) and one.draft.is_chosen for one in unseen):
+        return unseen  # the edition is to be chosen again: what stands against the old one is no second mistake
     return [*unseen, *_of_the_edition(read, task, form, decides, sends)]
 
 

@@ -35,7 +35,7 @@ def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> 
         return [own_words(refused)]
     if isinstance(refused, NewerDraftUntold):
         again = _("It was begun after this page was opened. Decide again: on this edition as it is, or send it back.")
-        return [refused.draft.words, again]
+        return [refused.draft.words if refused.draft.is_chosen else f"{refused.draft.words} {again}"]
     lines = _told(refused, form)
     control = _field_of(refused, form) if form is not None and not isinstance(refused, ShownChanged) else None
     if form is None or control is None or control.error:
