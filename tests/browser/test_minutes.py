@@ -111,6 +111,9 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         assert flaws(page) == []
         with page.expect_navigation():
             page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
+        page.set_viewport_size({"width": 360, "height": 800})
+        page.goto(f"{address}/tasks?tab=waiting")
+        assert page.locator(".inbox-list .tabs").evaluate("bar => bar.scrollWidth <= bar.clientWidth"), "no tab is cut"
 
     assert product.open(key) == ["amend_draft"]
     assert complaints.serious() == []
