@@ -13,13 +13,13 @@ from sqlalchemy import select
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_acts_that_others_feel import begin, filled
-from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft
+from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
 from web.backups.stores import named_files
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
 from workflows.plans import return_files
 from workflows.plans.files import unused_of
-from workflows.plans.models import FileRead, ReturnFile
+from workflows.plans.models import FileRead, Opinion, ReturnFile
 
 SCRIPT = {"HX-Request": "true"}
 SAID = {"v:summary": "ผลผลิตลำไย", "v:source": "สำรวจปี 2568"}
@@ -104,11 +104,20 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
     for said in ("แผนพัฒนาจังหวัดลำพูน", "12 มีนาคม 2569 ณ หอประชุม", "ฉบับที่ 1", "ผู้ว่าราชการจังหวัดลำพูน", "โปรดลงนามวันนี้"):
         assert said in letter
     assert words(page, "//*[@data-letter]//li") == ["เทศบาล", "กลุ่มผู้ใช้น้ำ"]
+    assert ("ยังไม่ได้จัดประชุม" in page, "ผู้เข้าร่วม 0 ราย" in page) == (True, False)
 
     product.act(key, "sign_invitation", {}, "sign")
     product.clock.advance(days=10)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
-    minutes = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "สรุป", "v:attendance:s1:status": "absent"}
+    form = planner.get(f"/tasks/{task}").text
+    assert proposed(form) == "minutes"
+    for pasted in ({"v:attendance:pasted": "เทศบาล\tมา\nนายจร มาเอง\tมา"}, {"v:opinions:pasted": "ความเห็น\nขอถนน"}, {}):
+        form = planner.post(f"/tasks/{task}/complete", filled(form) | pasted).text
+        assert "“นายจร มาเอง มา”" in words(form, "//*[@data-filled or @data-pasted-before]//li")[0]
+    form = planner.post(f"/tasks/{task}/complete", filled(form) | {"v:attendance:pasted": "มา\nมา"}).text
+    assert "นายจร" not in form
+    minutes = {name: value for name, value in filled(form).items() if not name.startswith("v:opinions")}
+    minutes |= {"v:summary": "สรุป", "v:attendance:s1:status": "absent"}
     assert planner.post(f"/tasks/{task}/complete", minutes).status_code == 303
     assert not {"hold_meeting", "answer", "amend_draft"} & set(product.open(key))
     done = planner.get(f"/tasks/{task}").text
@@ -120,6 +129,65 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
             "หลักฐาน",
             "หลักฐานของทั้งฉบับ",
         }
+
+
+def proposed(page: str) -> str:
+    return str(html.fromstring(page).xpath("string(//select[@id='upload-role']/option[@selected]/@value)"))
+
+
+@pytest.mark.repeats_sql
+def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about(product: Product) -> None:
+    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    product.act(key, "return_data", {"summary": "ข้อมูล"})
+    planner, task = begin(product, key, "close_collection", PLANNER)
+
+    def offices(state: str) -> list[str]:
+        return sorted(words(planner.get(f"/plans/{key}?tab=data").text, f"//tr[normalize-space(td)='{state}']/th"))
+
+    def added(step: str, role: str) -> str:
+        sent = {"role": role, "step": step, "beside": "1", "file": (io.BytesIO(A_PDF), f"{role}.pdf")}
+        return planner.post(f"/plans/{key}/files", sent, headers=SCRIPT, content_type="multipart/form-data").text
+
+    owing = offices("ยังไม่ส่ง")
+    assert (
+        sorted(words(planner.get(f"/tasks/{task}").text, "//*[contains(@aria-labelledby, 'owing')]//li")) == owing != []
+    )
+    product.act(key, "close_collection", {})
+    assert (offices("ยังไม่ส่ง"), offices("ไม่ได้ส่ง")) == ([], owing)
+
+    product.act(key, "analysis", {"summary": "วิเคราะห์"})
+    pages = [planner.get(place).text for place in (f"/tasks/{product.task(key, 'survey').id}", f"/plans/{key}")]
+    assert [proposed(page) for page in (*pages, added("survey", "survey"))] == ["survey"] * 3
+    product.act(key, "survey", {"respondents": 10, "summary": "สำรวจ"})
+    assert proposed(planner.get(f"/tasks/{product.task(key, 'draft').id}").text) == "plan"
+    assert [proposed(added("draft", role)) for role in ("plan", "forms")] == ["forms", "plan"]
+
+
+@pytest.mark.repeats_sql
+def test_a_drafter_whose_old_tab_knows_no_newer_draft_is_told_one_thing(product: Product) -> None:
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    product.clock.advance(days=10)
+    opinions = [{"sector": "citizen", "text": "ขอถนน"}]
+    product.act(
+        key, "hold_meeting", {"held_on": product.day(0), "summary": "สรุป", "attendance": [], "opinions": opinions}
+    )
+    with product.engine.reading() as read:
+        opinion = read.session.scalars(select(Opinion.id)).one()
+    product.act(key, "answer", {"answers": [{"id": opinion, "disposition": "accepted"}]})
+    planner, task = begin(product, key, "amend_draft", PLANNER)
+    old = filled(planner.get(f"/tasks/{task}").text) | {"v:edition": "1"}
+    upload(product, key, "ร่างใหม่.pdf")
+
+    refused = planner.post(f"/tasks/{task}/complete", old)
+
+    (told,) = words(refused.text, "//*[contains(@class, 'error-summary')]//li")
+    assert told.startswith("มีการเพิ่มหรือแก้ไขร่างฉบับที่ 2 หลังจากท่านเปิดหน้านี้ แต่ท่านเลือกฉบับที่ 1")
+    assert "ส่งกลับ" not in told
 
 
 def test_history_names_every_office_and_folds_what_repeats(product: Product) -> None:

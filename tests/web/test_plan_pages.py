@@ -248,7 +248,7 @@ def test_the_history_names_person_and_capacity_of_every_step(drafting: Product) 
 def test_who_owes_data_is_named(drafting: Product) -> None:
     page = words(as_(drafting, PLANNER).get(f"{LAMPANG}?tab=data").text)
 
-    assert "ยังไม่ส่งข้อมูล 3 หน่วยงาน" in page
+    assert "ปิดรับข้อมูลแล้ว ไม่ได้ส่งข้อมูล 3 หน่วยงาน" in page
     assert "องค์การบริหารส่วนจังหวัดลำปาง" in page
 
 

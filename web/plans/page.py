@@ -27,6 +27,7 @@ from web.plans.rejections import answers_to_rejections, open_objection
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
+from web.plans.usual_kind import usual_kind
 from web.plans.vacant import vacant_in
 from web.tasks.holders import whom
 from workflows.calendar import read_calendar
@@ -50,7 +51,15 @@ from workflows.plans.queries.reading import read_by
 from workflows.plans.queries.registers import EditionView, SendingView, input_from
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.return_files import sent_to
-from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level, ObservationState
+from workflows.plans.states import (
+    FINAL_STATES,
+    DocumentState,
+    EditionState,
+    FileRole,
+    Level,
+    ObservationState,
+    StepState,
+)
 from workflows.plans.values import number
 from workflows.plans.visibility import sees_plan
 
@@ -122,10 +131,14 @@ class PlanView:
         """Return the papers without which an edition went on unsigned."""
         return unsigned_without(self.page, edition)
 
+    def usual_upload(self, step: str = "") -> Wanted:
+        """Return what the upload proposes, beside the task of a step or on the plan's page."""
+        return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
+
     @property
-    def usual_upload(self) -> Wanted:
-        """What the upload proposes."""
-        return Wanted(FileRole.ATTACHMENT) if self.is_answering else Wanted()
+    def takes_data(self) -> bool:
+        """Whether an office that was asked for data can still send it."""
+        return any(one.element_id == "return_data" and one.state == StepState.OPEN for one in self.page.steps)
 
     @property
     def open_observations(self) -> list[ObservationView]:
@@ -291,7 +304,7 @@ def render_page(
         runs=runs,
         run=chosen_run(runs, run),
         limit=composition().settings.upload_limit,
-        wanted=wanted or view.usual_upload,
+        wanted=wanted or view.usual_upload(),
         closing=closing or Closing(0),
         problems=problems,
         told="",

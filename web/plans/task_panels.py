@@ -14,7 +14,7 @@ from web.core.composition import Reading, composition
 from web.core.panels import Panel, Panels, Subject
 from web.core.preferences import here
 from web.core.visibility import sight
-from web.plans.asked_offices import asked_panel
+from web.plans.asked_offices import asked_panel, owing_panel
 from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
 from web.plans.late_inputs import taken_in_panel
@@ -63,6 +63,7 @@ def register(panels: Panels) -> None:
     panels.add_panel(accepted_panel, order=6)
     panels.add_panel(late_inputs_panel, order=6)
     panels.add_panel(asked_panel, order=7)
+    panels.add_panel(owing_panel, order=7)
     panels.add_panel(inputs_panel, order=8)
     panels.add_panel(standing_panel, order=10)
     panels.add_panel(documents_panel, order=20)
@@ -232,7 +233,7 @@ def documents_panel(read: Reading, task: Task) -> Panel | None:
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
-        "wanted": view.usual_upload,
+        "wanted": view.usual_upload(task.element_id),
         "back": here() if request.method == "GET" else url_for("tasks.show", task_id=task.id),  # a refused form
     }
     return Panel("documents", str(_("Editions and files")), "plans/_panel_documents.html", context, open=True)

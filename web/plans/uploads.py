@@ -70,6 +70,7 @@ class Wanted:
     role: FileRole | None = FileRole.PLAN
     keep: str = ""  # `plan` or `edition`; else by its kind
     replaces: int | None = None  # the file that gives way; those that come take its kind and its place
+    step: str = ""  # beside whose task the form stands
 
     @classmethod
     def from_form(cls) -> Wanted:
@@ -80,6 +81,7 @@ class Wanted:
             FileRole(role) if role in UPLOADED else None,
             request.form.get("keep", ""),
             int(replaces) if replaces.isdecimal() else None,
+            request.form.get("step", ""),
         )
 
     @property
