@@ -68,6 +68,16 @@ def test_people_are_invited_and_come(staffed: Staffed, phone: Page) -> None:
         expect(phone.get_by_text("นางวนิดา ดูแลดี เข้าสู่ระบบอยู่")).to_be_visible()
         expect(phone).to_have_url(f"{address}/begin")
         look("password")
+        phone.get_by_role("button", name="English").click()
+        expect(phone.get_by_label("New password once more")).to_be_visible()
+        expect(phone).to_have_url(f"{address}/begin")
+        phone.go_back()
+        expect(phone.get_by_role("textbox", name="Code")).to_be_visible()  # not the browser's error page
+        phone.get_by_role("textbox", name="Code").fill(code_in(letter).replace("-", " "))
+        phone.get_by_role("button", name="Go on").click()
+        expect(phone.get_by_label("New password once more")).to_be_visible()
+        phone.get_by_role("button", name="ไทย").click()
+        expect(phone.get_by_label("รหัสผ่านใหม่อีกครั้ง")).to_be_visible()
         second = phone.context.new_page()
         second.goto(f"{address}/begin#{code_in(letter)}")
         expect(second.get_by_text("นางสาวกานดา ใจดี")).to_be_visible()
@@ -75,6 +85,8 @@ def test_people_are_invited_and_come(staffed: Staffed, phone: Page) -> None:
         expect(phone).to_have_url(re.compile("/tasks"))
         choose_password(second)  # in the other window, when it is done already
         expect(second.get_by_text("ใช้ตั้งรหัสผ่านไปแล้ว")).to_be_visible()
+        second.get_by_role("button", name="English").click()
+        expect(second.get_by_text("A password was set with it already")).to_be_visible()
         second.close()
         assert not [line for line in asked if code_in(letter) in line]
 

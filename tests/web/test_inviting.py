@@ -25,6 +25,7 @@ from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
 from workflows.notifications import Channel
 from workflows.notifications.models import Delivery
+from workflows.notifications.own_settings import save_wishes, wishes_of
 from workflows.organization.appointments import appoint, register_person
 
 LAMPANG = "/users/invite?area=TH-52"
@@ -74,7 +75,15 @@ def test_a_province_is_invited_by_mail_and_the_rest_on_paper(staffed: Staffed) -
     assert deliveries(staffed) == [("sent", "", None)]
     assert "ส่งแล้ว 1 ฉบับ" in admin.get("/users/invite/letters?area=TH-52").text
 
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        wishes = dataclasses.replace(wishes_of(uow.session, "wipa"), language="en")
+        save_wishes(uow.session, "wipa", wishes, now=uow.now)
+    admin.post("/preferences/language", {"language": "en"})
     slips = admin.post(LAMPANG, {"area": "TH-52", "who": "all", "way": "paper"}).text
+    admin.post("/preferences/language", {"language": "th"})
+    assert "Slips for handing over" in slips
+    assert [slips.count(words) for words in ("Once, until", "Afterwards you sign in as", "Open by phone")] == [1, 1, 1]
+    assert len(re.findall(r'slip-until">[^<a-z]+ที่ \d+ [^<a-z]+ 25\d\d', slips)) == 2
     codes = re.findall(r'slip-code" translate="no">([A-Z0-9]{4}(?:-[A-Z0-9]{4}){3})<', slips)
     logins = re.findall(r'slip-code" translate="no">(\d{3} \d{3})<', slips)
     assert len(codes) == len(logins) == 3

@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from flask import Blueprint, render_template, request
+from typing import Final
+
+from flask import Blueprint, render_template, request, url_for
 from flask_wtf.csrf import CSRFError
 from werkzeug.wrappers import Response
 
@@ -23,6 +25,7 @@ from web.core.cpu_slots import computing
 from web.core.route_guards import public
 from web.task_forms import FormError
 
+_LONGEST_CODE: Final = 64
 blueprint = Blueprint("beginning", __name__)
 
 
@@ -109,6 +112,7 @@ def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: l
     page = render_template(
         "accounts/begin_password.html",
         code=request.form["code"],
+        comes_back_to=_address(),
         errors=errors,
         least=MIN_LENGTH,
         link=link,
@@ -123,4 +127,9 @@ def _page(read: Reading, link: OneTimeLink | None, standing: Standing, errors: l
 
 
 def _code_page(standing: Standing | None = None, link: OneTimeLink | None = None) -> str:
-    return render_template("accounts/begin.html", standing=standing, link=link)
+    return render_template("accounts/begin.html", standing=standing, link=link, comes_back_to=_address())
+
+
+def _address() -> str:
+    """Return the link that has opened this page, to which a change of the language leads back."""
+    return url_for("beginning.show", _anchor=request.form.get("code", "")[:_LONGEST_CODE] or None)

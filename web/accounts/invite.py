@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import Any, Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
-from flask_babel import LazyString, ngettext
+from flask_babel import LazyString, force_locale, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
@@ -22,12 +22,13 @@ from web.accounts.link_mail import has_mail, post
 from web.accounts.links import Purpose, address_to_type
 from web.accounts.reauthentication import confirmed
 from web.accounts.security_log import note
-from web.accounts.slips import slip_of
+from web.accounts.slips import slip_of, written_in
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.hosts import opens_here_only
 from web.core.route_guards import background, requires_role
 from web.core.sent_forms import CARRIED
 from web.text.areas import area_choices
+from workflows.notifications.own_settings import languages_of
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.titles import unit_name
@@ -122,13 +123,19 @@ def ask_about_address() -> str | None:
 
 
 def slips_page(admitted: Sequence[Admission]) -> str:
-    """Return a page of slips for printing, one for each person; their links stand nowhere else."""
+    """Return a page of slips for printing, each in the language of its person; their links stand nowhere else."""
     site = _site()
     with reading() as read:
         positions = positions_of(read.session, [each.person_id for each in admitted], read.now)
-        titles = directory().group_titles(read.session, {title for held in positions.values() for title in held})
-        slips = [slip_of(each, [titles[held] for held in positions.get(each.person_id, ())], site) for each in admitted]
-    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site))
+        languages = languages_of(read.session, [each.person_id for each in admitted])
+        groups, titles, slips = {group for held in positions.values() for group in held}, {}, []
+        for each in admitted:
+            spoken = languages[each.person_id]
+            with force_locale(spoken):
+                if spoken not in titles:
+                    titles[spoken] = directory().group_titles(read.session, groups)
+                slips.append(slip_of(each, [titles[spoken][held] for held in positions.get(each.person_id, ())], site))
+    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site), written_in=written_in)
 
 
 @blueprint.get("/letters")

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
+from flask_babel import force_locale
 from markupsafe import Markup
 
 from web.accounts.invitations import Admission
@@ -13,12 +14,14 @@ from web.accounts.links import address_of
 from web.accounts.sign_in_methods import WaysIn
 from web.core.composition import composition
 from web.core.qr_codes import picture_of
+from web.text.template_texts import language
 
 
 @dataclass(frozen=True, slots=True)
 class Slip:
     """What stands on it."""
 
+    language: str
     name: str
     positions: Sequence[str]
     later: Sequence[tuple[str, str]]  # with what one signs in from then on
@@ -28,10 +31,17 @@ class Slip:
     ends_at: dt.datetime
 
 
+def written_in(spoken: str, caller: Callable[[], str]) -> str:
+    """Return a part of a page in another language than that of its reader; for `{% call %}`."""
+    with force_locale(spoken):
+        return caller()
+
+
 def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:
-    """Return the slip of a person."""
+    """Return the slip of a person, in the language that is spoken at the moment."""
     ways = WaysIn(composition().settings.sign_in_providers, admission.may_use_password, admission.has_password)
     return Slip(
+        language=language(),
         name=admission.name,
         positions=positions,
         later=ways.later(admission.lasting_login),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import Final
 
 from sqlalchemy import delete, select
@@ -38,6 +38,12 @@ class TooManyAddresses(DomainError):
 def wishes_of(session: Session, person: str) -> Wishes:
     """Return what a person has chosen, else the usual."""
     return read_wishes(session.get(Preference, person))
+
+
+def languages_of(session: Session, people: Collection[str]) -> dict[str, str]:
+    """Return the language in which each of some people is written to."""
+    chosen = {row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(people)))}
+    return {person: read_wishes(chosen.get(person)).language for person in people}
 
 
 def save_wishes(session: Session, person: str, wishes: Wishes, *, now: dt.datetime) -> None:

@@ -2,13 +2,15 @@
 export function startBegin() {
   const form = document.querySelector("form[data-begin]");
   if (!form) return;
+  const forget = () => window.history.replaceState(null, "", window.location.pathname);
   const take = () => {
-    const code = window.location.hash.slice(1);
+    const code = new URLSearchParams(`code=${window.location.hash.slice(1)}`).get("code");
     if (!code || document.getElementById(code)) return; // nothing, or a place on this page
-    window.history.replaceState(null, "", window.location.pathname); // the next person at this computer does not find it
+    forget(); // the next person at this computer does not find it
     form.elements.code.value = code;
     form.requestSubmit();
   };
   window.addEventListener("hashchange", take);
+  document.querySelector("form[data-language]").addEventListener("submit", forget); // Back finds a page, not a sent form
   take();
 }
