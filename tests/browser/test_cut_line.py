@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, Route, expect
 
+from tests.soak.harness.site import wait_for
 from tests.support.browser import look, served, sign_in
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
@@ -88,6 +89,30 @@ def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_pat
     product.close()
 
 
+def test_what_has_finished_its_task_is_not_called_lost(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
+    product = Product(sqlite_url, tmp_path)
+    key, planner = to_the_draft(product), product.holder(PLANNER).actor
+    task = product.task(key, "draft").id
+    product.engine.claim(task, planner)
+    comment, send = "[name='v:comment']", ".outcome .btn-primary"
+    with served(product.app) as address:
+        sign_in(desk, address, person=planner.id)
+        other = desk.context.new_page()
+        for page, text in ((desk, "ข้าว 500 ไร่"), (other, "ลำไย")):
+            page.goto(f"{address}/tasks/{task}")
+            _send_into_nothing(page, send, comment, text)
+        product.act(key, "draft", {"edition": 1, "comment": "ข้าว 500 ไร่"})  # only the answer was lost
+
+        for page in (desk, other):
+            page.go_back()
+            expect(page.locator(".task .chip-done").first).to_be_visible()
+            wait_for(lambda page=page: page.evaluate(STORED) is None, "the page to ask")
+        expect(desk.locator("[data-brought-back]")).to_have_count(0)
+        expect(other.locator("[data-brought-back] textarea")).to_have_value("ลำไย")
+        look(desk, "arrived")
+    product.close()
+
+
 def test_who_signed_out_in_another_tab_is_told_what_is_left_to_do(sqlite_url: str, tmp_path: Path, desk: Page) -> None:
     product = Product(sqlite_url, tmp_path)
     key, planner = to_the_draft(product), product.holder(PLANNER).actor
@@ -113,4 +138,13 @@ def test_who_signed_out_in_another_tab_is_told_what_is_left_to_do(sqlite_url: st
         desk.evaluate("window.dispatchEvent(new Event('focus'))")
         expect(state).to_contain_text("บันทึกร่างแล้ว")
         expect(told).to_contain_text("ยังไม่ได้รับไฟล์หรือรายการที่ส่งครั้งล่าสุด")
+
+        desk.route("**/*", _refuse)
+        upload.locator("[type=submit]").click()
+        expect(upload.locator("[data-chosen]")).to_contain_text("ระหว่างส่ง “ก.pdf”")
+        desk.unroute("**/*")
+        look(desk, "upload-broken")
+        with desk.expect_response(lambda answer: "multipart" in answer.request.headers.get("content-type", "")):
+            upload.get_by_role("button", name="ส่งไฟล์อีกครั้ง").click()
+        expect(upload.locator("[data-chosen]")).to_be_hidden()
     product.close()

@@ -34,7 +34,7 @@ from web.tasks import drafts
 from web.tasks.confirmation import LOOKED_AT, confirmation
 from web.tasks.enclosures import chosen_edition
 from web.tasks.foreseen import foreseen
-from web.tasks.kept import UNSENT, told_end
+from web.tasks.kept import UNSENT, told_end, went_with_it
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
 from web.tasks.other_window import Met, meet
 from web.tasks.page import (
@@ -64,6 +64,10 @@ def complete(task_id: str) -> str | tuple[str, int] | AnyResponse:
         task = visible_task(read, present_user(), task_id)
         decides = shown_by(read.session, task)
         form = read_form(read, task)
+        if request.form.get("draft_keep") == "ask":  # a page that has missed the answer to its form; nothing changes
+            is_mine = task.completed_by == current_user.person_id
+            has_arrived = form is not None and is_mine and went_with_it(read, task, form, form.keep_declared(typed))
+            return "", 204 if has_arrived else 409
         bound = form.submit(composition().panels.variables(read, task), typed) if form else None
         met = _meanwhile(read, task, form, typed) if form else None
     version = met.version if met else drafts.sent_version(request.form)

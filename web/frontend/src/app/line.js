@@ -1,7 +1,7 @@
 // The line to the server: while it is known to be cut no form leaves the page, and it is asked until it is back.
 
 const ASKS_EVERY = 3000;
-const OF_A_PROXY = new Set([502, 504]); // it answers for a server that does not
+export const OF_A_PROXY = new Set([502, 504]); // it answers for a server that does not
 
 let cut = false;
 let asking = null;

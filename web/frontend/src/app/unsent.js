@@ -9,6 +9,10 @@ const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [
 
 const person = document.documentElement.dataset.person;
 const here = () => location.pathname + location.search;
+const token = () => document.querySelector('meta[name="csrf-token"]').content;
+const finishesTask = ({ to }) => /^\/tasks\/[^/]+\/complete\b/.test(to);
+const isSame = (one) => (other) => other.at === one.at && other.to === one.to;
+const forget = (one) => write(read().filter((other) => !isSame(one)(other)));
 const isUnread = document.querySelector("[data-unread]") !== null; // the server was there, but took nothing of a form so large
 const typed = new Map(); // by form: the names of the fields that the server may not have
 let returned = null; // what is on its way back into the page of its task
@@ -75,7 +79,11 @@ function bringBack() {
     const forms = [...document.querySelectorAll("form[method=post]")].filter(goesThere);
     const isTask = !isUnread && forms.some((form) => form.matches("[data-draft]") && form.elements.namedItem("draft_version"));
     if (returned || (!isTask && !isUnread && one.page !== here())) continue;
-    write(read().filter(({ at, to }) => at !== one.at || to !== one.to));
+    if (!isTask && !isUnread && finishesTask(one)) {
+      tellUnlessArrived(one);
+      continue;
+    }
+    forget(one);
     if (isTask) {
       showInTask(one);
       continue;
@@ -85,11 +93,19 @@ function bringBack() {
   }
 }
 
+// The form of the task is gone: it may be finished with this very text, and only the answer was lost.
+async function tellUnlessArrived(one) {
+  const body = new URLSearchParams([["csrf_token", token()], ["draft_keep", "ask"], ...one.entries]);
+  const answer = await fetch(one.to, { method: "POST", body, redirect: "manual" }).catch(() => null);
+  if (!read().some(isSame(one))) return; // it was asked twice
+  forget(one);
+  if (answer?.status !== 204) tell(one.texts);
+}
+
 // The server knows the rows of a task, and what was saved elsewhere meanwhile; so asked, it finishes nothing.
 function showInTask(one) {
   const form = Object.assign(document.createElement("form"), { method: "post", action: one.to, hidden: true });
-  const token = document.querySelector('meta[name="csrf-token"]').content;
-  for (const [name, value] of [["csrf_token", token], ["draft_keep", "look"], ...one.entries]) {
+  for (const [name, value] of [["csrf_token", token()], ["draft_keep", "look"], ...one.entries]) {
     form.append(Object.assign(document.createElement("input"), { type: "hidden", name, value }));
   }
   returned = { ...one, returned: true };
