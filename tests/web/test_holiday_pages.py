@@ -14,8 +14,9 @@ from engine import Task
 from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.calendar import BANGKOK, day_of, moment_of
+from workflows.calendar import BANGKOK, Change, day_of, moment_of
 from workflows.plans.commands import reissue_due
+from workflows.recounts import announce
 
 FORM = b'{"type":"default","id":"f","components":[{"type":"textfield","key":"a","label":"A"}]}'
 ADMIN, PLANNER = "demo-th-system-admin", "demo-th52-planner"
@@ -195,6 +196,10 @@ def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> Non
     assert "ไม่ทราบ;วันหยุดอื่น" in shown.text
     assert done.status_code == 303
     assert "วันหยุดอื่น" in browser.get("/holidays?year=2570").text
+    assert 'href="/holidays/announced"' in browser.get(done.location).text
+    with drafting.engine.unit_of_work() as uow:
+        announce(uow, Change(announced_until=dt.date(2027, 12, 31)), note="มติ ครม.")
+    assert 'href="/holidays/announced"' not in browser.get(done.location).text
 
 
 def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> None:

@@ -21,13 +21,15 @@ if TYPE_CHECKING:
 class _Year(click.IntRange):
     @override
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
-        """Read a year; 69 is 2569."""
-        from workflows.thai import whole_year
+        """Read a year; 69 and 2026 are 2569."""
+        from workflows.thai import BUDDHIST_ERA, whole_year
 
-        return super().convert(whole_year(click.INT.convert(value, param, ctx)), param, ctx)
+        year = whole_year(click.INT.convert(value, param, ctx))
+        return super().convert(year + BUDDHIST_ERA if year + BUDDHIST_ERA in _YEARS else year, param, ctx)
 
 
-_YEAR: Final = _Year(2500, 2699)  # of the Buddhist era: one of the common era is none of them
+_YEARS: Final = range(2500, 2700)  # of the Buddhist era: one of the common era is none of them
+_YEAR: Final = _Year(_YEARS[0], _YEARS[-1])
 _NUMBER: Final = click.IntRange(1, 2**63 - 1)
 _KINDS: Final = ("annual", "substitution", "special", "regional")
 _NOTE = click.option("--note", required=True, help="Why: the announcement behind it. It stands in every history.")
@@ -40,7 +42,7 @@ def command() -> None:
 
 
 @command.command("list")
-@click.option("--year", required=True, type=_YEAR, help="Of the Buddhist era, such as 2570.")
+@click.option("--year", required=True, type=_YEAR, help="Of either era: 2570 or 2027.")
 @click.option("--fiscal", is_flag=True, help="The fiscal year, from 1 October of the year before.")
 @click.option("--area", default="", help="What an office there has: TH, NORTH, TH-52. All areas, unless given.")
 @click.option("--json", "as_json", is_flag=True, help="For machines.")
@@ -152,7 +154,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, note: str, dry_run: bo
 
 @command.command()
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--year", required=True, type=_YEAR, help="Of the Buddhist era, such as 2570.")
+@click.option("--year", required=True, type=_YEAR, help="Of either era: 2570 or 2027.")
 @click.option("--fiscal", is_flag=True, help="The fiscal year, from 1 October of the year before.")
 @click.option("--area", default="", help="What an office there has. All areas, unless given.")
 def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:

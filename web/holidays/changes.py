@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
 
 from flask import abort, render_template, request
@@ -13,7 +14,9 @@ from web.core.route_guards import background, opens, requires_role, signed_in
 from web.holidays.moved_due_dates import move_on
 from web.holidays.views import blueprint
 from web.text.areas import area_name
+from workflows.calendar import read_calendar
 from workflows.calendar.queries import Revision, changed_in, revisions
+from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.recounts.queries import find_recount, moved_clocks, moved_units, recounts_of
 
@@ -49,10 +52,13 @@ def change(revision: int) -> str:
         recount = find_recount(read.session, revision)
         after = request.args.get("after", 0, type=int)
         moved = moved_clocks(read.session, recount.id, after=after, limit=PAGE + 1) if recount else []
+        holidays = changed_in(read.session, revision)
+        open_from = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
         return render_template(
             "holidays/change.html",
             revision=found[0],
-            holidays=changed_in(read.session, revision),
+            holidays=holidays,
+            open_from=open_from if any(day.date.year >= open_from.year for day in holidays) else None,
             recount=recount,
             moved=moved[:PAGE],
             next=moved[PAGE - 1].clock_id if len(moved) > PAGE else None,

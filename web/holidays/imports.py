@@ -34,6 +34,7 @@ LARGEST = 1_000_000  # bytes
 LONGEST_NOTE = 1_000
 TROUBLES: Mapping[Trouble, LazyString] = {
     Trouble.NO_DATE: _l("There is no date that can be read. Write it as 13/4/2570 or 2027-04-13."),
+    Trouble.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
     Trouble.NO_NAME: _l("The day off has no name."),
     Trouble.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
     Trouble.NO_KIND: _l("The kind is not known. Write annual, substitution, special or regional, or leave it empty."),

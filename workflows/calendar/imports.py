@@ -1,6 +1,6 @@
 """Reads days off from files of other programs: tables of office tools and iCalendar, in all their encodings.
 
-Nothing is lost: each line comes back with what it says, or with why it cannot be used.
+Notes are no lines. Each line comes back with what it says, or with why it cannot be used.
 """
 
 from __future__ import annotations
@@ -19,6 +19,7 @@ from workflows.calendar.workbooks import sheets_of_text, text_of_workbook
 from workflows.calendar.written_dates import (
     Span,
     names_another_weekday,
+    names_no_such_day,
     read_date,
     read_days,
     split_sentence,
@@ -29,6 +30,7 @@ from workflows.lists.dates import read_cell
 from workflows.lists.errors import Reason
 from workflows.lists.findings import Finding
 from workflows.lists.opening import text_of
+from workflows.lists.other_rows import is_note
 from workflows.lists.separated import read_text
 from workflows.lists.sheets import Sheet, shown
 from workflows.lists.tables import Column, find_tables, plain_heading
@@ -92,6 +94,7 @@ class Trouble(StrEnum):
     """Why a line needs a look."""
 
     NO_DATE = "no_date"
+    NO_SUCH_DAY = "no_such_day"  # 31 June
     NO_NAME = "no_name"
     NO_AREA = "no_area"  # it names one that nobody knows
     NO_KIND = "no_kind"
@@ -203,7 +206,8 @@ def _of_sheet(sheet: Sheet, delimiter: str, area_of: AreaOf, area: str) -> Itera
     tables = find_tables(sheet, _KNOWN.get, lambda fields: "date" in fields and "name" in fields)
     if not tables and (sentences := _sentences(sheet, delimiter)):
         for number, text, cells in sentences:
-            yield from _of_row(number, text, cells, area_of, area, month_first=False)
+            if cells.get("name") or not is_note([text]):
+                yield from _of_row(number, text, cells, area_of, area, month_first=False)
         return
     blocks = [(_columns(table.columns), table.rows) for table in tables] or [(_guessed(sheet), sheet.rows)]
     for columns, rows in blocks:
@@ -211,7 +215,9 @@ def _of_sheet(sheet: Sheet, delimiter: str, area_of: AreaOf, area: str) -> Itera
         month_first = writes_month_first(row[columns["date"]] for _, row in texts if columns["date"] < len(row))
         for number, row in texts:
             cells = {name: plain(row[at]) for name, at in columns.items() if at < len(row)}
-            yield from _of_row(number, delimiter.join(row), cells, area_of, area, month_first=month_first)
+            said = [text for text in row if text]
+            if (cells.get("date") and cells.get("name")) or not (said and is_note(said)):
+                yield from _of_row(number, delimiter.join(row), cells, area_of, area, month_first=month_first)
 
 
 def _sentences(sheet: Sheet, delimiter: str) -> list[tuple[int, str, dict[str, str]]]:
@@ -257,6 +263,9 @@ def _of_row(
         if last and last > first and _MIDNIGHT.fullmatch(cells.get("end_time", "")):
             last -= dt.timedelta(days=1)  # Outlook ends a day off at the first moment of the next one
         spans = [(first, last)] if last else []
+    if not spans and any(map(names_no_such_day, (cells.get("date", text), cells.get("end", "")))):
+        yield ReadLine(number, text, trouble=Trouble.NO_SUCH_DAY)
+        return
     announced = read_date(cells.get("announced_on", ""), month_first=month_first)
     model = SeedHoliday(dt.date.min, name, kind, where, cells.get("source") or None, announced)
     for line in _days(number, text, spans, model, _doubt(text, cells, spans) if spans else None):

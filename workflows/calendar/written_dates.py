@@ -10,7 +10,15 @@ from workflows.lists.dates import month_of, read_date, writes_month_first
 from workflows.lists.periods import read_days as read_days_between
 from workflows.thai import canonical, tidy
 
-__all__ = ["Span", "names_another_weekday", "read_date", "read_days", "split_sentence", "writes_month_first"]
+__all__ = [
+    "Span",
+    "names_another_weekday",
+    "names_no_such_day",
+    "read_date",
+    "read_days",
+    "split_sentence",
+    "writes_month_first",
+]
 
 Span = tuple[dt.date, dt.date]
 
@@ -24,6 +32,7 @@ _WEEKDAY: Final = re.compile("|".join(_WEEKDAYS))
 _NUMBERED: Final = re.compile(r"^(?:\(?\d{1,2}[.)]|[-–•])\s+")
 _BEGINS: Final = re.compile(rf"(?:วัน(?:{_WEEKDAY.pattern})(?:บดี)?\s*(?:ที่)?\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
 _ENDS: Final = re.compile(r"(?<!\d)(?:\d{4}|\d{2})(?!\d)")
+_LATE_DAY: Final = re.compile(r"(?<!\d)(?:29|3\d)(?!\d)")
 _FIRST_WORD: Final = re.compile(r"\D*\d{1,2}\s*([^\d\s,–-]*)")
 _BETWEEN: Final = re.compile(r"^[\s:,–—-]+|(?:[\s:,–—-]|ตรงกับ|ตั้งแต่|ระหว่าง)+$")
 _OF_A_PAPER: Final = re.compile(r"(?:\sณ|เมื่อ|ลง)$")  # "ประกาศ ณ วันที่ …", "มติคณะรัฐมนตรีเมื่อวันที่ …"
@@ -54,6 +63,16 @@ def split_sentence(text: str) -> tuple[str, str] | None:
                 before, after = (_BETWEEN.sub("", part) for part in (line[: begins.start()], line[end:]))
                 return days, "" if _OF_A_PAPER.search(before) else f"{before} {after}".strip()
     return None
+
+
+def names_no_such_day(text: str) -> bool:
+    """Tell whether a text would name days only if its month were longer: `31 มิถุนายน 2570`."""
+    earlier = _LATE_DAY.sub("28", canonical(text))
+    return not _has_days(text) and _has_days(earlier)
+
+
+def _has_days(text: str) -> bool:
+    return bool(read_days(text) or read_date(text, month_first=True) or split_sentence(text))
 
 
 def names_another_weekday(text: str, day: dt.date) -> bool:

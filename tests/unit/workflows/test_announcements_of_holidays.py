@@ -44,6 +44,14 @@ def test_the_day_of_the_paper_itself_is_no_day_off():
     assert read(text) == [("2027-05-14", "งานประจำปี", None), "no_name", "no_date", "no_name"]
 
 
+@pytest.mark.parametrize("head", ["ที่,วันที่,ชื่อ\n1,14 พ.ค. 2570,งาน\n2,{},งาน", "งาน 14 พ.ค. 2570\nงาน {}"])
+@pytest.mark.parametrize("day", ["31 มิถุนายน 2570", "๒๙ ก.พ. ๗๐", "31/4/2570", "30-31 มิ.ย. 2570"])
+def test_a_day_that_no_month_has_is_told_so_and_a_footnote_is_no_line(head, day):
+    text = f"{head.format(day)}\nหมายเหตุ ข้อมูล ณ วันที่ 15 ธันวาคม 2569"
+
+    assert read(text) == [("2027-05-14", "งาน", None), "no_such_day"]
+
+
 def test_no_sheet_that_names_a_day_is_left_out():
     book, file = Workbook(), io.BytesIO()
     book.active.append(["14 พ.ค. 2570", "งานประจำปี"])

@@ -15,6 +15,7 @@ DAY = ("calendar", "add", "--date", "2027-03-03", "--name", "วันหยุ�
 def names(command: Command) -> dict[str, int]:
     """Return the days off of 2570 by name, with their numbers."""
     found = json.loads(command("calendar", "list", "--year", "70", "--json").stdout)
+    assert json.loads(command("calendar", "list", "--year", "2027", "--json").stdout) == found
     return {day["name"]: day["number"] for day in found}
 
 
@@ -59,7 +60,7 @@ def test_a_day_that_was_awaited_is_no_longer_so_once_it_is_known(prepared: Comma
         (("add", "--date", "2570-03-03", "--name", "x", "--note", "x"), "write 2027-03-03"),
         (("add", "--date", "2027-03-03", "--announced-on", "2569-12-01", "--name", "x", "--note", "x"), "2026-12-01"),
         (("announced", "2570-12-31", "--note", "x"), "write 2027-12-31"),
-        (("list", "--year", "2027"), "2027 is not in the range"),
+        (("list", "--year", "2300"), "2300 is not in the range"),
         (("list", "--year", "99999999999"), "not in the range"),
         (("withdraw", "9" * 25, "--note", "x"), "not in the range"),
     ],
