@@ -179,6 +179,7 @@ def test_sighup_replaces_the_processes_and_who_is_in_the_midst_of_a_request_is_a
     assert found.startswith(b"HTTP/1.1 200 ")
     assert b"\r\nConnection: close\r\n" in found
     assert site.answers()
+    assert site.log().count('"web_processes_replaced"') == 1
 
 
 def test_a_request_that_comes_in_pieces_is_answered_as_a_whole(site: Site) -> None:

@@ -79,6 +79,7 @@ def run_processes(
         leave()
 
     _keep_serving(work, workers, signals)
+    log.info("serving_stops", at_once=bool(signals & _AT_ONCE))
     if owns_door:
         _ignore_greetings(door)
     door.close()
@@ -100,6 +101,7 @@ def _keep_serving(work: Callable[[], None], workers: int, signals: set[int]) -> 
             serving.remove(process)
         if signal.SIGHUP in signals:
             signals.remove(signal.SIGHUP)
+            log.info("web_processes_replaced", count=len(serving))
             while serving:
                 serving.pop().terminate()
         while len(serving) < workers:
