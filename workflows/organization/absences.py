@@ -18,7 +18,7 @@ from workflows.organization.capacities import capacities_of
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
 from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, covers, overlaps
 from workflows.organization.roles import role_of, split_group
-from workflows.organization.substitutes import may_act_for
+from workflows.organization.substitutes import able_until, may_act_for
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -56,8 +56,8 @@ def go_away(
         now: When.
 
     Raises:
-        AbsenceRefused: It has ended already, the person is away then, the substitute is no colleague or is away, or
-            there is no order where one is needed.
+        AbsenceRefused: It has ended already, the person is away then, the substitute is no colleague, leaves
+            before its end or is away, or there is no order where one is needed.
     """
     get_person(session, person_id)
     lock(session, select(Person.id).where(Person.id.in_([person_id, substitute_id])))
@@ -73,6 +73,13 @@ def go_away(
     ]
     if substitute_id == person_id or not held:
         raise AbsenceRefused(f"Expected somebody who may act for them, but got {substitute_id!r}.", why="substitute")
+    lasts = (able_until(session, substitute_id, position, first, without=[person_id]) for position in held)
+    if (until := min(filter(None, lasts), default=end)) < end:
+        raise AbsenceRefused(
+            f"Expected an absence that ends with the position of {substitute_id}, but it goes on.",
+            why="beyond",
+            until=until.isoformat(),
+        )
     if _overlapping(session, substitute_id, start, end):
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
     if not number.strip() and any(role_of(split_group(position)[0]).sole for position in held):

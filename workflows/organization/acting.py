@@ -13,7 +13,7 @@ from engine import SYSTEM, Actor
 from workflows.organization.appointments import bring_to_end, check_period, get_person, get_position
 from workflows.organization.errors import OrderRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Holding, Position, overlaps
-from workflows.organization.substitutes import first_able
+from workflows.organization.substitutes import able_until, first_able, holders_at
 
 
 class ActingKind(StrEnum):
@@ -80,7 +80,7 @@ def make_order(
             )
     _check_kind(session, position, kind, start, end)
     if actor.id != SYSTEM.id:
-        expect_able(session, person_id, position, start)
+        expect_able(session, person_id, position, start, end)
     order = ActingOrder(
         person_id=person_id, position=position, kind=kind, number=number.strip(), dated=dated, valid_from=start,
         valid_to=end, recorded_at=now, recorded_by=actor.id, end_reason="",
@@ -112,11 +112,12 @@ def withdraw_order(
     return order
 
 
-def expect_able(session: Session, person_id: str, position: str, start: dt.datetime) -> None:
-    """Refuse somebody who may not act in a position when an order is to begin.
+def expect_able(session: Session, person_id: str, position: str, start: dt.datetime, end: dt.datetime | None) -> None:
+    """Refuse somebody who may not act in a position when an order is to begin, or not as long as it is to last.
 
     Raises:
-        OrderRefused: They may only later (`why` is "date", with `since`), or not at all ("office").
+        OrderRefused: They may only later (`why` is "date", with `since`), not so long ("beyond", with
+            `until`), or not at all ("office").
     """
     since = first_able(session, person_id, position, start)
     if since is None:
@@ -134,6 +135,15 @@ def expect_able(session: Session, person_id: str, position: str, start: dt.datet
             person=person_id,
             why="date",
             since=since.isoformat(),
+        )
+    until = able_until(session, person_id, position, start, without=holders_at(session, position, start))
+    if until is not None and (end is None or end > until):
+        raise OrderRefused(
+            f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it goes on.",
+            position=position,
+            person=person_id,
+            why="beyond",
+            until=until.isoformat(),
         )
 
 

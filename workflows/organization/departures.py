@@ -6,10 +6,10 @@ Tasks are the duty's matter (`lapsing.py`), which calls this on the day.
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from itertools import groupby
 
-from sqlalchemy import or_, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM
@@ -17,8 +17,9 @@ from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import bring_to_end
 from workflows.organization.errors import OrderRefused
 from workflows.organization.geography import province_of
-from workflows.organization.models import Absence, ActingOrder, Holding, covers
+from workflows.organization.models import Absence, ActingOrder, Holding, Period, covers, overlaps
 from workflows.organization.roles import role_of, split_group
+from workflows.organization.substitutes import able_positions, holders_at
 
 
 def home_of(position: str) -> str:
@@ -45,42 +46,79 @@ def successor_of(session: Session, row: Holding | ActingOrder, at: dt.datetime) 
 
 
 def orders_with(session: Session, holding: Holding, end: dt.datetime) -> Sequence[ActingOrder]:
-    """Return the acting orders that end with a holding: of whoever leaves, and of who stands in for them there."""
-    still = or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > end)
+    """Return the acting orders that end with a holding: those that rest on it, and of who stands in for it."""
+    still = overlaps(ActingOrder, end, None)
     own_absences = select(Absence.id).where(Absence.person_id == holding.person_id)
     stand_ins = (ActingOrder.position == holding.position) & ActingOrder.absence_id.in_(own_absences)
-    theirs = (ActingOrder.person_id == holding.person_id) & (ActingOrder.valid_from < end)
+    theirs = ActingOrder.person_id == holding.person_id
     found = session.scalars(select(ActingOrder).where(still, stand_ins | theirs).order_by(ActingOrder.id)).all()
-    if not _stays(session, holding, end):
-        return [order for order in found if home_of(order.position) == home_of(holding.position)]
-    return [order for order in found if order.person_id != holding.person_id]
+    was_held, leaves_home = end > holding.valid_from, _leaves_home(session, holding, end)
+
+    def ends(order: ActingOrder) -> bool:
+        if order.person_id != holding.person_id:
+            return was_held
+        absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
+        without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
+        able = _grounds(session, [order.position], order, end, without=without)
+        is_last = leaves_home and order.valid_from < end and home_of(order.position) == home_of(holding.position)
+        return _lapses(session, holding, order, end, able=able, is_last=is_last)
+
+    return [order for order in found if ends(order)]
+
+
+def over_at(holding: Holding) -> dt.datetime | None:
+    """Return when what rests on a holding ends; where its end was written afterwards, people have acted until then."""
+    return holding.acted_until or holding.valid_to
 
 
 def let_go(session: Session, holding: Holding, successor: str | None, now: dt.datetime) -> None:
-    """End what names somebody who has left a position, from that moment on; a successor stands in where they did.
-
-    Where the end was written afterwards, that is the moment: by these orders people have acted until then.
-    """
-    end, reason = holding.acted_until or holding.valid_to, holding.end_reason or "–"
-    if end is None or end <= holding.valid_from:
-        return  # it goes on, or never began
+    """End what names somebody who has left a position, from that moment on; a successor stands in where they did."""
+    end, reason = over_at(holding), holding.end_reason or "–"
+    if end is None:
+        return
     for order in orders_with(session, holding, end):
         bring_to_end(order, max(end, order.valid_from), reason, SYSTEM)
-    if _stays(session, holding, end):
-        return
-    still = Absence.valid_to > end
-    for absence in session.scalars(select(Absence).where(Absence.person_id == holding.person_id, still)).all():
-        bring_to_end(absence, max(end, absence.valid_from), reason, SYSTEM)
+    leaves_home, still = _leaves_home(session, holding, end), overlaps(Absence, end, None)
+    if leaves_home:
+        for absence in session.scalars(select(Absence).where(Absence.person_id == holding.person_id, still)).all():
+            bring_to_end(absence, max(end, absence.valid_from), reason, SYSTEM)
     for absence in session.scalars(select(Absence).where(Absence.substitute_id == holding.person_id, still)).all():
         start = max(end, absence.valid_from)
-        _replace_substitute(session, absence, successor, start=start, reason=reason, now=now)
+        able = _grounds(session, _held(session, absence.person_id, start), absence, end, without={absence.person_id})
+        if _lapses(session, holding, absence, end, able=able, is_last=leaves_home):
+            _replace_substitute(session, absence, successor, start=start, reason=reason, now=now)
     session.flush()
 
 
-def _stays(session: Session, holding: Holding, end: dt.datetime) -> bool:
-    """Tell whether somebody still holds a position in the same province, cluster or body."""
-    held = select(Holding.position).where(Holding.person_id == holding.person_id, covers(Holding, end))
-    return home_of(holding.position) in {home_of(position) for position in session.scalars(held)}
+def _grounds(
+    session: Session, positions: Collection[str], row: Period, end: dt.datetime, *, without: Collection[str]
+) -> set[str]:
+    """Return the positions from which one may act in others: on the first day of a row, or when a holding ends."""
+    moments = {row.valid_from, max(end, row.valid_from)}
+    return {able for one in positions for at in moments for able in able_positions(session, one, at, without=without)}
+
+
+def _lapses(
+    session: Session, holding: Holding, row: Period, end: dt.datetime, *, able: set[str], is_last: bool
+) -> bool:
+    """Tell whether a holding was the last from which somebody may act as an order or absence says.
+
+    What no rule allows, being older than the rules, ends with the last position there (`is_last`).
+    """
+    if end <= holding.valid_from and row.valid_from < end:
+        return False  # it began without this holding, which never did
+    goes_on = not able.isdisjoint(_held(session, holding.person_id, max(end, row.valid_from)))
+    return not goes_on and (holding.position in able or is_last)
+
+
+def _held(session: Session, person: str, at: dt.datetime) -> Sequence[str]:
+    return session.scalars(select(Holding.position).where(Holding.person_id == person, covers(Holding, at))).all()
+
+
+def _leaves_home(session: Session, holding: Holding, end: dt.datetime) -> bool:
+    """Tell whether a holding was somebody's last position in its province, cluster or body."""
+    homes = map(home_of, _held(session, holding.person_id, end))
+    return end > holding.valid_from and home_of(holding.position) not in homes
 
 
 def _replace_substitute(

@@ -9,7 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
-from workflows.organization.models import Holding, covers
+from workflows.organization.models import Holding, covers, overlaps
 from workflows.organization.roles import ROLES, UnitKind, near, split_group
 from workflows.organization.substitute_rules import changes_after, substitutes_at
 
@@ -58,6 +58,24 @@ def first_able(session: Session, person: str, position: str, start: dt.datetime)
     begun = session.scalars(select(Holding.valid_from).where(Holding.person_id == person, Holding.valid_from > start))
     ruled = (rule.valid_from for rule in changes_after(session, {split_group(position)[0]}, start))
     return next(filter(may, sorted({*begun, *ruled})), None)
+
+
+def able_until(
+    session: Session, person: str, position: str, start: dt.datetime, *, without: Collection[str]
+) -> dt.datetime | None:
+    """Return when the positions end by which a person may act in another from a moment on; None where they go on."""
+    able = able_positions(session, position, start, without=without)
+    held = select(Holding).where(
+        Holding.person_id == person, Holding.position.in_(able), overlaps(Holding, start, None)
+    )
+    until = start
+    for one in session.scalars(held.order_by(Holding.valid_from)).all():
+        if one.valid_from > until:
+            break
+        if one.valid_to is None:
+            return None
+        until = max(until, one.valid_to)
+    return until
 
 
 def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:

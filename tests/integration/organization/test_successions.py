@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from functools import partial
 
 import pytest
 
@@ -15,6 +16,7 @@ from workflows.organization.absences import absences_of, away, go_away
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, register_person
 from workflows.organization.capacities import capacities_of, holders_of
+from workflows.organization.departures import let_go, orders_with
 from workflows.organization.models import Holding
 from workflows.organization.successions import succeed
 
@@ -182,6 +184,26 @@ def test_orders_end_with_the_last_position_there(staffed_engine: ProcessEngine, 
     with staffed_engine.reading() as read:
         found = {holder.position for holder in capacities_of(read.session, deputy, read.now)}
     assert found == {"deputy_governor@TH-51", "governor@TH-51"}
+
+
+def test_an_order_ends_with_the_last_position_that_allows_it(staffed) -> None:
+    """Also one that has not begun; what no rule allows is older than the rules, and stays while its person does."""
+    person, said = register_person(staffed, "นางรอง สมมติ").id, {"actor": SYSTEM, "now": NOW}
+    deputy, planner = (appoint(staffed, person, one, start=NOW, **said) for one in ("deputy_governor@TH-52", STRATEGY))
+    order = partial(make_order, staffed, person, kind=ActingKind.ON_BEHALF, number="1/2568", dated=None, **said)
+    running, later = order(LAMPANG, start=NOW, end=OCTOBER + DAY), order(LAMPANG, start=OCTOBER + DAY * 5)
+    as_planner = order("province_office_head@TH-52", start=NOW)
+
+    end_holding(staffed, deputy.id, end=OCTOBER, reason="ย้าย", actor=CLERK)
+    assert orders_with(staffed, deputy, OCTOBER) == [running, later]
+    let_go(staffed, deputy, None, OCTOBER)
+    older = order(LAMPANG, start=OCTOBER)
+    secretary = appoint(staffed, person, "province_committee@TH-52", start=OCTOBER + DAY * 9, **said)
+
+    end_holding(staffed, planner.id, end=secretary.valid_from, reason="ย้าย", actor=CLERK)
+    assert orders_with(staffed, planner, secretary.valid_from) == []
+    end_holding(staffed, secretary.id, end=OCTOBER + DAY * 20, reason="ย้าย", actor=CLERK)
+    assert orders_with(staffed, secretary, OCTOBER + DAY * 20) == [as_planner, older]
 
 
 @pytest.mark.repeats_sql

@@ -130,6 +130,7 @@ def test_a_head_renames_alone_only_those_below_in_the_own_office(two: Product, s
 def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: Product, second: Browser) -> None:
     person = placed(two, "province_strategy@TH-52")[0].split("/")[-1]
     form = {"act": "order", "v:kind": "on_behalf", "v:number": "ลป 1/9", **day("dated", TODAY), **day("start", TODAY)}
+    form |= day("end", TODAY.replace(day=20))
 
     def acting() -> set[str]:
         with two.engine.reading() as read:
