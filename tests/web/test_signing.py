@@ -264,6 +264,7 @@ def test_the_planner_does_not_record_the_resolution_on_her_plan_while_the_secret
     hers = product.browser(planner, acting.capacity)
     page = hers.get(f"/tasks/{task}").text
     assert "ผู้จัดทำลงนามในงานของตนเองไม่ได้" in page
+    assert f"ผู้มีสิทธิลงนามไม่อยู่ปฏิบัติงาน ({product.holder(SECRETARY).name})" in page
     assert f"/tasks/{task}/claim" not in page
     assert hers.post(f"/tasks/{task}/claim").status_code == 403
     with pytest.raises(OwnWork):

@@ -58,7 +58,8 @@ class People:
         if text not in self._found:
             found = directory().find_people(self.read.session, text, self.among, self.read.now)
             options = tuple(Option(each.name, each.id, explain=each.title) for each in found.people)
-            self._found[text] = Hits(options, found.more, closed=self.among.others is Others.NOBODY)
+            left_out = _only_by_rule() if self.among.held and text and not options else ""
+            self._found[text] = Hits(options, found.more, closed=self.among.others is Others.NOBODY, left_out=left_out)
         return self._found[text]
 
     def chosen(self, code: str) -> Option | None:
@@ -141,6 +142,14 @@ class Offices:
 
 def _office(unit: Unit) -> Option:
     return Option(unit.name_th, unit.code, explain=area_name(unit.code))
+
+
+def _only_by_rule() -> str:
+    words = _(
+        "Nobody of those who may act here was found. Only people whom the rule of who may act for whom allows are "
+        "listed: empty the search to see them."
+    )
+    return str(words)
 
 
 def _held_already(positions: str) -> str:

@@ -18,6 +18,7 @@ from werkzeug.wrappers import Response
 
 from engine import Actor, ConcurrentUpdate, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading, transact, trying
+from web.core.ending_orders import orders_ended_by
 from web.core.inner_requests import inner_request
 from web.core.route_guards import opens
 from web.core.sent_forms import CARRIED
@@ -33,8 +34,8 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "set_variables": _l("Correct data"),
     "retry_incident": _l("Try failed work again"),
     "cancel": _l("End a plan for good"),
-    "appoint": _l("Appoint administrators, or people outside one's own office"),
-    "dismiss": _l("End a position outside one's own office, or close the account of its holder"),
+    "appoint": _l("Appoint or extend a term, outside one's own office or as an administrator"),
+    "dismiss": _l("An administrator ends another's position, or closes the account of its holder"),
     "account_access": _l("Open a way into an account that is in use"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
     "reminders": _l("Take reminders away"),
@@ -112,6 +113,13 @@ def author() -> Actor:
     return actor if asked is None else Actor(asked.asked_by, asked.capacity)
 
 
+def meanwhile(words: str, *, to_approver: str = "") -> str:
+    """Return the words for a form that a change has overtaken; whoever approves it has filled in none."""
+    if _APPROVES not in g:
+        return words
+    return to_approver or str(_("Somebody has changed the same since this was asked for."))
+
+
 def with_positions(read: Reading, person_id: str) -> str:
     """Return the name of somebody with all that they are today, for whoever approves an act about them."""
     name = directory().names_of(read.session, [person_id]).get(person_id, person_id)
@@ -152,7 +160,7 @@ def transact_for_two(
     if way is not Way.TWO:
         return transact(kept_as_alone(act, says, do))
     with suppress(ConcurrentUpdate), trying() as trial:  # a lost race says nothing against it
-        do(trial)
+        says = [*says, *orders_ended_by(trial, do)]
     raise WaitsForAnother(transact(lambda uow: ask_for_act(uow, act, "\n".join(says), _sent())), back)
 
 

@@ -20,7 +20,7 @@ from web.core.diagrams import steps_of
 from web.core.done_by_two import who_did
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
-from web.core.second_person import transact_for_two
+from web.core.second_person import meanwhile, transact_for_two
 from web.text.labels import FILE_ROLES
 from workflows.definitions import bundle
 from workflows.organization.roles import ADMINISTRATOR
@@ -95,7 +95,7 @@ def save() -> Response | tuple[str, int]:
     try:
         changed = transact_for_two("enclosures", said, change, when=bool(chosen))
     except RuleChanged:
-        flash(_("Somebody has changed some of this meanwhile. Look at it again, then save."), "late")
+        flash(meanwhile(_("Somebody has changed some of this meanwhile. Look at it again, then save.")), "late")
         return _page(typed, reason=reason), 409
     if changed:
         flash(_("Saved. It holds for every edition that is sent on from now on."), "done")

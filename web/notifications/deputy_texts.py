@@ -13,7 +13,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
 from web.core.skipped_tasks import skipped_words
-from web.text.formatting import period
+from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.notifications import Message, MessageKind
 from workflows.notifications.kinds import WayIn
@@ -34,6 +34,8 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.OFFICE_ACCOUNT: _l("%(who)s has taken your office account off your account."),
     WayIn.CLOSED: _l("%(who)s has closed your account."),
     WayIn.OPENED: _l("%(who)s has opened your account again."),
+    WayIn.LEFT: _l("%(who)s has recorded that you leave the service."),
+    WayIn.STAYS: _l("%(who)s has taken back that you leave the service."),
     WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
 }
 
@@ -101,6 +103,9 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
 def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
     """Say who has done what with the reader's account, and who has approved it."""
     said = [str(_WAYS[str(facts["what"])]) % {"who": facts.get("by_name") or _("The operator of the system")}]
+    if facts.get("until"):
+        last = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
+        said.append(_("Last day in service: %(date)s", date=long_date(last)))
     if facts.get("reason"):
         said.append(_("The reason given: “%(reason)s”", reason=facts["reason"]))
     if facts.get("approved_by") != facts.get("by"):

@@ -21,7 +21,7 @@ from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import Reading, reading
 from web.core.done_by_two import who_did
 from web.core.route_guards import requires_role
-from web.core.second_person import transact_for_two
+from web.core.second_person import meanwhile, transact_for_two
 from web.notifications import template_language
 from web.notifications.account_mails import fill_account_letter
 from web.notifications.deputy_texts import IN_ONES_NAME
@@ -150,7 +150,7 @@ def save() -> Response | str | tuple[str, int]:
         except (WordingChanged, DraftChanged):
             with reading() as read:
                 typed.field, typed.seen, typed.is_late = "body", _seen(read, asked), True
-            typed.problem = _("Somebody saved another version meanwhile. Compare, then save yours again.")
+            typed.problem = meanwhile(_("Somebody saved another version meanwhile. Compare, then save yours again."))
         except DraftNotEditable:
             typed.field, typed.problem = "body", _("This draft is not being edited any more. Nothing was changed.")
         else:

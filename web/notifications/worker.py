@@ -35,6 +35,7 @@ from workflows.notifications.dispatch import (
     take,
     wait,
 )
+from workflows.notifications.kinds import reaches_who_left
 from workflows.notifications.models import Address
 from workflows.organization.models import Person
 
@@ -259,7 +260,8 @@ def _is_over(parcel: Parcel, now: dt.datetime) -> bool:
 def _targets(session: Session, parcel: Parcel, now: dt.datetime) -> list[Target]:
     """Return where a channel finds its person now; nowhere, where they have left or closed it."""
     person = session.get(Person, parcel.person)
-    if person is None or (person.left_at is not None and person.left_at <= now):
+    says_so = all(reaches_who_left(one.kind, one.facts) for one in parcel.messages)
+    if person is None or (person.left_at is not None and person.left_at <= now and not says_so):
         return []
     if parcel.channel is Channel.EMAIL:
         return [Target(person.email)] if person.email else []

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from web.staffing import away, imports, new_member, offices, people, search, successor, vacancies  # noqa: F401  # they add their pages to the blueprint
+from web.staffing import away, imports, new_member, offices, people, requests, search, successor, vacancies  # noqa: F401  # they add their pages to the blueprint
 from web.staffing.views import blueprint
 
 __all__ = ["blueprint"]

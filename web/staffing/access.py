@@ -38,6 +38,9 @@ ROUTES: Final = (
         Route("POST", "staffing.back", _l("Come back earlier"), (
             line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
+        Route("POST", "staffing.withdraw", _l("Take the request back"), (
+            line(Thing.FOREIGN_RECORD, NOBODY, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+        )),
         Route("GET", "staffing.index", _l("The positions of one's office"), page_lines(SIGNED_IN)),
     ),
     *under(

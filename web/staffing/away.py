@@ -28,6 +28,7 @@ from web.core.people_picker import holders_of
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.staffing.done_meanwhile import done_meanwhile
+from web.staffing.forms import beyond_words
 from web.staffing.periods import begins, ends
 from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
@@ -42,6 +43,7 @@ from workflows.plans.values import as_day
 
 _FIELDS: Final = {
     "period": "end",
+    "beyond": "end",
     "twice": "start",
     "substitute": "substitute",
     "both_away": "substitute",
@@ -86,7 +88,7 @@ def go() -> str | tuple[str, int] | Response:
         alone = transact(act)
     except (AbsenceRefused, OrderRefused, PeriodRefused) as refused:
         why = str(refused.facts.get("why", "period" if isinstance(refused, PeriodRefused) else "substitute"))
-        add_error(bound, _FIELDS.get(why, "substitute"), _refusal(why))
+        add_error(bound, _FIELDS.get(why, "substitute"), beyond_words(refused) if why == "beyond" else _refusal(why))
         with reading() as read:
             return _page(read, bound), 422
     flash(_("Saved. Your tasks, reminders and rights go over on the first day and come back after the last."), "done")

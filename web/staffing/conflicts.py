@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
 from web.core.page_forms import add_error
+from web.core.second_person import meanwhile
 from web.task_forms import BoundForm
 from web.text.formatting import long_date
 from workflows.errors import DomainError
@@ -94,7 +95,8 @@ def tell_changes(
             if key in refused.mine
             else _("%(who)s has changed this meanwhile to “%(value)s”. That stays as it is.", **said)
         )
-        add_error(bound, key, words)
+        since = _("Since this was asked for, %(who)s has changed the same to “%(value)s”.", **said)
+        add_error(bound, key, meanwhile(words, to_approver=since))
     seen = {key: _plain(value) for key, value in refused.theirs.items() if key in refused.mine | taken}
     g.shown_anew = _written({**was_shown(), **seen})
 

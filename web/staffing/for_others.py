@@ -13,6 +13,8 @@ from sqlalchemy import or_, select
 from web.core.composition import Reading, account_owners, directory
 from web.core.second_person import author, strictest, with_positions
 from web.staffing.paging import AT_ONCE
+from web.staffing.periods import begins
+from web.staffing.person_field import given_up
 from web.staffing.terms import as_terms
 from web.task_forms import BoundForm
 from web.text.areas import area_name
@@ -90,10 +92,17 @@ def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "")
     name = directory().names_of(read.session, [who]).get(who, who)
     title = directory().group_title(read.session, position)
     if not values.get("number"):
-        return [f"{name}: {title}", *said_days(values), *said_reason(values)]
+        left = given_up(read, values, begins(values["start"]))
+        return [f"{name}: {title}", *said_days(values), *said_reason(values), *said_given_up(read, left)]
     title = acting_title(ActingKind(str(values["kind"])), title, language=language())
     order = _("Order %(number)s of %(date)s", number=values["number"], date=long_date(as_day(values["dated"])))
     return [f"{name}: {title}", order, *said_days(values)]
+
+
+def said_given_up(read: Reading, holdings: Sequence[Holding]) -> list[str]:
+    """Return in words which positions somebody leaves for a new one."""
+    titles = directory().group_titles(read.session, [one.position for one in holdings])
+    return [_("Leaves for it: %(position)s", position=title) for title in titles.values()]
 
 
 def said_days(values: Mapping[str, object]) -> list[str]:

@@ -23,7 +23,7 @@ from web.core.page_forms import (
 )
 from web.core.people_picker import anybody, holders_of
 from web.core.preferences import select_locale
-from web.staffing.periods import period_fields
+from web.staffing.periods import last_day, period_fields
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date, long_date, period
@@ -96,7 +96,7 @@ def refusal(refused: DomainError) -> tuple[str, str]:
             "end", str(_("The last day must not come before the first.")),
         )  # fmt: skip
     if isinstance(refused, OrderRefused):
-        return _refusal_of_order(refused)
+        return ("end", beyond_words(refused)) if refused.facts.get("why") == "beyond" else _refusal_of_order(refused)
     words = {
         StaffingRefused: _("The person moved to another office by that. Whoever heads both takes it back."),
         OfficeRefused: _("The office is closed. Open it again first."),
@@ -127,6 +127,17 @@ def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
             _("This person holds this position or acts in it in that time already. Choose another, or other days.")
         )
     return "number", str(_("An order needs its number."))
+
+
+def beyond_words(refused: DomainError) -> str:
+    """Return on which day the position ends of somebody who was to act for longer."""
+    until = dt.datetime.fromisoformat(str(refused.facts["until"]))
+    words = _(
+        "The position by which this person may act here ends on %(date)s. "
+        "Choose a last day up to then, or another person.",
+        date=long_date(last_day(until) or until),
+    )
+    return str(words)
 
 
 def taken_words(refused: PositionTaken) -> str:

@@ -18,7 +18,7 @@ from web.core.composition import Reading, directory, follow_addresses, follow_na
 from web.core.people_picker import heads_country
 from web.core.request_limits import takes_files
 from web.core.route_guards import may_open, signed_in
-from web.core.second_person import author, transact_for_two
+from web.core.second_person import author, meanwhile, transact_for_two
 from web.staffing.allowed import POLICY, staffs_province
 from web.staffing.for_others import list_is_outside, said_of_list
 from web.staffing.import_page import choice_in_form, remark_words, review
@@ -132,7 +132,7 @@ def list_change(province: str, list_id: int) -> Response:
         for sentence in transact_for_two(act, said, taken, when=is_for_two):
             flash(sentence, "due")
     except ListChanged:
-        flash(_("The register has changed meanwhile. Look at the list again, then take it."), "due")
+        flash(meanwhile(_("The register has changed meanwhile. Look at the list again, then take it.")), "due")
     return here
 
 

@@ -17,7 +17,7 @@ from web.core.page_forms import add_error, choice_field, choices, page_form, rea
 from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
-from web.core.second_person import Way, kept_as_alone, transact_for_two, way_of
+from web.core.second_person import Way, kept_as_alone, meanwhile, transact_for_two, way_of
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.for_others import said_of_closing
@@ -156,7 +156,7 @@ def refusal(refused: DomainError) -> str:
     """Return in which words a refusal about an office is told."""
     if isinstance(refused, OfficeExists):
         return str(_("The province has an office of this name already."))
-    return str(_("This cannot be done: the office was changed meanwhile. Open its page again."))
+    return meanwhile(_("This cannot be done: the office was changed meanwhile. Open its page again."))
 
 
 def _carry_out(uow: UnitOfWork, unit: str, act: str, bound: BoundForm) -> str:

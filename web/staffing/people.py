@@ -28,7 +28,7 @@ from web.core.page_forms import (
 from web.core.people_picker import Positions
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
-from web.core.second_person import author, transact_for_two
+from web.core.second_person import author, meanwhile, transact_for_two
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.forms import refusal, title_field
@@ -54,6 +54,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date, long_date
 from workflows.errors import DomainError
+from workflows.notifications.leaving import tell_of_service
 from workflows.organization.appointments import correct_person, leave
 from workflows.organization.corrections import corrections_of, last_corrected_by
 from workflows.organization.departures import home_of
@@ -154,7 +155,7 @@ def _tell_if_ended(read: Reading, bound: BoundForm, found: Person) -> None:
         who=who,
         date=long_date(last_day(max(holding.valid_to, holding.valid_from)) or holding.valid_to),
     )
-    add_error(bound, "holding", str(words))
+    add_error(bound, "holding", meanwhile(words))
 
 
 def _put_right(person_id: str, act: str) -> str | tuple[str, int] | Response:
@@ -270,6 +271,7 @@ def _carry_out(uow: UnitOfWork, person_id: str, act: str, bound: BoundForm) -> S
         abort(403)
     ensure_as_shown(_present_leave(known))
     leave(uow.session, person_id, at=ends(values["end"]), reason=reason, actor=who, now=uow.now)
+    tell_of_service(uow, known, by=author().id, reason=reason)
     last = long_date(as_day(values["end"]))
     told = [str(_("%(who)s leaves the service. Last day: %(date)s.", who=name, date=last))]
     if _leaves_tonight(uow, known):

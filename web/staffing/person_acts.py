@@ -16,6 +16,7 @@ from web.staffing.for_others import (
     not_superior,
     outside,
     said_days,
+    said_given_up,
     said_of,
     said_of_addresses,
     said_of_names,
@@ -31,6 +32,7 @@ from workflows.organization.departures import home_of
 from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person
 from workflows.organization.reversals import ended_by_leave, gives_way_to, moved_from, moved_to
+from workflows.organization.staff import terms_of
 from workflows.plans.values import as_day
 from workflows.thai import tidy
 
@@ -47,7 +49,9 @@ def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) ->
         return as_one(read, [*acts, "appoint"] if by_two else acts, [*said, *renamed, *said_reason(values)])
     if act == "move":
         position = str(values["position"])
-        return "appoint", said_of(read, position, bound, person=person.id) if outside(position) else []
+        left = read.session.get_one(Holding, int(str(values["holding"])))
+        said = [*said_of(read, position, bound, person=person.id), *said_given_up(read, [left])]
+        return "appoint", said if outside(position) else []
     leaves = f"{_('Leaves the service')}: {with_positions(read, person.id)}"
     is_for_two = for_others() and person.id != author().id
     return "dismiss", [leaves, *said_days(values), *said_reason(values)] if is_for_two else []
@@ -82,11 +86,17 @@ def hints_of(read: Reading, person: Person, chosen: Holding | None, staffed: Col
         "correct": ["account_access", *(["appoint"] if named_by_two(read, [person.id]) else [])],
         "move": ["appoint"] if for_others() or any(province_of(home_of(one)) for one in staffed) else [],
         RETURN: _acts_of_return(read, person),
+        "undo_leave": ["appoint"] if not for_others() and outside(*_present(read, person)) else [],
     }
     if chosen is not None:
         acts[CORRECT] = ["appoint", "dismiss"] if outside(chosen.position) else []
         acts |= {act: _acts_of_undoing(read, chosen, act) for act in (GO_ON, CALL_OFF)}
     return {form: " ".join(names) for form, names in acts.items()}
+
+
+def _present(read: Reading, person: Person) -> list[str]:
+    """Return the positions that would end if somebody left now."""
+    return [one.position for one in terms_of(read.session, person.id)[0] if not one.valid_to or one.valid_to > read.now]
 
 
 def _acts_of_return(read: Reading, person: Person) -> list[str]:

@@ -22,6 +22,7 @@ from web.staffing.views import LONGEST_ID
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date
+from workflows.notifications.leaving import tell_of_service
 from workflows.organization.corrections import last_corrected_by
 from workflows.organization.errors import StaffingRefused
 from workflows.organization.models import ActingOrder, Holding, Person
@@ -86,6 +87,7 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
         if not may_return(uow, person):
             abort(403)
         taken = take_back_leave(uow.session, person.id, **said)
+        tell_of_service(uow, person, by=author().id)
         if not taken:
             return str(_("%(who)s has not left and is in the same positions as before.", who=person.name))
         titles = ", ".join(directory().group_titles(uow.session, taken).values())

@@ -139,13 +139,23 @@ def arrive(uow: UnitOfWork, values: Mapping[str, object], start: dt.datetime, re
         )
     if values.get("present") != LEAVES:
         return Arrival(person)
-    may = POLICY.staffing(uow.session, author(), uow.now)
-    held = select(Holding).where(Holding.person_id == person, covers(Holding, max(start, uow.now))).order_by(Holding.id)
-    found = uow.session.scalars(held).all()
-    for holding in filter(lambda one: may(one.position), found):
+    held, ending = _held(uow, person, start), given_up(uow, values, start)
+    for holding in ending:
         end_holding(uow.session, holding.id, end=start, reason=reason, actor=uow.actor, now=uow.now)
-    positions = [holding.position for holding in found]
-    return Arrival(person, tuple(filter(may, positions)), tuple(one for one in positions if not may(one)))
+    return Arrival(person, [one.position for one in ending], [one.position for one in held if one not in ending])
+
+
+def given_up(read: Reading, values: Mapping[str, object], start: dt.datetime) -> Sequence[Holding]:
+    """Return the positions that end because somebody comes to another."""
+    if values.get("present") != LEAVES:
+        return []
+    may = POLICY.staffing(read.session, author(), read.now)
+    return [one for one in _held(read, _known(values), start) if may(one.position)]
+
+
+def _held(read: Reading, person: str, start: dt.datetime) -> Sequence[Holding]:
+    held = select(Holding).where(Holding.person_id == person, covers(Holding, max(start, read.now)))
+    return read.session.scalars(held.order_by(Holding.id)).all()
 
 
 def tell_what_stays(read: Reading, arrival: Arrival) -> None:

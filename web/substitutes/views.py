@@ -17,7 +17,7 @@ from web.core.composition import Reading, reading
 from web.core.done_by_two import who_did
 from web.core.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, years_away
 from web.core.route_guards import oversees, requires_role
-from web.core.second_person import transact_for_two
+from web.core.second_person import meanwhile, transact_for_two
 from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date, long_date
 from web.text.ladders import role_words
@@ -112,7 +112,8 @@ def change(role: str) -> Response | tuple[str, int]:
     try:
         begins = transact_for_two("substitutes", [str(line) for line in lines], act)
     except SubstitutesChanged:
-        flash(_("Somebody has changed this meanwhile: see below. What you have chosen still stands here."), "late")
+        said = _("Somebody has changed this meanwhile: see below. What you have chosen still stands here.")
+        flash(meanwhile(said), "late")
         with reading() as read:
             return _page(read, role, bound), 409
     flash(_("Saved. It holds for orders and absences that begin on %(date)s or later.", date=long_date(begins)), "done")

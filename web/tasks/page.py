@@ -34,6 +34,7 @@ from web.tasks.matter_numbers import matter_numbers
 from web.tasks.merging import base_of_form
 from web.tasks.newer_drafts import NewerDraft, newer_beside, with_new_editions
 from web.tasks.older_forms import schema_of
+from web.tasks.other_signers import who_else_signs
 from web.tasks.panels import without_answers_beside, without_words_of_others
 from web.tasks.recorded import RecordedInTask, recorded_of
 from web.tasks.withdrawn import why_withdrawn
@@ -185,7 +186,7 @@ def build_page(
         is_paused=is_open and task.due_at is None and is_paused(read.session, task.id),
         can_claim=is_open and does_it and not has_it and refused is None,
         can_release=is_mine,
-        refused=_refusal(refused, seat) if refused is not None else "",
+        refused=_refusal(read, task, refused, seat) if refused is not None else "",
         seat=seat,
         step=_step(read, task),
         form=form,
@@ -246,14 +247,13 @@ def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.Peopl
     return people_picker.people_in(read, task.candidate_groups, persons=task.candidate_users, without=[user.person_id])
 
 
-def _refusal(refused: EngineError, seat: Capacity | None) -> str:
+def _refusal(read: Reading, task: Task, refused: EngineError, seat: Capacity | None) -> str:
     """Return in words why somebody may not do a task that is theirs to do, and what to do instead."""
     if isinstance(refused, TaskAlreadyClaimed):
         return ""  # who has it stands above
     if isinstance(refused, OwnWork):
-        return str(
-            _("You have written what is signed here; nobody signs their own work. Let somebody else do this task.")
-        )
+        own = _("You have written what is signed here; nobody signs their own work.")
+        return f"{own} {who_else_signs(read, task)}"
     if seat is not None:
         return str(_("You have this task as %(position)s. Switch to that position to go on.", position=seat.title))
     return str(_("You may do this task no longer. It goes back to those who may."))

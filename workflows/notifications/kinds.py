@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
 from enum import StrEnum
 from typing import Final
 
@@ -112,6 +113,13 @@ class WayIn(StrEnum):
     NAME = "name"  # what is done through it stands under another name
     CLOSED = "closed"  # the owner is shut out
     OPENED = "opened"  # whatever opened it before does so again
+    LEFT = "left"  # the owner is said to leave the service, at the moment `until`
+    STAYS = "stays"  # that was taken back
+
+
+def reaches_who_left(kind: MessageKind, facts: Mapping[str, object]) -> bool:
+    """Tell whether a message goes out to somebody who has left the service: only the one that tells them so."""
+    return kind is MessageKind.WAY_IN and facts.get("what") == WayIn.LEFT
 
 
 OF_PROCESSES: Final = frozenset({MessageKind.PROPOSAL_WAITS, MessageKind.PROPOSAL_DECIDED, MessageKind.DRAFT_COMMENT})

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
 from workflows.notifications.gathering import is_newest, open_gatherings
-from workflows.notifications.kinds import Arrival, MessageKind
+from workflows.notifications.kinds import Arrival, MessageKind, reaches_who_left
 from workflows.notifications.models import ARRIVED, Delivery, Notification
 from workflows.notifications.planning import plan
 from workflows.notifications.preferences import NOWHERE, NewTasks, Reach, reach_of
@@ -89,7 +89,8 @@ def tell(session: Session, notices: Sequence[Notice], *, now: dt.datetime) -> di
 
 
 def _tell(session: Session, notices: Sequence[Notice], now: dt.datetime) -> dict[tuple[str, str], int]:
-    reach = reach_of(session, {notice.person_id for notice in notices}, now)
+    gone = {one.person_id for one in notices if reaches_who_left(one.kind, one.facts)}
+    reach = reach_of(session, {notice.person_id for notice in notices}, now, left_too=gone)
     notices = [one for one in notices if not (one.with_task and _hears_of_tasks(reach.get(one.person_id, NOWHERE)))]
     if not notices:
         return {}

@@ -75,8 +75,14 @@ NOWHERE: Final = Reach(open=frozenset(), wishes=Wishes(), muted=frozenset())
 """Somebody of whom the organisation knows nothing: told in the application only."""
 
 
-def reach_of(session: Session, persons: Collection[str], now: dt.datetime) -> dict[str, Reach]:
-    """Return how these persons can be reached, in one question; unknown ones and those who have left are missing."""
+def reach_of(
+    session: Session, persons: Collection[str], now: dt.datetime, *, left_too: Collection[str] = ()
+) -> dict[str, Reach]:
+    """Return how these persons can be reached, in one question.
+
+    Unknown ones are missing, and so are those who have left, unless they are among `left_too`.
+    """
+    there = Person.left_at.is_(None) | (Person.left_at > now)
     addresses = select(func.aggregate_strings(Address.channel, ",")).where(Address.person_id == Person.id)
     mutes = select(func.aggregate_strings(Mute.business_key, "\n")).where(
         Mute.person_id == Person.id, Mute.until >= day_of(now)
@@ -90,7 +96,7 @@ def reach_of(session: Session, persons: Collection[str], now: dt.datetime) -> di
             *_CHOSEN,
         )
         .join(Preference, Preference.person_id == Person.id, isouter=True)
-        .where(Person.id.in_(set(persons)), Person.left_at.is_(None) | (Person.left_at > now))
+        .where(Person.id.in_(set(persons)), there | Person.id.in_(left_too) if left_too else there)
     )
     return {row.id: _reach(row) for row in found}
 

@@ -98,7 +98,7 @@ def close_act(uow: UnitOfWork, number: int, state: RequestState, *, note: str) -
     Raises:
         RequestNotFound: There is none with this number.
         RequestAnswered: Somebody was faster.
-        NotAuthorized: The actor is no administrator, or would take back what another has asked for.
+        NotAuthorized: The actor answers and is no administrator, or would take back what another has asked for.
     """
     if state is RequestState.WITHDRAWN and act_asked(uow.session, number).asked_by != uow.actor.id:
         raise NotAuthorized(act="withdraw")
@@ -118,13 +118,14 @@ def act_asked(session: Session, number: int) -> ActAsked:
 
 
 def acts_asked(
-    session: Session, *, waiting: bool, text: str = "", before: int | None = None, limit: int = MOST
+    session: Session, *, waiting: bool, of: str = "", text: str = "", before: int | None = None, limit: int = MOST
 ) -> list[ActAsked]:
     """Return acts that were asked for, the newest first.
 
     Args:
         session: Where.
         waiting: Only those that nobody has answered.
+        of: Only those that this person has asked for.
         text: Words that all stand in what is done, or in the name of an administrator who asked or answered.
         before: The number of the last one of the page before.
         limit: How many at most.
@@ -132,6 +133,8 @@ def acts_asked(
     statement = select(ActRequest.__table__).order_by(_A.id.desc()).limit(limit)
     if waiting:
         statement = statement.where(_waits())
+    if of:
+        statement = statement.where(_A.asked_by == of)
     if before is not None:
         statement = statement.where(_A.id < before)
     for word in text.split():
@@ -166,7 +169,8 @@ def _insert(uow: UnitOfWork, act: str, says: str, written: str, state: RequestSt
 
 def _answer(uow: UnitOfWork, number: int, state: RequestState, note: str) -> ActAsked:
     """Write the answer to an act that waits: of two who answer at once the second is told."""
-    if ADMIN not in Directory().groups_of(uow.session, uow.actor, uow.now) | uow.actor.groups:
+    groups = Directory().groups_of(uow.session, uow.actor, uow.now) | uow.actor.groups
+    if state is not RequestState.WITHDRAWN and ADMIN not in groups:
         raise NotAuthorized(act="approve")
     values = {"state": str(state), "answered_by": uow.actor.id, "answered_at": uow.now, "note": note}
     changed = uow.session.connection().execute(update(ActRequest).where(_A.id == number, _waits()).values(values))

@@ -1,0 +1,129 @@
+"""Nobody stands in longer than their position lets them; who asks, who approves and who is concerned read it all."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from lxml import html
+from sqlalchemy import select
+
+from engine import SYSTEM
+from tests.support.product import Product
+from tests.web.for_two.test_acts_for_two import TODAY, day
+from tests.web.for_two.test_authority_for_two import DEPUTY, GOVERNOR, HEAD, POSITION, holding, kept, name, order
+from tests.web.test_plan_pages import words
+from web.staffing.periods import ends
+from workflows.notifications.models import Delivery
+from workflows.organization.absences import away
+from workflows.organization.acting import withdraw_order
+from workflows.organization.appointments import appoint, end_holding
+from workflows.organization.capacities import capacities_of
+from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.repairs.models import ActRequest
+
+DEPUTIES, PLANNERS, DAY = "deputy_governor@TH-52", "province_strategy@TH-52", dt.timedelta(days=1)
+
+
+def absence(days: int) -> dict[str, str]:
+    form = {"v:substitute": DEPUTY, "v:reason": "ไปราชการ", "v:number": "9/2569"}
+    return form | day("start", TODAY) | day("end", TODAY + days * DAY)
+
+
+def without_orders(product: Product) -> None:
+    with product.engine.unit_of_work() as uow:
+        for one in uow.session.scalars(select(ActingOrder.id).where(ActingOrder.person_id == DEPUTY)).all():
+            withdraw_order(uow.session, one, end=uow.now, reason="กลับมาแล้ว", actor=SYSTEM)
+    product.clock.advance(minutes=1)
+
+
+def an_officer(product: Product) -> Holding:
+    held = select(Holding).where(Holding.position.startswith("agency@TH-52"), Holding.valid_to.is_(None))
+    return kept(product, held.order_by(Holding.id))[0]
+
+
+def test_who_is_deputy_no_longer_stands_in_no_longer_whatever_else_she_is(two, first, second) -> None:
+    without_orders(two)
+    assert two.browser(GOVERNOR).post("/away", absence(9)).status_code == 303
+    with two.engine.unit_of_work() as uow:
+        appoint(uow.session, DEPUTY, PLANNERS, start=uow.now, actor=SYSTEM, now=uow.now)
+    two.clock.advance(minutes=1)
+    form = {"act": "end", "which": f"holding:{holding(two, DEPUTY, DEPUTIES)}", "v:reason": "ย้าย"}
+
+    asked = first.post(f"/positions/{DEPUTIES}", form).location
+    shown = words(second.get(asked).text)
+    second.post(f"{asked}/approved")
+    two.engine.run_due()
+
+    assert f"คำสั่งที่สิ้นสุดตามไปด้วย: {name(two, DEPUTY)} · รักษาราชการแทนผู้ว่าราชการจังหวัดลำปาง · 9/2569" in shown
+    with two.engine.reading() as read:
+        assert [one.position for one in capacities_of(read.session, DEPUTY, read.now)] == [PLANNERS]
+        assert away(read.session, [GOVERNOR], read.now) == {}
+
+
+def test_nobody_is_named_beyond_the_end_of_their_position_nor_against_the_rule(two, first) -> None:
+    without_orders(two)
+    held, governor = holding(two, DEPUTY, DEPUTIES), two.browser(GOVERNOR)
+    with two.engine.unit_of_work() as uow:
+        end_holding(uow.session, held, end=ends(TODAY + 3 * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now)
+
+    for refused in (governor.post("/away", absence(4)), first.post(POSITION, order(DEPUTY))):
+        assert (refused.status_code, "สิ้นสุดวันที่ 14 มีนาคม 2569" in refused.text) == (422, True)
+    assert governor.post("/away", absence(3)).status_code == 303
+    sought = order("") | {"v:person:text": name(two, "demo-th52-planner"), "v:person:find": "1"}
+    assert "แสดงเฉพาะผู้ที่ทำหน้าที่แทนได้ตามเกณฑ์" in first.post(POSITION, sought).text
+
+
+def test_a_head_sees_what_she_waits_for_and_takes_it_back(two, second) -> None:
+    officer, head, planner = an_officer(two), two.browser(HEAD), "demo-th52-planner"
+    move = {"act": "move", "v:holding": str(holding(two, planner, PLANNERS)), "v:position": officer.position}
+    head.post(f"/people/{planner}", move | day("start", TODAY + DAY) | {"v:reason": "ย้าย"})
+    withdraw = "/offices/requests/1/withdrawn"
+
+    assert "พ้นจากตำแหน่งเดิม: กลุ่มงานยุทธศาสตร์" in words(second.get("/approvals/1").text)
+    for address in ("/offices/TH-52", f"/people/{planner}", f"/positions/{officer.position}"):
+        assert withdraw in head.get(address).text, address
+    governor = two.browser(GOVERNOR)
+    assert withdraw not in governor.get("/offices/TH-52").text
+    assert governor.post(withdraw).status_code == 404
+    assert head.post(withdraw).status_code == 303
+    assert kept(two, select(ActRequest.state)) == ["withdrawn"]
+    assert withdraw not in head.get("/offices/TH-52").text
+
+
+def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) -> None:
+    person, head = an_officer(two).person_id, two.browser(HEAD)
+    with two.engine.unit_of_work() as uow:
+        uow.session.get_one(Person, person).email = "officer@example.go.th"
+    assert "หากจะยกเลิกภายหลัง ต้องให้ผู้ดูแลระบบอนุมัติ" in head.get(f"/people/{person}").text
+    form = {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY - DAY)}
+    (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[starts-with(@id, "sure-")]')
+    before = len(kept(two, select(Delivery.id)))
+
+    assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303
+
+    assert len(kept(two, select(Delivery.id))) == before + 1, "he cannot sign in, so a mail goes out"
+    head.post(f"/people/{person}", {"act": "return"})
+    second.post("/approvals/1/approved")
+    told = words(two.browser(person).get("/notifications").text)
+    assert f"{name(two, HEAD)} บันทึกว่าท่านพ้นจากราชการ" in told
+    assert f"{name(two, HEAD)} ยกเลิกการบันทึกว่าท่านพ้นจากราชการ" in told
+
+
+def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, second) -> None:
+    officer, head = an_officer(two), two.browser(HEAD)
+
+    def last_day(days: int) -> None:
+        with two.engine.unit_of_work() as uow:
+            end_holding(uow.session, officer.id, end=ends(TODAY + days * DAY), reason="ย้าย", actor=SYSTEM, now=uow.now)
+
+    last_day(5)
+    address = f"/people/{officer.person_id}"
+    (form,) = html.fromstring(head.get(f"{address}?term={officer.id}").text).xpath('//form[input[@value="term"]]')
+    head.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
+    last_day(2)
+    second.post("/approvals/1/approved")
+
+    shown = words(second.get("/approvals/1").text)
+    assert "แต่งตั้งหรือขยายเวลาดำรงตำแหน่ง" in shown
+    assert "แก้ไขข้อมูลเดียวกันนี้เป็น “13 มีนาคม 2569”" in shown
+    assert "แบบฟอร์ม" not in shown
