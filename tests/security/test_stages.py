@@ -68,7 +68,7 @@ def book_of(walls: Walls, plan: str) -> str:
     engine = walls.product.engine
     books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
     with engine.reading() as read:
-        book = read.session.scalar(books)
+        book = read.session.scalar(books.where(PlanFile.role == FileRole.PLAN))
     if book is None:
         stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
         with engine.unit_of_work(SYSTEM) as uow:

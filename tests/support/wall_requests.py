@@ -132,6 +132,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         plan, part = PLANS.get(thing, ""), ""
         if "<int:file_id>" in address:
             plan, part = FILES[thing]
+            part += "-content" if address.endswith("/content") else ""
         if "<int:observation_id>" in address:
             plan, part = REMARKS[thing]
         yield "<cycle>/<unit>", plan

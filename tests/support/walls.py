@@ -26,6 +26,8 @@ from web.core.cookies import NAME, SECURE_NAME
 from web.notifications.feeds import FEED, lookup_of
 from web.staffing.import_store import keep
 from workflows.clocks.models import Clock
+from workflows.content import sealing
+from workflows.content.rows import as_file, frame_of
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
 from workflows.notifications import MessageKind, Notice, notify
@@ -279,6 +281,8 @@ def _plans(world: Walls) -> None:
                 session, document, kept, name=f"{name}.pdf", role=FileRole.PLAN, edition=edition, actor=SYSTEM, now=now
             )
             world.files[name] = file.id
+            sealing.name_in_draft(session, edition, as_file(frame_of(session, document), ()), actor=SYSTEM, now=now)
+            world.files[f"{name}-content"] = documents.files_of(session, edition)[-1].id
             office = {"document_id": document.id, "unit": f"{document.unit}-office"}
             said = {"role": "agency_head", "name": name, "summary": "", "needs": "", "source": "", "returned_at": now}
             same = ("id", "name", "media_type", "size", "sha256", "uploaded_at", "uploaded_by", "capacity")

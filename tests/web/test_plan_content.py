@@ -7,7 +7,7 @@ import json
 from pathlib import Path
 
 from lxml import html
-from sqlalchemy import text, update
+from sqlalchemy import select, text, update
 
 from engine import Actor, NotAuthorized
 from tests.support.command import Command
@@ -16,14 +16,16 @@ from tests.support.list_files import workbook
 from tests.support.product import Product
 from tests.web.test_audit_report import SAME, report
 from tests.web.test_plan_files import fetch, files_of, send
-from tests.web.test_plan_pages import LAMPANG, PLANNER
+from tests.web.test_plan_pages import LAMPANG, PLANNER, words
 from web.backups.stores import named_files
 from web.core.composition import EXTENSION
 from workflows.content import commands, queries
-from workflows.content.kinds import Project
+from workflows.content.kinds import Project, Section
 from workflows.content.models import ContentObject
+from workflows.content.values import Block, Run
 from workflows.organization.models import Holding
 from workflows.plans.authorship import wrote
+from workflows.plans.models import FileRead
 
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
 
@@ -54,7 +56,7 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
     assert (answer.exit_code, "พ.ศ. 2571: 2,500,000 → 2,600,000" in answer.stdout) == (1, True)
     assert "2,600,000" in command("content", "show", PLAN, "--language", "th").stdout
     given.write_bytes(b"%PDF-1.7")
-    for status, words, *arguments in (
+    for status, told, *arguments in (
         (1, "Nothing has been changed", "import", str(given), "--plan", PLAN, "--language", "en"),
         (1, "Expected a plan 'none'", "import", str(given), "--plan", "none"),
         (1, "Expected edition 9", "show", PLAN, "--edition", "9"),
@@ -63,7 +65,7 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
         (2, "'json', 'xlsx'", "export", PLAN, "--format", "pdf", str(out)),
     ):
         answer = command("content", *arguments)
-        assert (answer.exit_code, words in answer.stderr) == (status, True), answer.output
+        assert (answer.exit_code, told in answer.stderr) == (status, True), answer.output
 
 
 def test_only_its_writers_change_it_and_only_its_unit_reads_the_working_copy(drafting: Product) -> None:
@@ -120,5 +122,49 @@ def test_its_file_stands_among_the_others_and_nobody_uploads_it(drafting: Produc
         assert [wrote(uow.session, signing, one, changed_by=queries.changed_by) for one in (colleague.id, "x")] == [True, False]  # fmt: skip
         uow.session.execute(text("DROP TRIGGER content_file_no_update"))
         uow.session.execute(text("UPDATE content_file SET body = '{}'"))
-    assert fetch(planner, content).status_code == 409
+    assert [fetch(planner, content, query=page).status_code for page in ("", "/content")] == [409, 409]
     assert "เนื้อหาแผน.json: ไฟล์ที่เก็บไว้ไม่ตรงกับรหัสตรวจสอบ" in report(drafting)["differences"]
+
+
+def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Product, tmp_path: Path) -> None:
+    planner, governor = drafting.browser(PLANNER), drafting.browser(drafting.holder("governor@TH-52").actor.id)
+    given = tmp_path / "list.xlsx"
+    heads = ("ชุดโครงการ", "ประเด็นการพัฒนา", "ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "ปี 2572", "รวม")
+    weir = ("น้ำ", "เกษตร", "สร้างฝาย <b>ใหม่</b>", "ชมรมชาวนา", 2_500_000, 400_000, 3_000_000)
+    roads = [("ถนน", "คมนาคม", f"ถนนสาย {number}", "แขวง", 100_000, 150_000, 250_000) for number in range(50)]
+    given.write_bytes(workbook(heads, *roads, weir))
+    send(planner)
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    command("content", "import", str(given), "--plan", PLAN)
+    with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
+        commands.add(uow, PLAN, Section(name="บทนำ", blocks=(Block(id="a", runs=(Run(text="<i>ลำปาง</i>"),)),)))
+    book, content = files_of(drafting)
+    address, holds = f"{LAMPANG}/files/{content.id}/content", "51 โครงการ รวม 15,400,000 บาท"
+
+    def said(page: html.HtmlElement, path: str) -> list[str]:
+        return [" ".join(" ".join(one.itertext()).split()) for one in page.xpath(path)]
+
+    assert holds in words(planner.get(f"{LAMPANG}?tab=documents").text)
+    assert "ร่างที่กำลังจัดทำ" in words(planner.get(address).text)
+    assert fetch(planner, book, query="/content").status_code == 404
+    drafting.act(PLAN, "draft", {"edition": 1})
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(PLAN, "plan_meeting", meeting)
+    task = html.fromstring(governor.get(f"/tasks/{drafting.task(PLAN, 'sign_invitation').id}").text)
+    assert said(task, f"//a[@href='{address}']") == [f"อ่านเนื้อหาแผน: {holds}"]
+
+    page = html.fromstring(governor.get(address).text)
+    assert (said(page, "//*[@data-holds]"), "แก้ไขไม่ได้อีก" in said(page, "//*[@data-state]")[0]) == ([holds], True)
+    assert said(page, "//*[@id='by_year']//td") == ["7,500,000", "7,900,000", "0", "0", "0", "15,400,000"]
+    assert said(page, "//*[@id='by_set']//tbody/tr") == ["ถนน 12,500,000", "น้ำ 2,900,000"]
+    assert said(page, "//*[@id='by_issue']//tbody/tr") == ["คมนาคม 12,500,000", "เกษตร 2,900,000"]
+    assert said(page, "//*[@id='chapters']//p") == ["<i>ลำปาง</i>"]
+    assert said(page, "//*[@id='findings']//li")[0] == f"ยอดรวมไม่เท่ากับผลรวมรายปี · ต่างกัน 100,000 บาท {weir[2]}"
+    further, anchor = page.xpath("//*[@id='findings']//li//@href")[0].split("#")
+    assert page.xpath(f"//*[@id='{anchor}']") == [], "it stands on the second page"
+    (project,) = said(html.fromstring(governor.get(further).text), f"//*[@id='{anchor}']")
+    for part in (f"{weir[2]} 2,900,000 บาท", "3,000,000", "ชมรมชาวนา", "พ.ศ. 2571 2,500,000 พ.ศ. 2572 400,000"):
+        assert part in project
+    with drafting.engine.reading() as read:
+        readings = read.session.execute(select(FileRead.capacity, FileRead.way).order_by(FileRead.id)).all()
+    assert readings == [("province_strategy@TH-52", "shown"), ("governor@TH-52", "shown")]

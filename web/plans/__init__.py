@@ -5,6 +5,7 @@ from __future__ import annotations
 from web.core.panels import Panels
 from web.plans import agendas, due_sum  # noqa: F401  # the second adds its page to the blueprint
 from web.plans.circulars import circular_panel
+from web.plans.content import contents
 from web.plans.dossiers import dossier_panel, dossier_rows
 from web.plans.files import files
 from web.plans.invitation_letter import letter_panel, posting_panel
@@ -16,6 +17,7 @@ from web.plans.task_panels import register
 from web.plans.views import blueprint
 
 blueprint.register_blueprint(files)
+blueprint.register_blueprint(contents)
 blueprint.register_blueprint(remarks)
 blueprint.register_blueprint(readers)
 blueprint.register_blueprint(returns)

@@ -37,6 +37,13 @@ _OF_A_PART: Final = (
     Line(Thing.UNKNOWN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
     line(Thing.UNKNOWN_PLAN, NOBODY, Answer.UNKNOWN),
 )
+_READ: Final = (
+    # A working copy is its unit's own; what was handed in is read by all who see the plan.
+    line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+    *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
+    *seen_lines(Thing.FINISHED_PLAN),
+    line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
+)
 
 ROUTES: Final = (
     *under(
@@ -58,12 +65,10 @@ ROUTES: Final = (
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
-        Route("GET", "plans.files.download", _l("A file of a plan"), (
-            # A working copy is its unit's own; what was handed in is read by all who see the plan.
-            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
-            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
-            *seen_lines(Thing.FINISHED_PLAN), line(Thing.FOREIGN_PART, NOBODY, Answer.UNKNOWN),
-        ), trace=_l("Who reads a file is written down.")),
+        Route("GET", "plans.files.download", _l("A file of a plan"), _READ,
+              trace=_l("Who reads a file is written down.")),
+        Route("GET", "plans.content.show", _l("The content of an edition, to read"), _READ,
+              trace=_l("Who reads a file is written down.")),
         Route("GET", "plans.returns.download", _l("A file that an office sent with its data"), (
             # The office that has sent it reads its own.
             *(line(thing, PROVINCE, Answer.UNKNOWN) for thing in (Thing.OWN_PLAN, Thing.FINISHED_PLAN)),

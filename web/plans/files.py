@@ -21,7 +21,7 @@ from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
-from web.core.composition import composition, reading, transact
+from web.core.composition import Reading, composition, reading, transact
 from web.core.errors import RETRY_AFTER, ErrorText, error_page
 from web.core.preferences import local_address
 from web.core.request_limits import takes_files
@@ -148,16 +148,30 @@ def begin(cycle: str, unit: str) -> AnyResponse:
 def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Answer a file, once it is written down who reads it; only a PDF may be looked at, everything else is saved."""
     with reading() as read:
-        document = visible_document(read, current_user, plan_key(cycle, unit))
-        file = get_file(read.session, file_id)
-        if file.document_id != document.id:
-            raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
-        reader = reader_of(current_user.actor.capacity, document)
-        if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(
-            file.edition_id
-        ):
-            raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
+        _document, file = readable_file(read, plan_key(cycle, unit), file_id)
     return answer_file(file)
+
+
+def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, PlanFile]:
+    """Return a plan and a file of it that the signed-in person may read.
+
+    Raises:
+        PlanNotFound: There is none, or it is not for them.
+    """
+    document = visible_document(read, current_user, key)
+    file = get_file(read.session, file_id)
+    if file.document_id != document.id:
+        raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
+    reader = reader_of(current_user.actor.capacity, document)
+    if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
+        raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
+    return document, file
+
+
+def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
+    """Answer that a file is not what its hash names."""
+    log.error("stored_file_damaged", sha256=file.sha256)
+    return error_page(HTTPStatus.CONFLICT, _DAMAGED)
 
 
 def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
@@ -166,11 +180,11 @@ def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
     shown = media_type == PDF and request.args.get("show") == "1"
     opened = _open(file)
     if opened is None:
-        log.error("stored_file_damaged", sha256=sha256)
-        return error_page(HTTPStatus.CONFLICT, _DAMAGED)
+        return damaged(file)
     bytes_of, size = opened
+    begin = request.range.ranges[0][0] if request.range is not None else 0
     try:
-        _write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED)
+        write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED, goes_on=bool(begin))
     except BaseException:
         bytes_of.close()
         raise
@@ -231,12 +245,11 @@ def _open(file: PlanFile | ReturnFile) -> tuple[BinaryIO, int] | None:
     return (store.open(file.sha256), file.size) if is_intact(store, file.sha256) else None
 
 
-def _write_down(file: PlanFile | ReturnFile, way: ReadingWay) -> None:
+def write_down(file: PlanFile | ReturnFile, way: ReadingWay, *, goes_on: bool) -> None:
     """Write down that somebody reads a file, in a transaction of its own; nobody reads one that cannot be told."""
     if request.method == "HEAD":
         return
-    begin = request.range.ranges[0][0] if request.range is not None else 0
-    transact(lambda uow: keep_reading(uow.session, file, way=way, goes_on=bool(begin), actor=uow.actor, now=uow.now))
+    transact(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
 
 
 def _disposition(name: str, file_id: int, media_type: str, *, shown: bool) -> str:

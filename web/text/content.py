@@ -78,7 +78,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
 
 def gap_words(finding: Finding) -> str:
     """Return a finding in one line, with the year, the difference or the text that it is about."""
-    about = [_field(finding.field)] if "." in finding.field else []
+    about = [field_title(finding.field)] if "." in finding.field else []
     if finding.difference is not None:
         about.append(_("difference: %(baht)s baht", baht=baht(finding.difference)))
     if finding.text:
@@ -88,14 +88,15 @@ def gap_words(finding: Finding) -> str:
 
 def cell_words(cell: Cell, kind: ListKind) -> str:
     """Return what is doubtful about a cell, else how it changes."""
-    field = _("Unit of measure") if (kind, cell.field) == (ListKind.INDICATORS, "unit") else _field(cell.field)
+    field = _("Unit of measure") if (kind, cell.field) == (ListKind.INDICATORS, "unit") else field_title(cell.field)
     old, new = _value(cell.old), _value(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": cell.taken_for}
 
 
-def _field(field: str) -> str:
+def field_title(field: str) -> str:
+    """Return what a field of an object is called, with its year."""
     words = field_words(field)
     return str(_("Target of %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
 

@@ -126,6 +126,20 @@ def is_province(name: str) -> bool:
     return plain_heading(name) in _names(PROVINCE, ())
 
 
+def full_name(code: str) -> str:
+    """Return a province, district or tambon in Thai, as an address has it; the code where it is none of them."""
+    from geothai import districts, provinces, subdistricts
+
+    digits = code.removeprefix("TH-")
+    if not digits.isdecimal():
+        return code
+    if len(digits) == PROVINCE:
+        return next((f"จ.{one.name_th}" for one in provinces() if one.code == digits), code)
+    names = [f"อ.{one.name_th}" for one in districts(digits[:PROVINCE]) if one.code == digits[:DISTRICT]]
+    tambons = [f"ต.{one.name_th}" for one in subdistricts(digits[:DISTRICT]) if one.code == digits] if names else []
+    return " ".join([*tambons, *names]) or code
+
+
 def _listed(words: str, names: Names) -> tuple[list[str], Code | None]:
     """Return the areas with which words begin, `งาว เถิน และแม่ทะ`, and the doubt about the first."""
     first, *others = (plain_heading(word) for word in _BETWEEN.split(words))

@@ -54,6 +54,7 @@ class NamedFile:
     id: int
     role: str
     name: str
+    sha256: str
     is_pdf: bool
     after_signature: bool
     superseded_by: tuple[str, ...]
@@ -223,6 +224,7 @@ def _named(file: PlanFile, document: Document, superseded_by: tuple[str, ...]) -
         file.id,
         file.role,
         file.name,
+        file.sha256,
         file.media_type == "application/pdf",
         after_signature=late,
         superseded_by=superseded_by,

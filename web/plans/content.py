@@ -1,0 +1,55 @@
+"""The content of an edition as a page to read, for whoever may download its file."""
+
+from __future__ import annotations
+
+from flask import Blueprint, make_response, render_template, request
+from werkzeug.wrappers import Response as AnyResponse
+
+from web.core.composition import reading, reading_at_hand
+from web.core.route_guards import signed_in
+from web.plans.content_page import page_of
+from web.plans.files import damaged, readable_file, write_down
+from web.text.lists import baht
+from workflows.content.errors import SealBroken
+from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of
+from workflows.content.sums import Totals, totals_of
+from workflows.plans.cycles import plan_key
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Edition
+from workflows.plans.reading import ReadingWay
+from workflows.plans.states import FileRole
+
+contents = Blueprint("content", __name__)
+contents.add_app_template_filter(baht)
+
+
+@contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
+@signed_in
+def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
+    """Show what the file holds, once it is written down who reads it; turning its pages is no reading of its own."""
+    with reading() as read:
+        document, file = readable_file(read, plan_key(cycle, unit), file_id)
+        if file.role != FileRole.CONTENT:
+            raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
+        edition = read.session.get_one(Edition, file.edition_id)
+        try:
+            written = bytes_of(read.session, file)
+        except SealBroken:
+            written = None
+    if written is None:
+        return damaged(file)
+    write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    page = page_of(from_file(written))
+    return make_response(
+        render_template(
+            "plans/content.html", page=page, document=document, edition=edition, file=file, cycle=cycle, unit=unit
+        )
+    )
+
+
+@contents.app_template_global()
+def content_totals(file_id: int, sha256: str) -> Totals | None:
+    """Return what the row of a listed file says of the content in it."""
+    with reading_at_hand() as read:
+        return totals_of(read.session, file_id, sha256)

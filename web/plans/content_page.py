@@ -1,0 +1,131 @@
+"""What the page of an edition's content gets: sums, objects and findings, each long list a page at a time."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final, Generic, TypeVar
+
+from flask import request, url_for
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from web.plans.content_words import Told, name_of, told
+from web.staffing.paging import AT_ONCE, Part, part_of
+from web.text.content import KINDS, gap_words
+from web.text.lists import year_words
+from workflows.content.findings import Finding, Gap, findings_of
+from workflows.content.kinds import Body, Project
+from workflows.content.sums import money_by_issues, money_by_set
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind
+
+T = TypeVar("T")
+
+_LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
+    "chapters": (_l("Chapters"), (Kind.SECTION,)),
+    "needs": (KINDS[Kind.NEED], (Kind.NEED,)),
+    "targets": (KINDS[Kind.TARGET], (Kind.TARGET,)),
+    "issues": (KINDS[Kind.ISSUE], (Kind.ISSUE,)),
+    "programmes": (KINDS[Kind.PROGRAMME], (Kind.PROGRAMME,)),
+    "projects": (_l("Projects"), (Kind.PROJECT_SET, Kind.PROJECT)),
+    "data": (_l("Data for development"), (Kind.INDICATOR,)),
+}
+"""By the word of the address: the title, and what stands there directly in the plan."""
+_PAGED: Final = (*_LISTS, "by_set", "by_issue", "findings")
+_FIRST: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
+"""What makes the sums doubtful."""
+_ORDER: Final = tuple(dict.fromkeys((*_FIRST, *Gap)))
+
+
+@dataclass(frozen=True)
+class Listed(Part, Generic[T]):
+    """The lines of a list that stand on this page."""
+
+    lines: Sequence[T]
+
+    @override
+    def address(self, page: int) -> str:
+        """Return the address of another page of this list; the other lists stay where they are."""
+        return _address(self.name, page, self.name)
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """A finding in words, and the way to its object."""
+
+    name: str
+    words: str
+    address: str
+
+
+@dataclass(frozen=True, slots=True)
+class ContentPage:
+    """All that the page shows of the content."""
+
+    projects: int
+    satang: int
+    by_year: Sequence[tuple[str, int]]
+    by_set: Listed[tuple[str | None, int]] | None
+    by_issue: Listed[tuple[str | None, int]] | None
+    lists: Sequence[tuple[LazyString, Listed[Told]]]
+    findings: Listed[Found]
+    doubts: int  # findings that make the sums doubtful
+
+
+def page_of(content: Content) -> ContentPage:
+    """Return the page that the address asks for."""
+    lists: list[tuple[LazyString, Listed[Told]]] = []
+    places: dict[str, tuple[str, int]] = {}
+    for name, (title, kinds) in _LISTS.items():
+        items = _entries(content, kinds)
+        for number, item in enumerate(items):
+            within = content.within(item.uid) if isinstance(item.body, Project) else [item]
+            places |= {one.uid: (name, number // AT_ONCE + 1) for one in within}
+        if items:
+            part = _listed(name, items)
+            lists.append((title, Listed(name, part.page, part.count, [told(content, one) for one in part.lines])))
+    findings = sorted(findings_of(content), key=lambda one: _ORDER.index(one.code))
+    some = _listed("findings", findings)
+    money = dict.fromkeys(content.frame.years, 0) | content.money()
+    return ContentPage(
+        projects=len(content.every(Project)),
+        satang=sum(money.values()),
+        by_year=[(year_words(year), money[year]) for year in sorted(money)],
+        by_set=_shares("by_set", money_by_set(content)),
+        by_issue=_shares("by_issue", money_by_issues(content)),
+        lists=lists,
+        findings=Listed(some.name, some.page, some.count, [_found(content, one, places) for one in some.lines]),
+        doubts=sum(
+            one.code in _FIRST and one.field.partition(".")[0] in {"money", "total", "name"} for one in findings
+        ),
+    )
+
+
+def _entries(content: Content, kinds: Sequence[Kind]) -> list[Item[Body]]:
+    """Return the objects of a list in the order of the plan; a project is one entry with all its parts."""
+    tops = (one for one in content.parts(None, Body) if one.body.kind in kinds)
+    items = [one for top in tops for one in content.within(top.uid)]
+    return [one for one in items if one.body.kind in kinds] if Kind.PROJECT in kinds else items
+
+
+def _listed(name: str, lines: Sequence[T]) -> Listed[T]:
+    part = part_of(name, len(lines))
+    return Listed(name, part.page, part.count, lines[part.skip : part.skip + AT_ONCE])
+
+
+def _shares(name: str, sums: Sequence[tuple[str | None, int]]) -> Listed[tuple[str | None, int]] | None:
+    return _listed(name, sums) if any(of is not None for of, _satang in sums) else None
+
+
+def _found(content: Content, finding: Finding, places: Mapping[str, tuple[str, int]]) -> Found:
+    address = _address(*places[finding.uid], f"object-{finding.uid}")
+    return Found(name_of(content.items[finding.uid]), gap_words(finding), address)
+
+
+def _address(name: str, page: int, anchor: str) -> str:
+    asked = {one: request.args[one] for one in _PAGED if one in request.args}
+    if asked.get(name, "1") == str(page):
+        return f"#{anchor}"
+    return url_for("plans.content.show", _anchor=anchor, **{**(request.view_args or {}), **asked, name: page})

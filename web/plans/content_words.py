@@ -1,0 +1,161 @@
+"""One object of a plan in words: all that it says, each fact under its heading."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.content import KINDS, field_title
+from web.text.formatting import number
+from web.text.lists import baht, year_words
+from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
+from workflows.content.tree import Content, Item
+from workflows.content.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
+from workflows.lists.areas import full_name
+
+_Fact = tuple[str | LazyString, str]
+
+_WORDS: Final[Mapping[str | None, LazyString]] = {
+    Horizon.TWENTY_YEARS: _l("Twenty years"),
+    Horizon.FIVE_YEARS: _l("Five years"),
+    Direction.UP: _l("The higher, the better"),
+    Direction.DOWN: _l("The lower, the better"),
+    NeedSource.VILLAGE: _l("Plan of a village"),
+    NeedSource.SURVEY: _l("Survey of needs"),
+    NeedSource.OPINION: _l("Opinion at a consultation"),
+}
+_STAGES: Final[Mapping[Stage, LazyString]] = {
+    Stage.ASKED: _l("Money asked for (baht)"),
+    Stage.SUPPORTED: _l("Money supported (baht)"),
+    Stage.BILL: _l("Money in the budget bill (baht)"),
+    Stage.ACT: _l("Money in the budget act (baht)"),
+    Stage.ALLOTTED: _l("Money allotted (baht)"),
+    Stage.SPENT: _l("Money spent (baht)"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Told:
+    """An object as the page shows it."""
+
+    uid: str
+    kind: str
+    name: str
+    above: str  # the name of its parent; empty directly in the plan
+    satang: int | None  # of a set or a project
+    facts: Sequence[_Fact]
+    figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # under a heading, year by year
+    blocks: Sequence[Block]
+    parts: Sequence[Told]  # of a project
+
+
+def name_of(item: Item[Body]) -> str:
+    """Return what an object is called; its kind where it has no name."""
+    return item.body.name.strip() or str(KINDS[item.body.kind])
+
+
+def told(content: Content, item: Item[Body]) -> Told:
+    """Return all that an object says; a project with its activities and indicators."""
+    body, above = item.body, content.above(item)
+    return Told(
+        uid=item.uid,
+        kind=str(KINDS[body.kind]),
+        name=name_of(item),
+        above=name_of(above) if above is not None else "",
+        satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
+        facts=[(title, text) for title, text in (*_own(body), *_of_any(content, body)) if text],
+        figures=[(title, years) for title, years in _figures(body) if years],
+        blocks=body.blocks if isinstance(body, Section) else (),
+        parts=[told(content, one) for one in content.within(item.uid)[1:]] if isinstance(body, Project) else (),
+    )
+
+
+def _own(body: Body) -> Iterator[_Fact]:
+    match body:
+        case Need():
+            yield _("Area concerned"), _places([body.place])
+            yield _("Rank of urgency"), "" if body.urgency is None else str(body.urgency)
+            yield _("Who can act on it"), body.who_can_act
+            yield _("Where it was heard"), str(_WORDS.get(body.source, ""))
+        case Target():
+            yield _("Span of time"), str(_WORDS[body.horizon])
+        case Issue():
+            yield _("Objectives"), body.objectives
+        case Indicator():
+            yield from _of_indicator(body)
+        case Project():
+            yield from _of_project(body)
+    if isinstance(body, Project | Activity):
+        yield _("Place of the project"), _places(body.places)
+        yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
+        yield _("Offices that take part"), _offices(one for one in body.parties if one.part is not Part.LEADS)
+
+
+def _of_indicator(body: Indicator) -> Iterator[_Fact]:
+    yield _("Unit of measure"), body.unit
+    yield _("Area concerned"), _places([body.place])
+    yield _("Which way is better"), str(_WORDS.get(body.direction, ""))
+    yield _("How it is computed"), body.formula
+    yield _("Source of the data"), body.source
+    yield _("Office in charge"), _offices([body.owner] if body.owner else [])
+    if (base := body.baseline) is not None:
+        year = f" ({year_words(base.year)})" if base.year else ""
+        yield _("Baseline"), _figure(base.value, provisional=base.provisional) + year
+
+
+def _of_project(body: Project) -> Iterator[_Fact]:
+    yield _("Total that the list states (baht)"), baht(body.stated_total)
+    yield _("Why it is needed"), body.reason
+    yield _("Objectives"), body.objectives
+    yield _("What it produces"), body.output
+    yield _("What it brings about"), body.outcome
+    yield _("Whom it is for"), body.target_group
+    years = dict.fromkeys(year_words(year) if year else "…" for year in (body.first_year, body.last_year))
+    yield _("Span of time"), " – ".join(years) if body.first_year or body.last_year else ""
+
+
+def _of_any(content: Content, body: Body) -> Iterator[_Fact]:
+    for link in body.links:
+        linked = content.linked(link)
+        yield KINDS[link.kind], _joined(name_of(linked) if linked is not None else link.typed, link.reason)
+    for one in body.alignments:
+        yield _("Serves above the plan"), _joined(one.tree, one.node, one.reason)
+    yield from ((_("Code"), _joined(code.scheme, code.value)) for code in body.codes)
+    yield from ((_("%(field)s, as typed", field=field_title(one.field)), one.text) for one in body.typed)
+
+
+def _figures(body: Body) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+    if isinstance(body, Indicator):
+        years = [(year_words(one.year), one) for one in body.values]
+        yield _("Target values"), [(year, _figure(one.target)) for year, one in years if one.target is not None]
+        reached = [(year, one.actual, one.provisional) for year, one in years if one.actual is not None]
+        yield _("Actual values"), [(year, _figure(value, provisional=mark)) for year, value, mark in reached]
+    if isinstance(body, Activity):
+        sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
+        for amount in body.money:
+            sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
+        for title, of_years in sums.items():
+            yield title, [(year_words(year), baht(of_years[year])) for year in sorted(of_years)]
+
+
+def _figure(value: Decimal, *, provisional: bool = False) -> str:
+    return _("%(value)s (provisional)", value=number(value)) if provisional else number(value)
+
+
+def _places(places: Iterable[Place | None]) -> str:
+    return "\n".join(one.text or full_name(one.area or "") for one in places if one is not None)
+
+
+def _offices(parties: Iterable[Party]) -> str:
+    return "\n".join(one.name or one.unit or "" for one in parties)
+
+
+def _joined(*texts: str) -> str:
+    return " · ".join(filter(None, texts))

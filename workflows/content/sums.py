@@ -1,0 +1,85 @@
+"""What the content of a plan comes to: its money by set and by issue, and its totals for a list of files."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter
+from dataclasses import dataclass
+from typing import Final
+
+import orjson
+from sqlalchemy.orm import Session
+
+from workflows.content.errors import SealBroken
+from workflows.content.kinds import Issue, Project, ProjectSet
+from workflows.content.sealing import bytes_of
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind, Link, Stage
+from workflows.plans.models import PlanFile
+
+_MOST_KNOWN: Final = 2_000
+
+
+@dataclass(frozen=True, slots=True)
+class Totals:
+    """How many projects a content has, and what they ask for."""
+
+    projects: int
+    satang: int
+
+
+_known: dict[str, Totals] = {}
+
+
+def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
+    """Return the totals of a file of content, which is read once for its hash; None where it cannot be read."""
+    if (totals := _known.get(sha256)) is not None:
+        return totals
+    file = session.get(PlanFile, file_id)
+    if file is None:
+        return None
+    try:
+        written = bytes_of(session, file)
+    except SealBroken:
+        return None
+    objects = orjson.loads(written)["objects"]  # no objects are made of them: an agenda lists a hundred plans
+    money = (amount for one in objects for amount in one["body"].get("money", ()))
+    totals = Totals(
+        projects=sum(one["kind"] == Kind.PROJECT for one in objects),
+        satang=sum(amount["satang"] for amount in money if amount["stage"] == Stage.ASKED),
+    )
+    if len(_known) >= _MOST_KNOWN:
+        _known.clear()
+    _known[hashlib.sha256(written).hexdigest()] = totals  # a draft may have changed since it was listed
+    return totals
+
+
+def money_by_set(content: Content) -> list[tuple[str | None, int]]:
+    """Return the satang of each set by its name, then under None that of the projects in none."""
+    loose = [sum(content.money(one.uid).values()) for one in content.parts(None, Project)]
+    sets = [(one.body.name, sum(content.money(one.uid).values())) for one in content.every(ProjectSet)]
+    return [*sets, *([(None, sum(loose))] if loose else [])]
+
+
+def money_by_issues(content: Content) -> list[tuple[str | None, int]]:
+    """Return the satang by issue; a project that serves several counts once, under all their names together."""
+    sums: Counter[str] = Counter()
+    for project in content.every(Project):
+        sums[" + ".join(_issues_of(content, project))] += sum(content.money(project.uid).values())
+    return [(name or None, sums[name]) for name in sorted(sums, key=lambda name: not name)]
+
+
+def _issues_of(content: Content, project: Item[Project]) -> list[str]:
+    above = content.above(project)
+    items = [*content.within(project.uid), *([above] if above is not None else [])]
+    return sorted({_issue_of(content, link) for item in items for link in item.body.links} - {""})
+
+
+def _issue_of(content: Content, link: Link) -> str:
+    """Return the name of the issue that a link leads to or into; as it was typed where it is not matched yet."""
+    item = content.linked(link)
+    if item is None:
+        return link.typed if link.kind is Kind.ISSUE else ""
+    while item is not None and not isinstance(item.body, Issue):
+        item = content.above(item)
+    return item.body.name if item is not None else ""
