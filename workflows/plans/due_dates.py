@@ -23,6 +23,9 @@ WITHOUT_DATE: Final = Period(10, Unit.WORKING)
 NOTICE_OF: Final = "gives_notice_of"
 """A variable of a task: the day of a meeting of which it gives notice. It is due in time for that."""
 
+PREPARES: Final = "prepares"
+"""A variable of a task: the date of the calendar (`cycle:consultation`) that it works for. It is not due later."""
+
 _BESIDE_THE_WAY_BACK: Final = frozenset({"cluster_inputs", "announcement"})
 _DAY_BEFORE: Final = str(Period(-1, Unit.WORKING))
 
@@ -61,19 +64,26 @@ class CycleDueDates:
         """Return the day that holds in the place of a due date, where one does.
 
         The date that a body has set replaces those of the calendar until the plan is handed in again. A period ends
-        on that date at the latest, and in time for the notice of a meeting.
+        on that date at the latest, else on that of the step that it prepares, and in time for the notice of a meeting.
         """
         named, plan = read_cycle_date(value), text(variables, "plan_key")
         is_on_the_way = named.step not in _BESIDE_THE_WAY_BACK if named else read_period(value) is not None
         if not plan or not is_on_the_way:
             return None
         back = date_to_be_back(session, plan)
-        last = min(filter(None, (back, self._notice(session, now, variables))), default=None)
+        ends = (back or self._prepared(session, now, variables), self._notice(session, now, variables))
+        last = min(filter(None, ends), default=None)
         if last is None:
             return None
         if (named and back) or last < day_of(self._resolve(session, value, now, variables)):
             return last.isoformat()
         return None
+
+    def _prepared(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
+        """Return the day of the step that a task prepares; one that has passed leaves the task its own period."""
+        step = text(variables, PREPARES)
+        day = day_of(self._resolve(session, step, now, variables)) if read_cycle_date(step) else None
+        return day if day is not None and day >= day_of(now) else None
 
     def _notice(self, session: Session, now: dt.datetime, variables: Variables) -> dt.date | None:
         """Return the last working day that gives notice of a meeting; today, where only days off are left for it."""
