@@ -13,6 +13,7 @@ from web.deadlines.words import RateWords
 from web.text.areas import cluster_name, region_name
 from web.text.labels import COUNTED_CAUSES
 from workflows.deadlines import Lateness, Rate, Wish, months_until, on_time_rates, sums_by_cause, worklist
+from workflows.deadlines.rates import count_came_late
 
 
 @blueprint.get("/rates")
@@ -24,6 +25,7 @@ def rates() -> str:
         whole = own_extent(read)
         months = months_until(read.now)
         found = on_time_rates(read.session, asked.cut(whole), months, now=read.now)
+        came_late = 0 if found else count_came_late(read.session, asked.cut(whole), months, now=read.now)
     sums = [sum((unit.months.get(month, Rate(0, 0)) for unit in found), Rate(0, 0)) for month in months]
     return render_template(
         "deadlines/rates.html",
@@ -31,6 +33,7 @@ def rates() -> str:
         choices=choices(whole, asked),
         months=months,
         units=found,
+        came_late=came_late,
         sums=sums,
         whole=sum(sums, Rate(0, 0)),
         cell=RateWords(),

@@ -17,6 +17,7 @@ from workflows.deadlines.extent import Extent, Place, home_of
 
 MONTHS: Final = 12
 _C: Final = Clock.__table__.c
+_COUNTS: Final = or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,7 +69,7 @@ def on_time_rates(
     nor does one that had passed before its task came.
     """
     begins = [_begin(month) for month in months]
-    came = ~CAME_LATE & or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
+    came = ~CAME_LATE & _COUNTS
     bucket = _bucket(begins[1:])
     wanted = (
         select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))
@@ -80,6 +81,12 @@ def on_time_rates(
         of_unit = sums.setdefault(home_of(unit), {})
         of_unit[months[place]] = of_unit.get(months[place], NOTHING) + Rate(due, met)
     return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
+
+
+def count_came_late(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
+    """Count the due dates of these months that no rate has because they had passed before their tasks came."""
+    fell = (_C.due >= _begin(months[0]), _C.due < now)
+    return session.scalar(select(func.count()).where(*fell, CAME_LATE, _COUNTS, extent.counts(session, _C.unit))) or 0
 
 
 def _bucket(ends: Sequence[dt.datetime]) -> ColumnElement[int]:
