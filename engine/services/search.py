@@ -37,13 +37,14 @@ from sqlalchemy import (
 
 from engine.search_text import ESCAPE, pattern, phrase, sought_words
 from engine.services.index_hints import among, asked_for_each, beginning_at
-from engine.store import SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
+from engine.store import DefinitionRow, SubjectRow, TaskCandidateRow, TaskNameRow, TaskRow
 from engine.store.prepared import Prepared, first_rows
 from engine.store.subject import SHORTEST_PART, WORDS_INDEX, WORDS_TABLE
 from engine.store.task import TAKEN
 
 _S: Final = SubjectRow.__table__.c
 _N: Final = TaskNameRow.__table__.c
+_D: Final = DefinitionRow.__table__.c
 _T: Final = TaskRow.__table__.c
 _C: Final = TaskCandidateRow.__table__.c
 _NAMED: Final = TaskRow.__table__.alias("named")
@@ -69,11 +70,12 @@ class Hits(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Named:
-    """The people and candidate groups that a word of a search names; only the host knows what they are called."""
+    """The people, groups and steps that a word of a search names; only the host knows what they are called."""
 
     word: str  # one of `sought_words`
     people: frozenset[str] = frozenset()
     groups: frozenset[str] = frozenset()
+    steps: frozenset[str] = frozenset()  # each as `process/element`
 
 
 class Word(NamedTuple):
@@ -87,6 +89,7 @@ class Word(NamedTuple):
     people: bool = False
     groups: bool = False
     scattered: bool = False  # the tasks that have it in these three ways are too many to begin at their subjects
+    names_steps: bool = False  # the host has said which steps it means
 
     @property
     def is_nowhere(self) -> bool:
@@ -118,8 +121,11 @@ class Word(NamedTuple):
         return self._each("reach")
 
     def steps(self) -> Select[tuple[int, str]]:
-        """Return the steps (version and element) that have it in their names, each once."""
-        return _names(self._value("like"))
+        """Return the steps (version and element) that have it in their names, or that it names; each once."""
+        if not self.names_steps:
+            return _names(self._value("like"))
+        meant = or_(_has_words(_N.words, self._value("like")), (_D.key + "/" + _N.element_id).in_(self._each("steps")))
+        return select(_N.definition_id, _N.element_id).join(DefinitionRow, _D.id == _N.definition_id).where(meant)
 
     def condition(self, task: Any, *, by_step: bool = False, by_subject: bool = False) -> ColumnElement[bool]:
         """Return the condition that a task, or a row of its candidates, has it.
@@ -218,7 +224,7 @@ def seek(connection: Connection, text: str, named: Iterable[Named] = ()) -> Foun
 def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[str, object]]:
     word, on_sqlite = named.word, connection.dialect.name == "sqlite"
     values: dict[str, object] = {"like": pattern(word), "phrase": phrase(word), "number": _number(word)}
-    values |= _whose(named.people, named.groups)
+    values |= _whose(named.people, named.groups) | {"steps": _json(named.steps)}
     is_common = len(named.people) + len(named.groups) > _MANY_HOLDERS
     statements = [
         _IN_NAMES,
@@ -230,7 +236,8 @@ def _seek(connection: Connection, named: Named) -> tuple[Word, Named, Mapping[st
     found = Word(
         place=0,
         on_sqlite=on_sqlite,
-        in_names=bool(in_names["found"]),
+        in_names=bool(in_names["found"] or named.steps),
+        names_steps=bool(named.steps),
         subjects=Hits.MANY if subjects["found"] > MANY else Hits.FEW if subjects["found"] else Hits.NONE,
         in_tasks=bool(tasks[0]["found"]),
         scattered=is_common or any(some["found"] > MANY_TASKS for some in tasks),

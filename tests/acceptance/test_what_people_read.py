@@ -244,6 +244,10 @@ def test_a_task_that_came_late_and_is_done_that_day_is_not_called_late(story: Bo
 
     _sentence, path, board, _listed = everywhere(story, "work_plan")
     assert [one.endswith("พ้นกำหนดก่อนงานมาถึง") and "เกินกำหนด" not in one for one in (path, board)] == [True, True]
+    with story.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(Clock).values(started_at=uow.now, due=uow.now - dt.timedelta(days=1)))
+        due = len(uow.session.scalars(select(Clock.id).where(Clock.unit.startswith("TH-52"))).all())
+    assert f"มีงานครบกำหนด {due} งาน ทุกงานพ้นกำหนดก่อนงานมาถึง" in story.browser(PLANNERS).get("/deadlines/rates").text
 
 
 def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> None:
@@ -254,6 +258,11 @@ def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> N
     story.do("plan_meeting", meeting, unit="TH-50")
     planner = story.browser("province_strategy@TH-50")
     assert [line[:23] for line in lines_of(planner, "q=ลงนามเชิญ")] == ["ลงนามหนังสือเชิญประชุม "]
+    for text, said in (("ผวจ", "ผู้ว่าราชการจังหวัด"), ("ผวจ.+ลงนาม", "ผู้ว่าราชการจังหวัด ลงนาม"), ("รับฟัง", "รับฟังความคิดเห็น")):
+        assert [line[:23] for line in lines_of(planner, f"q={text}")] == ["ลงนามหนังสือเชิญประชุม "]
+        assert f"“{said}”" in planner.get(f"/tasks?tab=waiting&q={text}").text
+    assert lines_of(planner, "q=รับฟัง+ลำปาง") == []
+    assert "ไฟล์และความเห็นดูได้ที่หน้าแผน" in planner.get("/tasks?q=ร่างแผน.docx").text
     story.do("sign_invitation", LETTER, "sign", unit="TH-50")
 
     (found,) = lines_of(planner, "q=เชียงใหม่+บันทึกการประชุม")

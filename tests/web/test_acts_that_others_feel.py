@@ -13,6 +13,7 @@ from sqlalchemy import select
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_shown_editions import to_the_draft
+from web.core.people_directory import OrganizationDirectory
 from workflows.plans.models import Consultation
 
 LAMPHUN = "TH-51"
@@ -73,6 +74,8 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     done = planner.post(f"/tasks/{task}/complete", sent | {"effects": mark_of(changed.text)})
     assert done.status_code == 303
     assert product.open(key) == ["analysis"]
+    assert "ปิดก่อนกำหนด" in planner.get(f"/plans/{key}?tab=history").text
+    following = product.task(key, "analysis").id
 
     assert f"/tasks/{task}/take-back" in planner.get(f"/tasks/{task}").text
     back = planner.post(f"/tasks/{task}/take-back", {"reason": "ปิดเร็วไป"})
@@ -80,6 +83,11 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
     assert planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text)}).status_code == 303
     assert answered.id not in {one.id for one in product.engine.tasks(business_key=key)}
     assert len(product.open(key)) == len(asked) - 1
+    with product.engine.reading() as read:
+        (name,) = OrganizationDirectory().names_of(read.session, [product.holder(PLANNER).actor.id]).values()
+    assert f"{name} ดึงงาน “ปิดรับข้อมูล” กลับ" in planner.get(f"/tasks/{following}").text
+    assert "ท่านอ่านได้ แต่กรอกไม่ได้" in planner.get(f"/tasks/{product.task(key, 'return_data').id}").text
+    assert "data-of-others" not in planner.get(f"/tasks/{task}").text
     assert "ปิดก่อนกำหนด" in planner.get(f"/tasks/{task}").text, "what was typed is there again"
 
 

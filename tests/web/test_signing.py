@@ -9,15 +9,18 @@ from pathlib import Path
 
 import pytest
 from lxml import html
+from sqlalchemy import update
 
-from engine import Actor
+from engine import SYSTEM, Actor
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
 from tests.web.test_shown_editions import A_PDF, GOVERNOR, PLANNER, mark_of, to_the_draft, upload
 from web.text.formatting import bangkok_date, long_date
+from workflows.calendar import end_of
 from workflows.organization.acting import ActingKind
 from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import capacities_of
+from workflows.plans.models import CycleDue
 
 SECRETARY = "province_committee@TH-51"
 IN_HIS_PLACE = "รองผู้ว่าราชการจังหวัด รักษาราชการแทน ผู้ว่าราชการจังหวัดลำพูน"
@@ -94,8 +97,17 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     key = to_the_signature(product)
     back = dt.date(2026, 3, 10)
     assert due(product, key, "sign_submission") > back
+    signer, above = at(product, GOVERNOR), "//ul[@aria-labelledby='group-above']//a"
+    beside_it = html.fromstring(signer.get(f"/tasks/{product.task(key, 'sign_submission').id}").text)
+    assert beside_it.xpath("//*[@data-part]/a/@href") == [f"/plans/{key}?tab=history"]
     product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")
+    for reader in (signer, at(product, PLANNER)):
+        waiting = reader.get("/tasks?tab=waiting").text
+        assert html.fromstring(waiting).xpath(f"{above}/@href") == [f"/plans/{key}"]
+        assert words(waiting, "//nav[@class='tabs']/a[@aria-current]/span") == ["1"]
+        assert "ไม่มีงานที่รอผู้อื่น" not in waiting
     product.act(key.split("/")[0], "screen", {"fix_by": back, "comment": "ขาดตัวชี้วัด"}, "return")
+    assert words(signer.get("/tasks?tab=waiting").text, above) == []
     upload(product, key, "ร่างที่สอง.pdf")
     product.act(key, "correct", {"edition": 2, "substance_changed": False})
 
@@ -120,6 +132,23 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     upload(product, key, "ร่างที่สาม.pdf")
     product.act(key, "correct", {"edition": 3, "substance_changed": True})
     assert due(product, key, "plan_meeting") == dt.date(2026, 3, 4), "its three working days would end later"
+
+
+@pytest.mark.repeats_sql
+def test_what_prepares_the_meeting_is_not_due_after_its_date_in_the_calendar(product: Product) -> None:
+    key = to_the_draft(product)
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        last = end_of(dt.date(2026, 3, 4))
+        uow.session.execute(update(CycleDue).where(CycleDue.step == "consultation").values(due=last, original_due=last))
+    product.act(key, "draft", {"edition": 1})
+    assert due(product, key, "plan_meeting") == dt.date(2026, 3, 4), "its three working days would end later"
+    assert words(at(product, PLANNER).get(f"/plans/{key}").text, "//*[@data-calendar]") == []
+
+    product.clock.advance(days=3)
+    plan_meeting(product, key, 20)
+    assert due(product, key, "sign_invitation") == dt.date(2026, 3, 9), "a date that has passed shortens nothing"
+    (shown,) = words(at(product, PLANNER).get(f"/plans/{key}").text, "//*[@data-calendar]")
+    assert shown.split() == ["ตามปฏิทิน", "4", "มี.ค.", "69"]
 
 
 @pytest.mark.repeats_sql

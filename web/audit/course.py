@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from web.audit.centre import circulars_by_whom
 from web.core.composition import Reading
 from web.plans.history import Happening, between_decisions
-from web.plans.rejections import answers_to_rejections
+from web.plans.rejections import said_in_steps
 from workflows.plans.queries import ObservationView, PlanPage
 from workflows.plans.queries.registers import DecisionView
 
@@ -24,7 +24,7 @@ class Turn:
 
 def course_of(read: Reading, page: PlanPage) -> list[Turn]:
     """Return the decisions on a plan, oldest first."""
-    between = between_decisions(page, circulars_by_whom(read, page), answers_to_rejections(read, page))
+    between = between_decisions(page, circulars_by_whom(read, page), said_in_steps(read, page))
     turns = []
     for decision in reversed(page.decisions):
         turns.append(Turn(decision, _remarks(page, decision), [one for one in between if one.at >= decision.at]))

@@ -30,6 +30,7 @@ class Subject:
     title: str
     unit: str = ""
     url: str = ""
+    history_url: str = ""  # where more has happened to it than one run tells
 
 
 PanelMaker = Callable[[Any, Task], Panel | None]

@@ -23,7 +23,7 @@ from web.plans.at_the_centre import AtTheCentre, at_the_centre
 from web.plans.edition_panel import sent_without, unsigned_without
 from web.plans.findings import findings_of
 from web.plans.history import history_of
-from web.plans.rejections import answers_to_rejections, open_objection
+from web.plans.rejections import open_objection, said_in_steps
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
 from web.plans.uploads import UploadProblem, Wanted
@@ -280,7 +280,7 @@ def render_page(
     circulars = circulars_to(read, view.page.summary.instance_id)
     happenings = []
     if "history" in codes:
-        answers = answers_to_rejections(read, view.page)
+        answers = said_in_steps(read, view.page)
         away = substitutions(read, [step.task_id for step in view.page.steps])
         checks = checks_of(read, [document.plan_key])[document.plan_key]
         happenings = history_of(

@@ -1,4 +1,4 @@
-"""How a unit has answered a rejection or a postponement, in words."""
+"""How a unit has answered a rejection or a postponement, and what it has said with other steps, in words."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ from dataclasses import dataclass
 from web.core.composition import Reading
 from web.text import labels
 from workflows.plans.queries import PlanPage
-from workflows.plans.queries.answers import ANSWERS, answer_to_rejection, answers_in
+from workflows.plans.queries.answers import ANSWERS, answer_to_rejection, done_in
 from workflows.plans.queries.registers import last_word
 from workflows.plans.states import NATIONAL, DocumentState, Outcome
+from workflows.plans.values import mapping, text
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,12 +34,12 @@ def open_objection(read: Reading, page: PlanPage) -> Objection | None:
     return Objection(last.body, answer.at, str(answer.details.get("comment") or ""))
 
 
-def answers_to_rejections(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
-    """Return the word and the reason of each answer, by its task."""
+def said_in_steps(read: Reading, page: PlanPage) -> dict[str, tuple[str, str]]:
+    """Return by task the word and the reason of each answer, and the comment with which another step was done."""
     run = page.summary.instance_id
-    if run is None or all(step.element_id not in ANSWERS for step in page.steps):
-        return {}
-    return {
-        str(one.details.get("task")): (labels.outcome_word(one.details), str(one.details.get("comment") or ""))
-        for one in answers_in(read, str(run))
-    }
+    said = {}
+    for one in reversed(done_in(read, run) if run is not None else ()):  # what was done again says the later
+        comment = one.details.get("comment") or text(mapping(one.details.get("variables")), "comment")
+        word = labels.outcome_word(one.details) if one.element_id in ANSWERS else ""
+        said[str(one.details.get("task"))] = (word, str(comment))
+    return said

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
 
 from flask import g, request, url_for
 from flask_babel import gettext as _
@@ -131,7 +132,7 @@ def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Map
     if not linked:
         return {key: Subject(name.title, name.unit) for key, name in found.items()}
     seen = seen_plans(read.session, sight(), [key for key, name in found.items() if name.plan_key])
-    return {key: Subject(name.title, name.unit, _address(name, seen)) for key, name in found.items()}
+    return {key: _linked(name, seen) for key, name in found.items()}
 
 
 def propose_edition(read: Reading, task: Task) -> str | None:
@@ -279,8 +280,10 @@ def _options(
     return [Option(label, number) for number, label in choices(read.session, key)] if key else []
 
 
-def _address(name: SubjectName, seen: Collection[str]) -> str:
+def _linked(name: SubjectName, seen: Collection[str]) -> Subject:
     if not name.plan_key:
-        return url_for("cycles.cycle", code=name.cycle)
-    unit = name.plan_key.removeprefix(f"{name.cycle}/")
-    return url_for("plans.plan", cycle=name.cycle, unit=unit) if name.plan_key in seen else ""
+        return Subject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
+    if name.plan_key not in seen:
+        return Subject(name.title, name.unit)
+    page = partial(url_for, "plans.plan", cycle=name.cycle, unit=name.plan_key.removeprefix(f"{name.cycle}/"))
+    return Subject(name.title, name.unit, page(), page(tab="history"))

@@ -6,26 +6,24 @@ import datetime as dt
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
-from itertools import islice
 from typing import NamedTuple
 
-from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskList, TaskPage, in_parts, mended
+from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskList, TaskPage, mended
 from web.core.composition import Reading
 from web.core.identity import SignedIn
 from web.core.panels import Panels, Subject
 from web.core.people import DayCounter
 from web.core.visibility import task_filter
 from web.tasks.matter_numbers import matter_numbers, subject_cited
+from web.tasks.other_words import Meant, as_typed, otherwise
 from web.tasks.recorded import told_decided
 from web.text.formatting import Urgency, bangkok_date, end_of_week, urgency
 from workflows.calendar import BANGKOK, late_from
 from workflows.clocks.queries import BEGUN, when_they_came
-from workflows.organization.named import named_by
 from workflows.organization.roles import unit_of
 
 PAGE = 50
 SHORTEST_SEARCH = 2
-_TRIES = 4  # of a search that finds nothing, with a word in its parts
 _PASSED = {Urgency.OVERDUE: CameLate(wanted=False, begun=BEGUN), Urgency.CAME_LATE: CameLate(wanted=True, begun=BEGUN)}
 """The groups whose dates have passed: they lie among each other in the order of a list."""
 _AHEAD = {Urgency.TODAY: 1, Urgency.THIS_WEEK: 2, Urgency.LATER: 3}
@@ -111,6 +109,7 @@ class Inbox:
     filtered: bool
     searched: bool
     instead: str = ""  # what was looked for, since the words as they were typed find nothing
+    stages: tuple[str, ...] = ()  # whose tasks are shown for that reason
 
 
 def read_inbox(
@@ -121,8 +120,9 @@ def read_inbox(
     searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
     words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
     limits = dict.fromkeys(TaskList, PART_LIMIT) if searched else NAMED
-    sought, counts = _sought(read, task_filter(user), words, limits)
-    whole = replace(sought, process_id=wish.process)
+    whose = task_filter(user)
+    sought, counts = _sought(read, whose, words, limits)
+    whole = replace(whose, text=sought.text, named=sought.named, process_id=wish.process)
     if wish.open_choice:
         # Whoever searches is led to where something is; who has nothing, to what can be taken.
         offered = list(TaskList) if searched else [TaskList.MINE, TaskList.TAKEABLE]
@@ -164,23 +164,23 @@ def read_inbox(
         filtered,
         bool(searched),
         mended(sought.text) if sought.text != words else "",
+        sought.stages,
     )
 
 
 def _sought(
     read: Reading, whose: InboxFilter, words: str, limits: Mapping[TaskList, int]
-) -> tuple[InboxFilter, dict[TaskList, int]]:
-    """Return what is looked for, and how much the lists have of it; where that is nothing, words are tried in parts."""
+) -> tuple[Meant, dict[TaskList, int]]:
+    """Return what is looked for, and how much the lists have of it; where that is nothing, what else may be meant."""
 
-    def counted(text: str) -> tuple[InboxFilter, dict[TaskList, int]]:
-        wanted = replace(whose, text=text, named=named_by(read.session, text) if text else ())
-        return wanted, read.inbox.counts(limits, wanted)
+    def counted(meant: Meant) -> tuple[Meant, dict[TaskList, int]]:
+        return meant, read.inbox.counts(limits, replace(whose, text=meant.text, named=meant.named))
 
-    as_typed = counted(words)
-    if not words or any(as_typed[1].values()):
-        return as_typed
-    others = map(counted, islice(in_parts(read.session.connection(), words), _TRIES))
-    return next((other for other in others if any(other[1].values())), as_typed)
+    typed = counted(as_typed(read.session, words))
+    if not words or any(typed[1].values()):
+        return typed
+    others = map(counted, otherwise(read.session, typed[0]))
+    return next((other for other in others if any(other[1].values())), typed)
 
 
 def _counted(read: Reading, wish: Wish, whole: InboxFilter, groups: list[Group], *, goes_on: bool) -> list[Group]:

@@ -42,9 +42,9 @@ def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
     ]
 
 
-def counted_with(inbox: Inbox, owed: list[OwedInput]) -> Inbox:
-    """Return an inbox that counts these among what waits for others."""
+def counted_with(inbox: Inbox, more: int) -> Inbox:
+    """Return an inbox that counts some things that are no tasks among what waits for others."""
     waiting = inbox.counts.get(TaskList.WAITING, "")
-    if not owed or not waiting.isdecimal():
+    if not more or not waiting.isdecimal():
         return inbox
-    return replace(inbox, counts=inbox.counts | {TaskList.WAITING: str(int(waiting) + len(owed))})
+    return replace(inbox, counts=inbox.counts | {TaskList.WAITING: str(int(waiting) + more)})

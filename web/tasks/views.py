@@ -33,6 +33,7 @@ from web.tasks.page import (
     TaskPageView,
     build_page,
 )
+from web.tasks.plans_above import plans_above
 from web.tasks.way_back import back_asked, to_task
 from web.text.formatting import Urgency
 from web.text.ladders import present_names
@@ -88,6 +89,8 @@ def inbox() -> str:
             holders=lambda tasks: holders_of(read, tasks, reader=present_user()),
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
+        above = [] if found.searched else plans_above(read, current_user)
+        shows_waits = found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after)
         optional = OptionalPage()
         if found.wish.tab in OWN_TABS and not (found.filtered or found.wish.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
@@ -95,8 +98,9 @@ def inbox() -> str:
         page = _pane(read, open_id, found.wish) if open_id else None
         return render_template(
             "tasks/inbox.html",
-            inbox=counted_with(found, owed),
-            owed=owed if found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after) else (),
+            inbox=counted_with(found, len(owed) + len(above)),
+            owed=owed if shows_waits else (),
+            above=above if shows_waits else (),
             optional=optional,
             tabs=TABS,
             urgency_names=URGENCY_NAMES,

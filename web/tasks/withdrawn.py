@@ -13,7 +13,16 @@ from web.core.history_lines import read_lines
 _WITHDRAWN: Final = "task_cancelled"
 _RUN_ENDED: Final = "instance_cancelled"
 _ENTERED: Final = "element_entered"
-_KINDS: Final = (_WITHDRAWN, _RUN_ENDED, "task_completed", "message_received", "signal_received", "timer_fired")
+_REOPENED: Final = "task_reopened"
+_KINDS: Final = (
+    _WITHDRAWN,
+    _RUN_ENDED,
+    _REOPENED,
+    "task_completed",
+    "message_received",
+    "signal_received",
+    "timer_fired",
+)
 
 
 def why_withdrawn(read: Reading, task: Task) -> str:
@@ -21,7 +30,11 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     if task.state is not TaskState.CANCELLED:
         return ""
     own, before, after = _around(read, task)
-    if own is not None and (reason := own.details.get("reason")):
+    reason = own.details.get("reason") if own is not None else None
+    if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
+        back = _("%(name)s has taken “%(step)s” back.", name=_who(read, after), step=_step(read, task, after))
+        return f"{back} “{reason}”" if reason else str(back)
+    if reason:
         return str(reason)
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
         told = _ended(read, task)
@@ -54,14 +67,21 @@ def _all_in(read: Reading, task: Task, before: HistoryEntry | None, after: Histo
     return ""
 
 
+def _step(read: Reading, task: Task, line: HistoryEntry) -> str:
+    element = read.deployments.process(task.definition_id).elements.get(line.element_id or "")
+    return " ".join((element.name or "").split()) if element is not None else ""
+
+
+def _who(read: Reading, line: HistoryEntry) -> str:
+    return directory().names_then(read.session, [line.actor]).at(line.actor, line.at) or line.actor
+
+
 def _caused(read: Reading, task: Task, before: HistoryEntry) -> str:
-    element = read.deployments.process(task.definition_id).elements.get(before.element_id or "")
-    step = " ".join((element.name or "").split()) if element is not None else ""
+    step = _step(read, task, before)
     if not step:
         return ""
     if before.kind == "task_completed":
-        who = directory().names_then(read.session, [before.actor]).at(before.actor, before.at)
-        return str(_("%(name)s has finished “%(step)s”.", name=who or before.actor, step=step))
+        return str(_("%(name)s has finished “%(step)s”.", name=_who(read, before), step=step))
     if before.kind == "timer_fired":
         return str(_("The time of “%(step)s” has come.", step=step))
     return str(_("The process was told: “%(step)s”.", step=step))
@@ -72,7 +92,7 @@ def _around(read: Reading, task: Task) -> tuple[HistoryEntry | None, HistoryEntr
     own = before = after = last = None
     for line in read_lines(read, task.instance_id, _KINDS):
         if line.kind != _WITHDRAWN:
-            last, after = line, after or line
+            last, after = last if line.kind == _REOPENED else line, after or line
         elif line.details.get("task") == task.id:
             own, before, after = line, last, None
     return own, before, after

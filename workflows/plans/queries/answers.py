@@ -14,10 +14,14 @@ ANSWERS: Final = (ANSWERS_REJECTION, ANSWERS_POSTPONEMENT)
 _LAST_STEPS: Final = 200  # few follow a rejection
 
 
+def done_in(read: UnitOfWork, run: str) -> list[HistoryEntry]:
+    """Return the last steps that were done in the run of a plan, the latest first."""
+    return list(read.history.latest(run, limit=_LAST_STEPS, kinds=("task_completed",)))
+
+
 def answers_in(read: UnitOfWork, run: str) -> list[HistoryEntry]:
-    """Return the answers in the run of a plan, the latest first."""
-    done = read.history.latest(run, limit=_LAST_STEPS, kinds=("task_completed",))
-    return [one for one in done if one.element_id in ANSWERS]
+    """Return the answers among them."""
+    return [one for one in done_in(read, run) if one.element_id in ANSWERS]
 
 
 def explanation_since(read: UnitOfWork, run: str, postponed_at: dt.datetime) -> str:
