@@ -234,7 +234,7 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     deputy, governor = product.holder("deputy_governor@TH-51"), at(product, GOVERNOR)
     away = {"v:substitute": deputy.actor.id, "v:reason": "ไปราชการ", "v:number": "12/2569"}
     assert governor.post("/away", away | on("start", 2) | on("end", 6)).status_code == 303
-    instead = "ปฏิบัติหน้าที่แทนผู้ว่าราชการจังหวัดลำพูน"
+    instead = "รักษาราชการแทนผู้ว่าราชการจังหวัดลำพูน"
 
     hers = product.browser(deputy.actor.id, deputy.actor.capacity)
     (link,) = html.fromstring(hers.get("/notifications").text).xpath(

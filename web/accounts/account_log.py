@@ -29,7 +29,7 @@ class Deed(StrEnum):
 
 def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, by: str, reason: str = "") -> None:
     """Keep who has done what with the accounts of people; the actor has approved it, or is that one."""
-    operator = _operator() if by == SYSTEM.id else ""
+    operator = operator_name() if by == SYSTEM.id else ""
     uow.session.add_all(
         AccountAct(
             person_id=one, kind=what, actor=by, approved_by=uow.actor.id, operator=operator, reason=reason, at=uow.now
@@ -38,7 +38,7 @@ def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, 
     )
 
 
-def _operator() -> str:
+def operator_name() -> str:
     """Return who has signed in to the machine, also behind sudo; else the account under which the command runs."""
     with suppress(OSError):
         return os.getlogin()

@@ -16,28 +16,42 @@ from sqlalchemy.orm import QueryableAttribute
 from engine import SYSTEM
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
+from web.audit.terms import capacity_of, operators_of
 from web.core.acting import order_in_words
 from web.core.composition import Reading, directory
-from web.core.done_by_two import with_approver
+from web.core.done_by_two import by_command, with_approver
 from web.core.former_names import NamesThen
 from web.core.second_person import ACTS
-from web.text.formatting import date_time
-from workflows.organization.acting import ActingKind
-from workflows.organization.models import Absence, ActingOrder, Holding
+from web.staffing.terms import as_corrected
+from web.text.formatting import period
+from workflows.organization.absences import orders_of
+from workflows.organization.acting import signing_kind
+from workflows.organization.models import Absence, ActingOrder, Correction, Holding
+from workflows.organization.term_changes import Dated, Days, How, TermChange, TermHistory, days_of, is_change
 from workflows.repairs import RequestState
-from workflows.repairs.authors import authors_of, enders_of
+from workflows.repairs.authors import authors_of, changers_of, enders_of
 from workflows.repairs.models import ActRequest
 
-Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence)
+Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence, Correction)
 _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),
     "absence": _l("Away from the office"),
+    "change": _l("Later change of a term"),
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
-_TABLES: Final = (Holding, ActingOrder, ActRequest, Absence)  # lines of one moment: by table, then by id
+_HOWS: Final[Mapping[How, LazyString]] = {
+    How.DAYS: _l("Other days in a position"),
+    How.ENDED: _l("Brought to an end"),
+    How.LEFT: _l("Leaves the service"),
+    How.TAKEN_BACK: _l("End taken back"),
+    How.CALLED_OFF: _l("Called off altogether"),
+    How.SUBSTITUTE: _l("Another substitute"),
+}
+_TABLES: Final = (Holding, ActingOrder, ActRequest, Absence, Correction)  # lines of one moment: by table, then by id
 _DONE: Final = ActRequest.state == RequestState.APPROVED
+_CHANGED_AT: Final = select(Correction.recorded_at).where(is_change())
 
 
 def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
@@ -58,10 +72,17 @@ def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
         terms += page(ActingOrder, ActingOrder.recorded_at, *_naming(ActingOrder, asked.person))
     acts = [act for act in _OTHER_ACTS if asked.act in {"", act}]
     by = [_took_part(asked.person)] if asked.person else []
+    if not asked.act:  # what has changed a term stands as that change
+        by.append(or_(ActRequest.act != "dismiss", ActRequest.answered_at.not_in(_CHANGED_AT)))
     others = page(ActRequest, ActRequest.answered_at, _DONE, ActRequest.act.in_(acts), *by)
     theirs = [or_(Absence.person_id == asked.person, Absence.substitute_id == asked.person)] if asked.person else []
     absences = page(Absence, Absence.recorded_at, *theirs) if asked.act in {"", "absence"} else []
-    lines = [*_terms(read, terms), *_others(read, others), *_absences(read, absences)]
+    changed = _changing(asked.person)
+    records = page(Correction, Correction.recorded_at, is_change(), *changed) if asked.act in {"", "change"} else []
+    people = {one.person_id or "" for rows in (terms, absences, records) for one in rows}
+    history = TermHistory(read.session, people)
+    changes = _changes(read, [history.change(one) for one in records])
+    lines = [*_terms(read, terms, history), *_others(read, others), *_absences(read, absences, history), *changes]
     return sorted(lines, key=lambda one: numbers_in(one.place, 3) or [], reverse=True)[:limit]
 
 
@@ -77,50 +98,101 @@ def _naming(table: type[Holding | ActingOrder], person: str) -> list[ColumnEleme
     return [or_(*named, table.recorded_at.in_(for_two), table.ended_at.in_(for_two))]
 
 
-def _place(row: Holding | ActingOrder | ActRequest | Absence, at: dt.datetime) -> str:
+def _changing(person: str) -> list[ColumnElement[bool]]:
+    for_two = Correction.recorded_at.in_(select(ActRequest.answered_at).where(_DONE, _took_part(person)))
+    return [or_(Correction.person_id == person, Correction.recorded_by == person, for_two)] if person else []
+
+
+def _place(row: Holding | ActingOrder | ActRequest | Absence | Correction, at: dt.datetime) -> str:
     return f"{ticks_of(at)}-{_TABLES.index(type(row))}-{row.id}"
 
 
-def _terms(read: Reading, terms: Sequence[Holding | ActingOrder]) -> Iterator[Found]:
+def _terms(read: Reading, terms: Sequence[Holding | ActingOrder], history: TermHistory) -> Iterator[Found]:
     authors, enders = authors_of(read.session, terms), enders_of(read.session, terms)
     people = {term.person_id for term in terms}.union(*authors, *enders)
     names = directory().names_then(read.session, people)
     titles = directory().group_titles(read.session, {term.position for term in terms})
-    for term, (author, approver), ender in zip(terms, authors, enders, strict=True):
+    operators = operators_of(read.session, terms)
+    for term, author, ender in zip(terms, authors, enders, strict=True):
         at, is_order = term.recorded_at, isinstance(term, ActingOrder)
+        facts = [*_order(term), *_entered(term, history.entered(term))]
         yield Found(
             place=_place(term, at),
             at=at,
             act=f"{_KINDS['acting_order' if is_order else 'appoint']}: {titles[term.position]}",
-            who=names.both(author, approver, at) if approver else _name(names, author, at),
+            who=_who(names, author, at, operators),
             about=_name(names, term.person_id, at),
             url=url_for("staffing.person", person_id=term.person_id),
-            comment=term.end_reason,
-            facts=list(_facts(term, names, *ender)),
-            proof=f"{term.position}#{term.id}" if is_order else term.position,  # as the history names the capacity
+            facts=[*facts, *_ended(names, ender, term.ended_at, term.end_reason)],
+            proof=capacity_of(term),
         )
 
 
-def _facts(term: Holding | ActingOrder | Absence, names: NamesThen, ender: str, approver: str = "") -> Iterator[str]:
-    if isinstance(term, ActingOrder):
-        yield order_in_words(ActingKind(term.kind), term.number, term.dated)
-    if term.valid_to is None:
-        yield str(_("since %(when)s", when=date_time(term.valid_from)))
-    else:
-        yield f"{date_time(term.valid_from)} – {date_time(term.valid_to)}"
-    if ender:
-        both = {one: _name(names, one, None) for one in (ender, approver)}
-        yield str(_("ended by %(who)s", who=with_approver(both, ender, approver)))
+def _order(term: Dated | None) -> list[str]:
+    return [order_in_words(term)] if isinstance(term, ActingOrder) else []
 
 
-def _absences(read: Reading, absences: Sequence[Absence]) -> Iterator[Found]:
-    people = {
-        who or "" for one in absences for who in (one.person_id, one.substitute_id, one.recorded_by, one.ended_by)
-    }
-    names = directory().names_then(read.session, people)
-    for one in absences:
+def _days(days: Days) -> str:
+    return str(_("never in force")) if days.start == days.end else period(days.start, days.end)
+
+
+def _entered(term: Dated, entered: Days) -> Iterator[str]:
+    yield _days(entered)
+    if (entered.start, entered.end) != (term.valid_from, term.valid_to):
+        yield str(_("Changed later; today: %(days)s", days=_days(days_of(term))))
+
+
+def _ended(names: NamesThen, ender: tuple[str, str], at: dt.datetime | None, reason: str) -> Iterator[str]:
+    if ender[0]:
+        who = _name(names, ender[0], at) if ender[0] == SYSTEM.id else with_approver(names, *ender, at)
+        yield f"{_('ended by %(who)s', who=who)} · “{reason}”"
+
+
+def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
+    records = [one.record for one in changes]
+    writers, operators = changers_of(read.session, records), operators_of(read.session, records)
+    substitutes = {days.substitute for one in changes for days in (one.before, one.after) if days}
+    names = directory().names_then(read.session, substitutes.union(*writers, (one.person_id or "" for one in records)))
+    positions = {one.term.position for one in changes if isinstance(one.term, Holding | ActingOrder)}
+    titles = directory().group_titles(read.session, positions)
+    for one, writer in zip(changes, writers, strict=True):
+        at, person, term = one.record.recorded_at, one.record.person_id or "", one.term
+        where, proof = str(_KINDS["absence"]) if term else "", ""
+        if isinstance(term, Holding | ActingOrder):
+            where, proof = titles[term.position], capacity_of(term)
+        yield Found(
+            place=_place(one.record, at),
+            at=at,
+            act=": ".join(filter(None, (str(_HOWS[one.how]), where))),
+            who=_who(names, writer, at, operators),
+            about=_name(names, person, at),
+            url=url_for("staffing.person", person_id=person),
+            comment=one.record.reason,
+            facts=[*_order(term), _before_and_after(one, names)],
+            proof=proof,
+        )
+
+
+def _before_and_after(change: TermChange, names: NamesThen) -> str:
+    record, before, after = change.record, change.before, change.after
+    if before is None or after is None:
+        (said,) = as_corrected([record])
+        return f"{_('From') if said.what == 'valid_from' else _('Up to and with')}: {said.before} → {said.after}"
+    if change.how is How.SUBSTITUTE:
+        return " → ".join(names.shown(one.substitute, record.recorded_at) for one in (before, after))
+    return f"{_days(before)} → {_days(after)}"
+
+
+def _absences(read: Reading, absences: Sequence[Absence], history: TermHistory) -> Iterator[Found]:
+    firsts = [history.entered(one) for one in absences]
+    people = {who or "" for one in absences for who in (one.person_id, one.recorded_by, one.ended_by)}
+    names = directory().names_then(read.session, people | {one.substitute for one in firsts})
+    orders = orders_of(read.session, [one.id for one in absences]) if absences else []
+    for_heads = {one.absence_id: one for one in orders if signing_kind(one.kind, one.position) != one.kind}
+    for one, entered in zip(absences, firsts, strict=True):
         at = one.recorded_at
-        substitute = _("Substitute: %(who)s", who=_name(names, one.substitute_id, at))
+        who, order = _name(names, entered.substitute, at), for_heads.get(one.id)
+        substitute = f"{who} {order_in_words(order)}" if order else _("Substitute: %(who)s", who=who)
         yield Found(
             place=_place(one, at),
             at=at,
@@ -129,7 +201,7 @@ def _absences(read: Reading, absences: Sequence[Absence]) -> Iterator[Found]:
             about=_name(names, one.person_id, at),
             url=url_for("staffing.person", person_id=one.person_id),
             comment=one.reason,
-            facts=[substitute, *_facts(one, names, one.ended_by or "")],
+            facts=[substitute, *_entered(one, entered), *_ended(names, (one.ended_by or "", ""), None, one.end_reason)],
         )
 
 
@@ -139,6 +211,13 @@ def _others(read: Reading, acts: Sequence[ActRequest]) -> Iterator[Found]:
         at, (first, *more) = one.answered_at or one.asked_at, one.says.split("\n")
         who = names.both(one.asked_by, one.answered_by or "", at)
         yield Found(place=_place(one, at), at=at, act=str(_KINDS[one.act]), who=who, about=first, facts=more)
+
+
+def _who(names: NamesThen, writer: tuple[str, str], at: dt.datetime, operators: Mapping[dt.datetime, str]) -> str:
+    author, approver = writer
+    if author == SYSTEM.id and at in operators:
+        return by_command(operators[at])
+    return names.both(author, approver, at) if approver else _name(names, author, at)
 
 
 def _name(names: NamesThen, person: str, at: dt.datetime | None) -> str:

@@ -7,7 +7,6 @@ from typing import Final
 
 from flask import url_for
 from flask_babel import LazyString
-from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
 
@@ -17,6 +16,7 @@ from web.accounts.models import AccountAct
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, numbers_in
 from web.core.composition import Reading, composition, directory
+from web.core.done_by_two import by_command
 from web.core.former_names import NamesThen
 from workflows.notifications.kinds import WayIn
 from workflows.plans.models import Document, FileRead
@@ -98,7 +98,7 @@ def _account_acts(read: Reading, asked: Asked, before: str, limit: int) -> list[
 
 def _who(act: AccountAct, names: NamesThen) -> str:
     if act.actor == SYSTEM.id:
-        return str(_("The operator, by command, as “%(name)s”", name=act.operator))
+        return by_command(act.operator)
     return names.both(act.actor, act.approved_by, act.at)
 
 

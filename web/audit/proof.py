@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from engine import InstanceNotFound
 from web.audit import verification
 from web.core.composition import Reading, composition, directory
+from web.core.former_names import NamesThen
 from web.operations.models import AuditRun
 
 
@@ -19,7 +20,7 @@ class Proof:
     is_running: bool
     result: verification.Result | None
     export: AuditRun | None
-    names: Mapping[str, str]
+    names: NamesThen
     titles: Mapping[str, str]  # by instance, of those with findings; empty of one that is gone or about nothing
 
 
@@ -34,7 +35,7 @@ def proof_of(read: Reading) -> Proof:
         is_running=check is not None and verification.is_running(check, read.now),
         result=result,
         export=export,
-        names=directory().names_of(read.session, [run.person_id for run in (check, export) if run is not None]),
+        names=directory().names_then(read.session, [run.person_id for run in (check, export) if run is not None]),
         titles={run: subjects[key].title if key in subjects else key for run, key in keys.items()},
     )
 

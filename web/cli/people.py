@@ -54,6 +54,7 @@ def import_(
 
 
 def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposal, Taken | None, str]:
+    from web.accounts.account_log import operator_name
     from web.accounts.address_changes import readdress
     from web.accounts.link_mail import has_mail
     from web.accounts.owners import owners_among, tell_owners
@@ -61,6 +62,7 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
     from web.staffing.import_store import earlier_choice
     from workflows.notifications.kinds import WayIn
     from workflows.organization.staff_lists.taking import compare, take
+    from workflows.organization.term_changes import keep_operator
 
     read, home = _read(file, province)
     with opened() as engine:
@@ -75,6 +77,8 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
             if elsewhere is not None:
                 raise click.ClickException(f"Expected a list of {home}, but it seems to be about {elsewhere}.")
             taken = take(uow.session, read, home, choice, may=bool, reason=file.name, actor=uow.actor, now=uow.now)
+            if taken.new or taken.changed or taken.ended:
+                keep_operator(uow.session, home, operator_name(), actor=uow.actor, now=uow.now)
             tell_owners(uow, owners_among(uow.session, taken.renamed), WayIn.NAME, by=uow.actor.id)
             if taken.readdressed:
                 settings = read_settings(signs=has_mail(read_settings()))

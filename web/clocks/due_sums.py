@@ -38,7 +38,7 @@ def sum_facts(read: Reading, clock: ClockView | None) -> dict[str, object]:
         "clock": clock,
         "moves": moves,
         "links_to_clock": _links_to_clock(),
-        "names": directory().names_of(read.session, {line.actor for line in moves}),
+        "names": directory().names_then(read.session, {line.actor for line in moves}),
     }
 
 

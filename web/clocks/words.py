@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -12,6 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, directory
+from web.core.former_names import NamesThen
 from web.text import labels
 from web.text.formatting import long_date
 from web.text.ladders import act_words, when_words
@@ -59,14 +59,14 @@ class SaidLine:
 def say_history(read: Reading, clock: ClockView) -> list[SaidLine]:
     """Return what happened to a clock in words, the newest first."""
     people = {line.actor for line in clock.history} | {person for line in clock.history for person in line.told}
-    names = directory().names_of(read.session, people)
+    names = directory().names_then(read.session, people)
     return [
         _say(line, names, directory().capacity_title(read.session, line.capacity)) for line in reversed(clock.history)
     ]
 
 
-def _say(line: ClockLine, names: Mapping[str, str], title: str) -> SaidLine:
-    who = " · ".join(part for part in (names.get(line.actor, ""), title) if part)
+def _say(line: ClockLine, names: NamesThen, title: str) -> SaidLine:
+    who = " · ".join(part for part in (names.at(line.actor, line.at), title) if part)
     if line.kind is ClockEventKind.RUNG:
         return SaidLine(line.at, _rung(line, names), who, tuple(_late(line)))
     if line.kind is ClockEventKind.DEED:
@@ -76,7 +76,7 @@ def _say(line: ClockLine, names: Mapping[str, str], title: str) -> SaidLine:
         )
         return SaidLine(line.at, str(said), who, ())
     if line.kind is ClockEventKind.REMINDED:
-        people = ", ".join(names.get(person, person) for person in line.told)
+        people = ", ".join(names.shown(person, line.at) for person in line.told)
         return SaidLine(line.at, str(_("Reminded by hand: %(people)s.", people=people)), who, ())
     if line.kind is ClockEventKind.EXPLAINED:
         cause, _colon, note = line.reason.partition(": ")
@@ -86,11 +86,11 @@ def _say(line: ClockLine, names: Mapping[str, str], title: str) -> SaidLine:
     return SaidLine(line.at, text, who, tuple(part for part in (line.reason, line.order_ref) if part))
 
 
-def _rung(line: ClockLine, names: Mapping[str, str]) -> str:
+def _rung(line: ClockLine, names: NamesThen) -> str:
     when = when_words(line.rung or 0)
     if not line.told:
         return str(_("%(when)s: nobody was there to be told.", when=when))
-    people = ", ".join(names.get(person, person) for person in line.told)
+    people = ", ".join(names.shown(person, line.at) for person in line.told)
     return str(_("%(when)s: told %(people)s.", when=when, people=people))
 
 

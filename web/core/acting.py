@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Collection, Sequence
 
 from flask_babel import gettext as _
@@ -10,31 +9,34 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Task
 from web.core.composition import Reading
+from web.core.former_names import NamesThen
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
-from workflows.organization.acting import ActingKind
+from workflows.organization.acting import signing_kind
 from workflows.organization.capacities import Holder, names_of
+from workflows.organization.corrections import called
 from workflows.organization.models import Absence, ActingOrder
-from workflows.organization.titles import order_words
+from workflows.organization.titles import acting_title, order_words
 from workflows.plans.queries.for_colleagues import away_during
 from workflows.repairs.authors import authors_of
 
 
-def order_in_words(kind: ActingKind, number: str, dated: dt.date | None) -> str:
+def order_in_words(order: ActingOrder | Holder) -> str:
     """Return how and by which order somebody acts; of number and date what was given."""
-    return order_words(kind, number, long_date(dated) if dated else "", language=language())
+    kind, dated = signing_kind(order.kind or "", order.position), long_date(order.dated) if order.dated else ""
+    return order_words(kind, order.number, dated, language=language())
 
 
-def order_with_authors(session: Session, order: ActingOrder, kind: ActingKind) -> str:
+def order_with_authors(session: Session, order: ActingOrder) -> str:
     """Return an order in words, with who has entered and who has approved it."""
-    words = order_in_words(kind, order.number, order.dated)
+    words = order_in_words(order)
     ((author, approver),) = authors_of(session, [order])
-    names = names_of(session, [author, approver])
-    issuer = names.get(author)
+    names, at = NamesThen(called(session, [author, approver])), order.recorded_at
+    issuer = names.at(author, at)
     if order.recorded_by == SYSTEM.id or not issuer:
         return words
     words = f"{words} {_('entered by %(who)s', who=issuer)}"
-    return words if approver in {"", author} else f"{words} {_('Approved by')}: {names.get(approver, approver)}"
+    return words if approver in {"", author} else f"{words} {_('Approved by')}: {names.shown(approver, at)}"
 
 
 def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
@@ -49,9 +51,10 @@ def acting_words(read: Reading, task: Task, able: Sequence[Holder]) -> str:
     time = period(order.valid_from, order.valid_to)
     absence = read.session.get(Absence, order.absence_id) if order.absence_id is not None else None
     if absence is None:
-        return f"{order_in_words(mine[0].kind, order.number, order.dated)} · {time}"
+        return f"{order_in_words(order)} · {time}"
     away = names_of(read.session, [absence.person_id]).get(absence.person_id, "–")
-    return str(_("for %(person)s (%(reason)s) · %(time)s", person=away, reason=absence.reason, time=time))
+    how = acting_title(signing_kind(order.kind, order.position), away, language=language())
+    return f"{how} ({absence.reason}) · {time}"
 
 
 def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:

@@ -12,9 +12,9 @@ from engine import UnitOfWork
 from web.core.composition import directory
 from web.text.formatting import period
 from web.text.template_texts import language
+from workflows.organization.acting import signing_kind
 from workflows.organization.departures import orders_with, over_at
 from workflows.organization.models import ActingOrder, Holding
-from workflows.organization.signatures import signing_kind
 from workflows.organization.titles import acting_title
 
 
@@ -42,6 +42,6 @@ def orders_ended_by(trial: UnitOfWork, do: Callable[[UnitOfWork], object]) -> li
 def _said(trial: UnitOfWork, order: ActingOrder) -> str:
     name = directory().names_of(trial.session, [order.person_id])[order.person_id]
     title = directory().group_title(trial.session, order.position)
-    how = acting_title(signing_kind(order), title, language=language())
+    how = acting_title(signing_kind(order.kind, order.position), title, language=language())
     parts = filter(None, [name, how, order.number, period(order.valid_from, order.valid_to)])
     return str(_("This order ends with it: %(order)s", order=" · ".join(parts)))

@@ -25,9 +25,13 @@ class NamesThen:
         then = person.name if moment is None else person.at(moment)
         return then if then == person.name else str(_("%(then)s (now named %(now)s)", then=then, now=person.name))
 
+    def shown(self, person_id: str, moment: dt.datetime | None) -> str:
+        """Return the same, and of unknown people their id."""
+        return self.at(person_id, moment) or person_id
+
     def both(self, asked_by: str, approved_by: str, moment: dt.datetime) -> str:
         """Return who has asked for an act for two and who has approved it, or that one has done it alone."""
-        asker, approver = (self.at(one, moment) or one for one in (asked_by, approved_by))
+        asker, approver = (self.shown(one, moment) for one in (asked_by, approved_by))
         if asked_by == approved_by:
             return f"{asker} · {_('Done alone, without a second person')}"
         return f"{_('Asked for by')}: {asker} · {_('Approved by')}: {approver}"

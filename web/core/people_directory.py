@@ -20,7 +20,7 @@ from web.text.formatting import long_date
 from web.text.template_texts import language
 from workflows.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
 from workflows.organization import capacities, people_search
-from workflows.organization.acting import ActingKind
+from workflows.organization.acting import signing_kind
 from workflows.organization.capacities import Holder
 from workflows.organization.corrections import called
 from workflows.organization.geography import NATION, areas_or_nation, province_of
@@ -77,7 +77,7 @@ class OrganizationDirectory(Directory):
             return ""  # the engine itself, or an act from outside of the organisation
         title = position_title(session, position, language=language())
         order = session.get(ActingOrder, order_id) if order_id is not None else None
-        return title if order is None else f"{title} ({order_with_authors(session, order, ActingKind(order.kind))})"
+        return title if order is None else f"{title} ({order_with_authors(session, order)})"
 
     @override
     def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
@@ -139,8 +139,8 @@ def _capacity(holder: Holder, title: str) -> Capacity:
     role, unit = split_group(holder.position)
     acting = in_place = ""
     if holder.kind is not None:
-        acting = order_in_words(holder.kind, holder.number, holder.dated)
-        in_place = acting_title(holder.kind, title, language=language())
+        acting = order_in_words(holder)
+        in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
     return Capacity(
         id=holder.capacity, role=role, unit=unit, title=title, acting=acting, groups=groups, in_place=in_place

@@ -15,7 +15,7 @@ from web.core.skipped_tasks import skipped_decision, skipped_words
 from web.text.template_texts import language
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
-from workflows.organization.signatures import posts_signed, signing_kind
+from workflows.organization.signatures import posts_signed
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
@@ -54,7 +54,7 @@ def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) 
     if order is None:
         return Signature(name, list(filter(None, [directory().capacity_title(session, capacity)])))
     posts = posts_signed(session, order, at, language=language())
-    return Signature(name, posts, order_with_authors(session, order, signing_kind(order)))
+    return Signature(name, posts, order_with_authors(session, order))
 
 
 def deputy_of(decision: DecisionView) -> Signature | None:

@@ -156,7 +156,7 @@ def calendar(code: str) -> str:
             reissues=sum(len(due.reissues) for due in dues),
             may_reissue=may_run() and page.summary.state == CycleState.ISSUED,
             titles={unit.unit: unit.title for unit in page.units},
-            names=directory().names_of(read.session, actors),
+            names=directory().names_then(read.session, actors),
             capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
             until=directory().day_counter(read.session, read.now),
         )

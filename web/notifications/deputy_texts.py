@@ -17,7 +17,7 @@ from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.notifications import Message, MessageKind
 from workflows.notifications.kinds import WayIn
-from workflows.organization.acting import ActingKind
+from workflows.organization.acting import ActingKind, signing_kind
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
 from workflows.organization.titles import acting_title
@@ -66,7 +66,7 @@ def _with_substitute(read: Reading, message: Message) -> Message:
         return message
     name = directory().names_then(read.session, [person]).at(person, message.created_at)
     title = directory().group_titles(read.session, [order.position])[order.position]
-    substitute = f"{name} {acting_title(ActingKind(order.kind), title, language=language())}"
+    substitute = f"{name} {acting_title(signing_kind(order.kind, order.position), title, language=language())}"
     return replace(message, facts={**message.facts, "substitute": substitute})
 
 
@@ -88,7 +88,8 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     """Say who acts in a position, how, from when to when, and by whose order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
     title = str(facts.get("title") or "")
-    how = acting_title(ActingKind(str(facts.get("how") or ActingKind.AWAY)), title, language=language())
+    kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
+    how = acting_title(kind, title, language=language())
     time = period(start, end) if start is not None else "–"
     said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
     if facts.get("own"):

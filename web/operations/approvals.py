@@ -82,7 +82,7 @@ def _list(asked: MultiDict[str, str], text: str) -> str:
             every=every,
             text=text,
             longest=LONGEST,
-            names=directory().names_of(
+            names=directory().names_then(
                 read.session, {who or "" for one in found for who in (one.asked_by, one.answered_by)}
             ),
             acts=ACTS,
@@ -120,7 +120,7 @@ def _show(number: int, *, note: str = "", problem: str = "") -> str:
             may_answer=opens("operations.answer_act"),
             asked=asked,
             title=ACTS[asked.act],
-            names=directory().names_of(read.session, {asked.asked_by, asked.answered_by or ""}),
+            names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or ""}),
             may_approve=may_approve_repair(read, asked.asked_by),
             is_own=asked.asked_by == current_user.person_id,
             note=note,

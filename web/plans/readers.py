@@ -37,7 +37,7 @@ def index(cycle: str, unit: str) -> str:
             readings=found[:ON_A_PAGE],
             next=found[ON_A_PAGE - 1].id if len(found) > ON_A_PAGE else None,
             before=before,
-            names=people.names_of(read.session, sorted({each.person_id for each in found})),
+            names=people.names_then(read.session, sorted({each.person_id for each in found})),
             capacities={
                 capacity: people.capacity_title(read.session, capacity)
                 for capacity in sorted({each.capacity for each in found})

@@ -132,7 +132,7 @@ def _page(read: Reading, code: str, form: BoundForm) -> str:
         },
         more_drafts=len(drafts) > MOST_SHOWN,
         renamings=renamings,
-        people=directory().names_of(read.session, {one.saved_by for one in renamings}),
+        people=directory().names_then(read.session, {one.saved_by for one in renamings}),
     )
 
 

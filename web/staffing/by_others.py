@@ -30,11 +30,17 @@ def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Pa
         return (), part
     steps = done_by_order(read.session, position, limit=AT_ONCE, skip=part.skip)
     subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
-    names = directory().names_of(read.session, {one.actor for one in steps})
+    names = directory().names_then(read.session, {one.actor for one in steps})
     orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
     away = substitutions(read, [one.task_id for one in steps])
     lines = [
-        DoneLine(one, subjects.get(one.business_key), names[one.actor], orders[one.capacity], away.get(one.task_id, ""))
+        DoneLine(
+            one,
+            subjects.get(one.business_key),
+            names.shown(one.actor, one.at),
+            orders[one.capacity],
+            away.get(one.task_id, ""),
+        )
         for one in steps
     ]
     return lines, part

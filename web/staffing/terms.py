@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -13,9 +13,9 @@ from engine import SYSTEM
 from web.core.acting import order_in_words
 from web.core.composition import Reading, directory
 from web.core.done_by_two import with_approver
+from web.core.former_names import NamesThen
 from web.text import labels
 from web.text.formatting import bangkok_date, long_date, short_date
-from workflows.organization.acting import ActingKind
 from workflows.organization.corrections import UNTOLD
 from workflows.organization.models import ActingOrder, Correction, Holding
 from workflows.repairs.authors import authors_of, enders_of
@@ -49,18 +49,17 @@ def as_terms(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[Term]
     """Return holdings and orders as pages show them: what goes on first, then what comes, then what was."""
     authors, enders = authors_of(read.session, rows), enders_of(read.session, rows)
     named = {row.person_id for row in rows}.union(*authors, *enders)
-    names = directory().names_of(read.session, named)
+    names = directory().names_then(read.session, named)
     terms = []
     for row, (author, approver), ender in zip(rows, authors, enders, strict=True):
         never = row.valid_to is not None and row.valid_to <= row.valid_from
         over = never or (row.valid_to is not None and row.valid_to <= read.now)
         by_order = isinstance(row, ActingOrder)
-        words = (
-            order_in_words(ActingKind(row.kind), row.number, row.dated) if isinstance(row, ActingOrder) else row.title
-        )
+        words = order_in_words(row) if isinstance(row, ActingOrder) else row.title
+        then = row.recorded_at if by_order else row.valid_to if over else None
         terms.append(
             Term(
-                row.id, "order" if by_order else "holding", row.person_id, names.get(row.person_id, row.person_id),
+                row.id, "order" if by_order else "holding", row.person_id, names.shown(row.person_id, then),
                 row.position, words, row.valid_from, row.valid_to, not over and row.valid_from <= read.now, over,
                 row.end_reason, never, row.ended_by is not None, () if never else tuple(_noted(row)),
                 tuple(_by(row, author, approver, ender, names)),
@@ -78,15 +77,15 @@ def _noted(row: Holding | ActingOrder) -> Iterator[str]:
 
 
 def _by(
-    row: Holding | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: Mapping[str, str]
+    row: Holding | ActingOrder, author: str, approver: str, ender: tuple[str, str], names: NamesThen
 ) -> Iterator[str]:
     by_two = approver not in {"", author}
     if by_two or (isinstance(row, ActingOrder) and author != SYSTEM.id):
-        yield str(_("entered by %(who)s", who=names.get(author, author)))
+        yield str(_("entered by %(who)s", who=names.shown(author, row.recorded_at)))
     if by_two:
-        yield f"{_('Approved by')}: {names.get(approver, approver)}"
+        yield f"{_('Approved by')}: {names.shown(approver, row.recorded_at)}"
     if row.ended_by is not None and row.ended_by != SYSTEM.id:
-        yield str(_("ended by %(who)s", who=with_approver(names, *ender)))
+        yield str(_("ended by %(who)s", who=with_approver(names, *ender, row.ended_at)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,9 +12,10 @@ from sqlalchemy.orm import Session
 from engine import Actor, InstanceNotActive, Prepared, TaskNotActive
 from workflows.duties import TimedDuty
 from workflows.organization.acting import ActingKind, lock, make_order
-from workflows.organization.appointments import bring_to_end, get_person
+from workflows.organization.appointments import get_person
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import capacities_of
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
 from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, covers, overlaps
 from workflows.organization.roles import role_of, split_group
@@ -113,10 +114,10 @@ def come_back(session: Session, absence_id: int, *, at: dt.datetime, reason: str
     if absence is None:
         raise UnknownRecord(f"Expected an absence, but {absence_id} is none.", absence=absence_id)
     moment = max(at, absence.valid_from)
-    bring_to_end(absence, moment, reason, actor)
+    bring_to_end(absence, moment, reason, actor, noted=at)
     for order in session.scalars(select(ActingOrder).where(ActingOrder.absence_id == absence_id)):
         if order.valid_to is None or order.valid_to > moment:
-            bring_to_end(order, max(moment, order.valid_from), reason, actor)
+            bring_to_end(order, max(moment, order.valid_from), reason, actor, noted=at)
     session.flush()
     return absence
 

@@ -10,9 +10,11 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
-from workflows.organization.appointments import bring_to_end, check_period, get_person, get_position
+from workflows.organization.appointments import check_period, get_person, get_position
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import OrderRefused, UnknownRecord
 from workflows.organization.models import ActingOrder, Holding, Position, overlaps
+from workflows.organization.roles import ROLES, split_group
 from workflows.organization.substitutes import able_until, first_able, holders_at
 
 
@@ -37,6 +39,13 @@ KIND_NAMES_EN: Final = {
     ActingKind.ON_BEHALF: "Acting on behalf of",
     ActingKind.AWAY: "Substituting for",
 }
+
+
+def signing_kind(kind: str, position: str) -> ActingKind:
+    """Return as what somebody acts, wherever it is said: for a head who is away that is รักษาราชการแทน."""
+    role = ROLES.get(split_group(position)[0])
+    is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
+    return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
 
 
 def make_order(

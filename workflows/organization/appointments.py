@@ -12,8 +12,8 @@ from sqlalchemy import and_, or_, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
-from workflows.calendar import day_of
 from workflows.organization.corrections import correct
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import (
     OfficeRefused,
     PeriodRefused,
@@ -23,8 +23,9 @@ from workflows.organization.errors import (
     UnknownRole,
 )
 from workflows.organization.leading import BECAUSE, HEAD, head_clusters
-from workflows.organization.models import Absence, ActingOrder, Holding, Person, Position, Unit
+from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit
 from workflows.organization.roles import Role, role_of, split_group
+from workflows.organization.term_changes import How
 from workflows.thai import tidy
 
 
@@ -121,7 +122,7 @@ def leave(
         still = or_(table.valid_to.is_(None), table.valid_to > at)
         rows += session.scalars(select(table).where(table.person_id == person_id, still))
     for row in rows:
-        bring_to_end(row, max(at, row.valid_from), reason, actor, now=now)
+        bring_to_end(row, max(at, row.valid_from), reason, actor, now=now, how=How.LEFT)
     session.flush()
 
 
@@ -309,40 +310,6 @@ def check_period(start: dt.datetime, end: dt.datetime | None) -> None:
     """
     if end is not None and end <= start:
         raise PeriodRefused(f"Expected an end after {start.isoformat()}, but got {end.isoformat()}.")
-
-
-def bring_to_end(
-    row: Holding | ActingOrder | Absence, end: dt.datetime, reason: str, actor: Actor, *, now: dt.datetime | None = None
-) -> None:
-    """Let a dated row end at a moment; to end at its start, or earlier on that day, means it never began.
-
-    Where `now` comes after the end, the person could act until then, and what they did stays valid.
-
-    Raises:
-        PeriodRefused: The end is before the start or after the end that it has, or nobody says why it ends.
-    """
-    start, known = row.valid_from, row.valid_to
-    if not reason.strip():
-        raise PeriodRefused("Expected a reason for the end, but there is none.")
-    if end < start and day_of(end) == day_of(start):
-        end = start
-    if end < start or (known is not None and end > known):
-        raise PeriodRefused(
-            f"Expected an end from {start.isoformat()} to {known.isoformat() if known else 'ever'}, "
-            f"but got {end.isoformat()}."
-        )
-    if not isinstance(row, Absence):
-        if row.ended_by is None:
-            row.was_until = known
-        row.acted_until, row.ended_at = acted_until(row, end, now or end), now
-    row.valid_to, row.ended_by, row.end_reason = end, actor.id, reason.strip()
-
-
-def acted_until(row: Holding | ActingOrder, end: dt.datetime | None, now: dt.datetime) -> dt.datetime | None:
-    """Return until when somebody could act whose end is written at a moment; None where that is the end itself."""
-    before = row.acted_until or row.valid_to
-    acted = now if before is None else min(before, now)
-    return acted if end is not None and acted > max(end, row.recorded_at) else None
 
 
 def _check_people(session: Session, people: Collection[str]) -> None:

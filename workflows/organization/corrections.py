@@ -19,6 +19,9 @@ UNTOLD: Final = frozenset({"email"})
 ERASED: Final = "[บุคคล "
 """How that begins which stands in the place of a name that was taken out."""
 
+FOR_AUDITORS: Final = "audit:"
+"""How `what` begins where it names no column, but a change that auditors read (`term_changes.py`)."""
+
 
 def correct(
     session: Session,
@@ -70,7 +73,8 @@ def last_corrected_by(session: Session, row: Unit | Person, what: str) -> str | 
 def corrections_of(session: Session, row: Unit | Person, *, limit: int = 50) -> list[Correction]:
     """Return what was corrected of an office or a person, the newest first."""
     whose = Correction.unit == row.code if isinstance(row, Unit) else Correction.person_id == row.id
-    return list(session.scalars(select(Correction).where(whose).order_by(Correction.id.desc()).limit(limit)))
+    found = select(Correction).where(whose, ~Correction.what.startswith(FOR_AUDITORS))
+    return list(session.scalars(found.order_by(Correction.id.desc()).limit(limit)))
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,12 +14,13 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM
 from workflows.organization.acting import ActingKind, make_order
-from workflows.organization.appointments import bring_to_end
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import OrderRefused
 from workflows.organization.geography import province_of
 from workflows.organization.models import Absence, ActingOrder, Holding, Period, covers, overlaps
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_positions, holders_at
+from workflows.organization.term_changes import How, changing
 
 
 def home_of(position: str) -> str:
@@ -77,11 +78,11 @@ def let_go(session: Session, holding: Holding, successor: str | None, now: dt.da
     if end is None:
         return
     for order in orders_with(session, holding, end):
-        bring_to_end(order, max(end, order.valid_from), reason, SYSTEM)
+        bring_to_end(order, max(end, order.valid_from), reason, SYSTEM, noted=now)
     leaves_home, still = _leaves_home(session, holding, end), overlaps(Absence, end, None)
     if leaves_home:
         for absence in session.scalars(select(Absence).where(Absence.person_id == holding.person_id, still)).all():
-            bring_to_end(absence, max(end, absence.valid_from), reason, SYSTEM)
+            bring_to_end(absence, max(end, absence.valid_from), reason, SYSTEM, noted=now)
     for absence in session.scalars(select(Absence).where(Absence.substitute_id == holding.person_id, still)).all():
         start = max(end, absence.valid_from)
         able = _grounds(session, _held(session, absence.person_id, start), absence, end, without={absence.person_id})
@@ -130,11 +131,12 @@ def _replace_substitute(
     ).all()
     for order in orders:
         if order.valid_to is None or order.valid_to > start:
-            bring_to_end(order, max(start, order.valid_from), reason, SYSTEM)
+            bring_to_end(order, max(start, order.valid_from), reason, SYSTEM, noted=now)
     if successor is None or successor == absence.person_id:
-        bring_to_end(absence, start, reason, SYSTEM)
+        bring_to_end(absence, start, reason, SYSTEM, noted=now)
         return
-    absence.substitute_id = successor
+    with changing(absence, How.SUBSTITUTE, reason=reason, actor=SYSTEM, now=now):
+        absence.substitute_id = successor
     for position, of_position in groupby(orders, key=lambda order: order.position):
         last = list(of_position)[-1]
         try:

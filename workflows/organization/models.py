@@ -208,7 +208,7 @@ class Correction(Base):
     id: Mapped[Key]
     unit: Mapped[Txt | None] = mapped_column(ForeignKey("org_unit.code"))  # one of these two
     person_id: Mapped[Txt | None] = mapped_column(ForeignKey("org_person.id"))
-    what: Mapped[Txt]  # the column
+    what: Mapped[Txt]  # the column, or see `corrections.FOR_AUDITORS`
     before: Mapped[Txt]
     after: Mapped[Txt | None]  # unknown of what was corrected before this was kept
     reason: Mapped[Txt]

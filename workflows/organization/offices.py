@@ -11,9 +11,9 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.organization import geography
-from workflows.organization.appointments import bring_to_end
 from workflows.organization.corrections import correct
 from workflows.organization.districts import districts_of
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, UnknownUnit
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
 from workflows.organization.office_names import same_name

@@ -32,7 +32,7 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
-from workflows.organization.acting import ActingKind
+from workflows.organization.acting import ActingKind, signing_kind
 from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words, comes_later, covers
 from workflows.organization.role_names import names_at_hand
@@ -217,7 +217,7 @@ def _with_posts(connection: Connection, people: Sequence[Candidate], at: dt.date
     for row in _HELD.rows(connection, ids, {"at": at}):
         posts[row["person_id"]].setdefault(row["position"], Post(row["position"], row["title"]))
     for row in _ACTED.rows(connection, ids, {"at": at}):
-        post = Post(row["position"], acting=ActingKind(row["kind"]))
+        post = Post(row["position"], acting=signing_kind(row["kind"], row["position"]))
         posts[row["person_id"]].setdefault(row["position"], post)
     return [replace(each, posts=tuple(posts[each.person].values())) for each in people]
 

@@ -10,17 +10,12 @@ from sqlalchemy import and_, or_, select, true
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.organization.appointments import (
-    Appointment,
-    acted_until,
-    bring_to_end,
-    check_free,
-    get_holding,
-    get_person,
-)
+from workflows.organization.appointments import Appointment, check_free, get_holding, get_person
 from workflows.organization.corrections import correct
+from workflows.organization.endings import acted_until, bring_to_end
 from workflows.organization.errors import OfficeRefused, PeriodRefused, PositionTaken
 from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.term_changes import How, changing
 
 
 def correct_holding(
@@ -51,11 +46,14 @@ def correct_holding(
         if before is not None and holding.valid_from != start:
             if start <= before.valid_from:
                 raise _taken_by(before)
-            _set_end(session, before, start, **said)
+            with changing(before, How.DAYS, **said):
+                _set_end(session, before, start, **said)
         wanted = Appointment(holding.person_id, holding.position, start, end)
         check_free(session, wanted, beside=holding.id, now=now)
-        _set_end(session, holding, end, **said)
-    correct(session, holding, {"title": " ".join(title.split()), "valid_from": start}, **said)
+        with changing(holding, How.DAYS, **said):
+            _set_end(session, holding, end, **said)
+            correct(session, holding, {"valid_from": start}, **said)
+    correct(session, holding, {"title": " ".join(title.split())}, **said)
     return holding
 
 
@@ -193,10 +191,11 @@ def _go_on(session: Session, row: Holding | ActingOrder, actor: Actor, now: dt.d
     Raises:
         PositionTaken: Another one is in the position since.
     """
-    end = row.was_until
+    end, going_on = row.was_until, changing(row, How.TAKEN_BACK, reason="", actor=actor, now=now)
     if isinstance(row, Holding):
         check_free(session, Appointment(row.person_id, row.position, row.valid_from, end), beside=row.id, now=now)
-        _set_end(session, row, end, reason="", actor=actor, now=now)
+        with going_on:
+            _set_end(session, row, end, reason="", actor=actor, now=now)
     else:
         others = select(ActingOrder).where(
             ActingOrder.position == row.position,
@@ -206,7 +205,8 @@ def _go_on(session: Session, row: Holding | ActingOrder, actor: Actor, now: dt.d
         )
         if (other := session.scalars(others.limit(1)).first()) is not None:
             raise _taken_by(other)
-        row.valid_to, row.acted_until, row.settled_at = end, None, None
+        with going_on:
+            row.valid_to, row.acted_until, row.settled_at = end, None, None
     row.ended_by, row.ended_at, row.end_reason, row.was_until = None, None, "", None
     session.flush()
 

@@ -8,7 +8,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.acting import KIND_NAMES, KIND_NAMES_EN, ActingKind
+from workflows.organization.acting import KIND_NAMES, KIND_NAMES_EN, signing_kind
 from workflows.organization.models import ActingOrder, Holding, covers
 from workflows.organization.role_names import role_names
 from workflows.organization.roles import ROLES, split_group
@@ -18,16 +18,9 @@ _MOST_POSTS: Final = 50  # of one person at one moment
 _RANKS: Final = {code: place for place, code in enumerate(ROLES)}
 
 
-def signing_kind(order: ActingOrder) -> ActingKind:
-    """Return as what somebody signs: a head who is away cannot perform the office, which is รักษาราชการแทน."""
-    role = ROLES.get(split_group(order.position)[0])
-    is_head_away = order.kind == ActingKind.AWAY and role is not None and role.sole
-    return ActingKind.IN_PLACE if is_head_away else ActingKind(order.kind)
-
-
 def posts_signed(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
     """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
-    how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order)]
+    how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
     own = _own_post(session, order, at, language)
     if own and language != THAI:
         own, how = f"{own},", how.lower()

@@ -9,7 +9,8 @@ from sqlalchemy.orm import Session, aliased
 
 from engine import Actor
 from workflows.organization.acting import ActingKind
-from workflows.organization.appointments import appoint, bring_to_end, get_holding, get_position
+from workflows.organization.appointments import appoint, get_holding, get_position
+from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import UnknownRecord
 from workflows.organization.models import ActingOrder, Holding
 from workflows.organization.roles import role_of

@@ -9,7 +9,7 @@ from typing import Final, TypeAlias
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.models import ActingOrder, Correction, Holding
 from workflows.repairs.models import ActRequest
 from workflows.repairs.requests import RequestState
 
@@ -30,6 +30,11 @@ def enders_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[
     """Return the same of their ends; both are empty where nobody has ended one."""
     ends = [(term.ended_by, term.ended_at) if term.ended_by else ("", None) for term in terms]
     return writers_of(session, [(end, OF_STAFF) for end in ends])
+
+
+def changers_of(session: Session, changes: Sequence[Correction]) -> list[tuple[str, str]]:
+    """Return the same of changes of terms."""
+    return writers_of(session, [((one.recorded_by, one.recorded_at), (*OF_STAFF, "acting_order")) for one in changes])
 
 
 def writers_of(session: Session, records: Sequence[tuple[Written, Collection[str]]]) -> list[tuple[str, str]]:

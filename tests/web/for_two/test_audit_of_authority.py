@@ -3,26 +3,31 @@
 from __future__ import annotations
 
 import csv
+import datetime as dt
 import io
 import zipfile
 from pathlib import Path
 
 from lxml import html
 from openpyxl import load_workbook
-from sqlalchemy import select
+from sqlalchemy import delete, select
 
-from engine import Actor
+from engine import SYSTEM, Actor
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.bodies import Bodies
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.for_two.conftest import FIRST, SECOND
+from tests.web.for_two.test_acts_for_two import day, waiting
 from tests.web.for_two.test_authority_for_two import AUDITOR, DEPUTY, GOVERNOR, POSITION, SLIP, kept, name, order
+from tests.web.for_two.test_ways_round import FIRST_DAY, HEAD, placed, term
 from tests.web.test_audit_page import found, search
 from tests.web.test_plan_pages import words
 from web.audit import views
 from workflows.organization.acting import withdraw_order
-from workflows.organization.models import ActingOrder, Person
+from workflows.organization.corrections import FOR_AUDITORS
+from workflows.organization.models import ActingOrder, Correction, Person
+from workflows.organization.term_changes import keep_operator
 from workflows.plans.models import PlanFile
 
 UNIT = "TH-52"
@@ -88,6 +93,63 @@ def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str
     assert name(product, GOVERNOR) in parts["readers-title"]
     assert auditor.get("/audit/plans/none/TH-52").status_code == 404
     product.close()
+
+
+def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Product, second: Browser) -> None:
+    (page, holding), head = placed(two), two.browser(HEAD)
+    person, why = page.split("/")[-1], {"v:reason": "ย้าย"}
+    with two.engine.unit_of_work() as uow:
+        keep_operator(uow.session, UNIT, "somchai", actor=SYSTEM, now=uow.now)
+    for form in (
+        term(holding, FIRST_DAY, dt.date(2026, 9, 30)),
+        {"act": "leave", **day("end", dt.date(2026, 4, 30)), **why},
+        {"act": "return"},
+        {"act": "call_off", "which": str(holding)},
+    ):
+        two.clock.advance(minutes=1)
+        head.post(page, form)
+        for number in waiting(two):
+            second.post(f"/approvals/{number}/approved")
+    asker, approver = name(two, HEAD), name(two, SECOND)
+    two.clock.advance(minutes=1)
+    head.post(f"/people/{HEAD}", {"act": "correct", "v:name": "นางชื่อใหม่ สมมติ"})
+    auditor, then = two.browser(AUDITOR), f"{asker} (ปัจจุบันชื่อ นางชื่อใหม่ สมมติ)"
+
+    lines = search(auditor, "/authority", person=person)[::-1]
+
+    june, september, april = (f"2 มี.ค. 69 – 30 {month} 69" for month in ("มิ.ย.", "ก.ย.", "เม.ย."))
+    both = f"ผู้ขอ: {then} · ผู้อนุมัติ: {approver}"
+    expected = [
+        (f"สมมติ {june}", "somchai"),
+        (f"{june} → {september}", both),
+        (f"{september} → {april}", f"น. · {then}"),
+        (f"{april} → {september}", both),
+        (f"{september} → ไม่เคยมีผล", f"น. · {then}"),
+    ]
+    for line, parts in zip(lines, expected, strict=True):
+        assert all(part in line for part in parts), line
+    for other in (page, "/approvals?all=1"):
+        assert then in words(auditor.get(other).text), other
+    with auditor.post("/audit/export") as answer, zipfile.ZipFile(io.BytesIO(answer.data)) as packed:
+        rows = list(csv.DictReader(packed.read("authority.csv").decode("utf-8-sig").splitlines()))
+    assert [
+        (one["change"], one["until_before"][5:10], one["until"][5:10], one["asked_by"], one["approved_by"])
+        for one in rows
+        if one["person"] == person
+    ] == [
+        ("", "", "06-30", SYSTEM.id, ""),
+        ("other_days", "06-30", "09-30", HEAD, SECOND),
+        ("left_service", "09-30", "04-30", HEAD, ""),
+        ("end_taken_back", "04-30", "09-30", HEAD, SECOND),
+        ("called_off", "09-30", "03-01", HEAD, ""),
+    ]
+
+    with two.engine.unit_of_work() as uow:  # as an earlier release has kept it
+        uow.session.execute(delete(Correction).where(Correction.what.startswith(FOR_AUDITORS)))
+    entry, longer, back = search(auditor, "/authority", person=person)[::-1]
+    assert f"สมมติ {june}" in entry
+    assert f"{june} → {september}" in longer
+    assert f"{april} → {september}" in back
 
 
 def test_invitations_are_on_record(two: Product, first: Browser) -> None:

@@ -4,19 +4,18 @@ from __future__ import annotations
 
 import csv
 import io
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Sequence
 from pathlib import Path
 from typing import Final
 
 from sqlalchemy import select
-from sqlalchemy.orm import Session
 from typing_extensions import Buffer, override
 
-from engine import SYSTEM, ProcessEngine, PublicKey
+from engine import ProcessEngine, PublicKey
+from web.audit.anchors.authority_rows import COLUMNS, OF_PEOPLE, authority_rows
 from workflows.cells import harmless
 from workflows.organization.corrections import called
-from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.repairs.authors import authors_of, enders_of
+from workflows.organization.models import Person
 
 PEOPLE: Final = "people.csv"
 AUTHORITY: Final = "authority.csv"
@@ -33,7 +32,9 @@ people.csv     with it, the names of the people whom it names by id, as the regi
                of whoever was anonymised only the reference stands here. Delete the file when the audit is over.
 authority.csv  with it, every acting order, and the appointments that people entered or that the history rests on:
                `capacity` as the history names it, the order's number and date, who asked for it and who approved it
-               (empty where it was not for two). It comes from the register and is not hashed either.
+               (empty where it was not for two; `operator` ran the command of "system"). A row without `change` says
+               what was entered then, and in `from_now`, `until_now` how it stands. Each later change is a row of its
+               own, with the days before it. It comes from the register and is not hashed either.
 
 1. Signature of an anchor, with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
@@ -78,32 +79,12 @@ def _write_authority(engine: ProcessEngine, path: Path, acting: set[str]) -> set
     """Write by what people could act; returns whom that names."""
     named: set[str] = set()
     with path.open("w", encoding="utf-8-sig", newline="") as file, engine.reading() as read:
-        rows = csv.writer(file)
-        rows.writerow((
-            "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by",
-            "ended_by", "end_approved_by",
-        ))  # fmt: skip
-        for page in _terms(read.session):
-            terms = [one for one in page if _is_told(one, acting)]
-            people = zip(terms, authors_of(read.session, terms), enders_of(read.session, terms), strict=True)
-            for term, authors, enders in people:
-                what = (term.position, term.person_id, "appointment", "", "")
-                if isinstance(term, ActingOrder):
-                    capacity = f"{term.position}#{term.id}"
-                    what = (capacity, term.person_id, term.kind, str(harmless(term.number)), str(term.dated or ""))
-                times = (one.isoformat() if one else "" for one in (term.valid_from, term.valid_to, term.recorded_at))
-                rows.writerow((*what, *times, *authors, *enders))
-                named |= {term.person_id, *authors, *enders}
+        rows = csv.DictWriter(file, COLUMNS)
+        rows.writeheader()
+        for row in authority_rows(read.session, acting):
+            rows.writerow(row)
+            named |= {row.get(column, "") for column in OF_PEOPLE}
     return named
-
-
-def _terms(session: Session) -> Iterator[Sequence[Holding | ActingOrder]]:
-    yield from session.scalars(select(ActingOrder).order_by(ActingOrder.id)).partitions(_AT_ONCE)
-    yield from session.scalars(select(Holding).order_by(Holding.id)).partitions(_AT_ONCE)
-
-
-def _is_told(term: Holding | ActingOrder, acting: set[str]) -> bool:
-    return isinstance(term, ActingOrder) or term.recorded_by != SYSTEM.id or term.person_id in acting
 
 
 class _Naming(io.BufferedWriter):

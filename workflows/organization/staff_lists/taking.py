@@ -12,15 +12,9 @@ from sqlalchemy.orm import Session
 from engine import Actor
 from workflows.errors import DomainError
 from workflows.lists.staff import StaffList
-from workflows.organization.appointments import (
-    Appointment,
-    appoint_all,
-    bring_to_end,
-    correct_person,
-    leave,
-    register_people,
-)
+from workflows.organization.appointments import Appointment, appoint_all, correct_person, leave, register_people
 from workflows.organization.corrections import correct
+from workflows.organization.endings import bring_to_end
 from workflows.organization.models import Holding, Person, Unit
 from workflows.organization.offices import add_office
 from workflows.organization.roles import group, split_group

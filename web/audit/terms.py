@@ -1,0 +1,28 @@
+"""What the auditor's page and the export both say of a term: its capacity, and whose command has written it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM
+from web.accounts.models import AccountAct
+from workflows.organization.models import ActingOrder, Correction, Holding
+from workflows.organization.term_changes import operators_at
+
+
+def capacity_of(term: Holding | ActingOrder) -> str:
+    """Return a term as the history names it."""
+    return f"{term.position}#{term.id}" if isinstance(term, ActingOrder) else term.position
+
+
+def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:
+    """Return by their moments who ran the commands that have written some rows: with an account, or from a list."""
+    moments = {one.recorded_at for one in rows if one.recorded_by == SYSTEM.id}
+    if not moments:
+        return {}
+    acts = select(AccountAct.at, AccountAct.operator).where(AccountAct.at.in_(moments), AccountAct.operator != "")
+    return {one.at: one.operator for one in session.execute(acts.distinct())} | operators_at(session, moments)
