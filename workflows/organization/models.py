@@ -203,6 +203,7 @@ class Correction(Base):
     __table_args__ = (
         Index("ix_org_correction_unit", "unit", "id"),
         Index("ix_org_correction_person", "person_id", "id"),
+        Index("ix_org_correction_recorded_at", "recorded_at"),
     )
 
     id: Mapped[Key]
