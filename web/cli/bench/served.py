@@ -88,6 +88,7 @@ def serving(module: Sequence[str], settings: Mapping[str, str], asks: str, *, pr
         process = subprocess.Popen(  # noqa: S603 - our own command
             [sys.executable, "-m", *module, "--socket", str(number)],
             stdin=subprocess.PIPE,  # closes when this process ends, however that is: then the server ends too
+            stdout=subprocess.DEVNULL,  # ours is for the figures; the product logs to standard error
             env=without_installation(os.environ) | dict(settings),
             pass_fds=(number,),
         )
