@@ -66,7 +66,7 @@ def test_the_day_of_the_meeting_is_that_of_the_invitation() -> None:
         (f"ที่\tหน่วยงาน\tการมาประชุม\n1\t{INVITED[2]}\tลา\n2\tสำนักงานเกษตร\tส่งผู้แทน\n3\tนายก{INVITED[1]}\tมา", "",
          ["represented", "attended", "absent"], 0),
         ("ก\tไม่มา\nข\tไม่มา\nค\tไม่มา", "", ["attended"] * 3, 3),
-        (f"{INVITED[1]}\tมาสาย", "", ["attended", "", "attended"], 1),
+        (f"{INVITED[1]}\tมาสาย", "", ["attended"] * 3, 1),
         (f"{INVITED[0]}\tไม่มา\n{INVITED[1]}\tมาสาย", "", ["absent", "", "attended"], 2),
     ],
 )  # fmt: skip

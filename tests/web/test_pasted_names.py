@@ -39,6 +39,29 @@ def test_somebody_who_came_uninvited_is_told_as_such() -> None:
     assert remarks(bound) == [stranger(4, "นายจร มาเอง มา"), "“รวม 4 คน” is a total and was left out."]
 
 
+@pytest.mark.parametrize(
+    "pasted",
+    [
+        "ชื่อ - สกุล\tหน่วยงาน\nนายสมาน สุขดี\tสสจ.ลำพูน",
+        "ลำดับ\tชื่อ - สกุล\tตำแหน่ง\tหน่วยงาน\tลายมือชื่อ\n1\tนายสมาน สุขดี\tนักวิชาการ\tสสจ.ลำพูน\tสมาน",
+        "นายสมาน สุขดี\tสสจ.ลำพูน",
+    ],
+)
+def test_a_sign_in_list_says_who_came_and_leaves_the_others_to_be_chosen(pasted: str) -> None:
+    bound = minutes("attendance", pasted)
+
+    assert table(bound, "attendance") == [["attended"], [""], [""]]
+    assert remarks(bound) == [
+        "The list has only names: those on it get the proposed answer for “การมาประชุม”.",
+        *(f"No line was found for “{name}”: please choose its answer." for name in (LOCAL, CIVIL)),
+    ]
+
+
+@pytest.mark.parametrize("headings", ["", "หน่วยงาน\tการมาประชุม\n"])
+def test_nothing_changes_where_no_line_can_be_read(headings: str) -> None:
+    assert table(minutes("attendance", f"{headings}สสจ.ลำพูน\tยังไม่ทราบ"), "attendance") == [["attended"]] * 3
+
+
 def test_ditto_marks_repeat_the_cell_above_and_a_total_is_no_speaker() -> None:
     pasted = 'ภาคส่วน\tผู้เสนอ\tความเห็น\nประชาชน\tนายจร\tขอถนน\n"\t"\tรวม 2 โครงการเข้าด้วยกัน\n\tรวม\t๒ ข้อ'
     bound = minutes("opinions", pasted)

@@ -45,7 +45,7 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
     """Return what is typed once pasted lines stand in their rows, and what became of them, by node of the list.
 
     What no line speaks of stays as it was typed; where a line has a row and cannot be read, the row is emptied: what
-    stood there is not what was pasted.
+    stood there is not what was pasted. Where no line can be read, nothing changes.
     """
     now: dict[str, Sequence[str]] = dict(typed)
     filled: dict[str, Filled] = {}
@@ -69,10 +69,13 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
 
 def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], options: OptionsOf, tree: Tree) -> Filled:
     month_first = writes_month_first(cell for line in lines for cell in line.cells)
+    before = dict(now)
     if takes_cells(node.field):
         beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
         put = put_cells(node, lines, now, partial(_written, options=options, month_first=month_first), beside)
         told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
+        if node.field.fixed_rows and not put.count:
+            _restore(node.field, before, now)
         if put.strangers and not put.count:
             return Filled(_("No pasted line names a row of this list."), told)
         return Filled(_message(put.count, len(put.left), put.repeated), told)
@@ -104,10 +107,21 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
             continue
         now |= entries
         count += 1
+    if node.field.fixed_rows and not count:
+        _restore(node.field, before, now)
     told = _told(left)
     if len(passed_over) <= count:  # else only some rows were meant
         told += tuple(str(_("No line for “%(name)s”: what stood there stays.", name=name)) for name in passed_over)
     return Filled(_message(count, len(left), len(again)), told)
+
+
+def _restore(entry: Field, before: Raw, now: dict[str, Sequence[str]]) -> None:
+    """Let the inputs of a list hold what they held before."""
+    for name in _inputs_of(entry, now):
+        if name in before:
+            now[name] = before[name]
+        else:
+            del now[name]
 
 
 def _stranger(line: Line, entry: Field, tree: Tree) -> str:

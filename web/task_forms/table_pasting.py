@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
@@ -87,8 +87,9 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
     naming = [child for child in node.field.children if child.shown][-1:]
     names = [" ".join(str(row.base.get(one.key) or "") for one in naming) for row in node.children]
     columns: list[Field | None] = []
+    headings: Sequence[str] = ()
     if lines and _is_heading(lines[0], node.field.children, written):
-        columns = columns_of(lines[0].cells, node.field.children)
+        headings, columns = lines[0].cells, columns_of(lines[0].cells, node.field.children)
         first, lines = first - lines[0].number, lines[1:]
     said = [[cell for cell in line.cells if cell and written(asked, cell)] for line in lines]
     because = [_reason_at(line, own, columns, why) for line, own in zip(lines, said, strict=True)]
@@ -99,6 +100,9 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
     named = _rows_named(rest, names)
     if all(one.type is not FieldType.TEXTAREA for one in naming):  # any word may occur in a long text
         named = _with_parts(named, rest, names)
+    is_proposed = all(row.base.get(asked.key) for row in node.children)
+    if is_proposed and not any(said) and _only_names(node, zip(headings, columns, strict=True), rest, named, names):
+        return _tick_off(node, zip(lines, named, strict=True), names, now, written)
     beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
     in_order = all(row is None for row in named) and all(map(_counts, beside))
     put, taken = Put(), set[int]()
@@ -124,6 +128,42 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
         is_unsure = not in_order and any(own and row is None for own, row in zip(said, named, strict=True))
         passed_over = ((node.children[row], name) for row, name in enumerate(names) if row not in taken)
         put.remarks += [_pass_over(row, asked, name, now, is_unsure=is_unsure) for row, name in passed_over]
+    return put
+
+
+def _only_names(
+    node: Node,
+    headed: Iterable[tuple[str, Field | None]],
+    lines: Sequence[Sequence[str]],
+    named: Sequence[int | None],
+    names: Sequence[str],
+) -> bool:
+    """Tell whether lines name rows and hold no answer: no column is headed so, or nothing stands behind the name."""
+    if all(row is None for row in named):
+        return False
+    if columns := [column for heading, column in headed if is_heading(heading, node.field.children)]:
+        return _asked(node.field)[0] not in columns
+    last = [cells[-1:] for cells in lines]
+    ending = _with_parts(_rows_named(last, names), last, names)
+    return all(row in (None, end) for row, end in zip(named, ending, strict=True))
+
+
+def _tick_off(
+    node: Node, named: Iterable[tuple[Line, int | None]], names: Sequence[str], now: Typed, written: Written
+) -> Put:
+    """Read a list of names, as people sign it: what is proposed holds of the rows that it names, and of no other."""
+    asked, put, taken = _asked(node.field)[0], Put(), set[int]()
+    for line, at in named:
+        if at is not None:
+            row = node.children[at]
+            now.update(written(asked.in_row(node.field, row.row), str(row.base[asked.key])))
+            taken.add(at)
+            put.count += 1
+        elif line.text:
+            put.strangers.append(line)
+    told = _("The list has only names: those on it get the proposed answer for “%(label)s”.", label=asked.label)
+    others = ((node.children[at], name) for at, name in enumerate(names) if at not in taken)
+    put.remarks += [told, *(_pass_over(row, asked, name, now, is_unsure=True) for row, name in others)]
     return put
 
 
