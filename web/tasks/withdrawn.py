@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from typing import Final
 
 from flask_babel import gettext as _
 
-from engine import EventKind, HistoryEntry, Task, TaskState
+from engine import SYSTEM, EventKind, HistoryEntry, HistoryFilter, Task, TaskState
 from web.core.composition import Reading, directory
 from web.core.history_lines import read_lines
 
@@ -31,11 +32,13 @@ def why_withdrawn(read: Reading, task: Task) -> str:
         return ""
     own, before, after = _around(read, task)
     reason = own.details.get("reason") if own is not None else None
+    given = _("The reason given: “%(reason)s”", reason=reason) if reason else ""
     if after is not None and (after.kind, after.at, after.details.get("reason")) == (_REOPENED, task.ended_at, reason):
-        back = _("%(name)s has taken “%(step)s” back.", name=_who(read, after), step=_step(read, task, after))
-        return f"{back} “{reason}”" if reason else str(back)
-    if reason:
-        return str(reason)
+        return f"{_taken_back(read, task, after)} {given}".strip()
+    if back := _taken_back_elsewhere(read, task, reason):
+        return f"{back} {given}".strip()
+    if given:
+        return str(given)
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
         told = _ended(read, task)
     elif all_in := _all_in(read, task, before, after):
@@ -43,6 +46,23 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     else:
         told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
     return told or _("The process has gone on without it.")
+
+
+def _taken_back(read: Reading, task: Task, line: HistoryEntry) -> str:
+    return str(_("%(name)s has taken “%(step)s” back.", name=_who(read, line), step=_step(read, task, line)))
+
+
+def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
+    """Tell who has taken back a task of another run of the same process, at the moment at which this one ended."""
+    if task.ended_at is None:
+        return ""
+    moment = HistoryFilter(kinds=(_REOPENED,), since=task.ended_at, until=task.ended_at + dt.timedelta(microseconds=1))
+    for line in read.history.search(moment):
+        if line.actor == SYSTEM.id or line.instance_id == task.instance_id or line.details.get("reason") != reason:
+            continue
+        if read.instances.get(line.instance_id).root_id == read.instances.get(task.instance_id).root_id:
+            return _taken_back(read, read.tasks.get(str(line.details["task"])), line)
+    return ""
 
 
 def _ended(read: Reading, task: Task) -> str:
