@@ -200,6 +200,10 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     assert words(planner.get(posted).text, "//*[@data-letter]") == words(printed, "//*[@data-letter]")
     assert words(printed, "//*[@data-letter]//li") == ["เทศบาล"]
     assert words(planner.get(link.replace("round=1", "round=2")).text, "//*[@data-letter]") == []
+    planner.post("/preferences/language", {"language": "en"})
+    english = planner.get(link).text
+    assert words(english, "//h1") == ["The letter of invitation"]
+    assert words(english, "//*[@data-letter]") == words(printed, "//*[@data-letter]")
     outsider = at(product, "central_team@TH")
     assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (403, False)
 

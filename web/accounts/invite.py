@@ -22,7 +22,7 @@ from web.accounts.link_mail import has_mail, post
 from web.accounts.links import Purpose, address_to_type
 from web.accounts.reauthentication import confirmed
 from web.accounts.security_log import note
-from web.accounts.slips import slip_of, written_in
+from web.accounts.slips import slip_of
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.hosts import opens_here_only
 from web.core.route_guards import background, requires_role
@@ -135,7 +135,7 @@ def slips_page(admitted: Sequence[Admission]) -> str:
                 if spoken not in titles:
                     titles[spoken] = directory().group_titles(read.session, groups)
                 slips.append(slip_of(each, [titles[spoken][held] for held in positions.get(each.person_id, ())], site))
-    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site), written_in=written_in)
+    return render_template("accounts/slips.html", slips=slips, address=address_to_type(site))
 
 
 @blueprint.get("/letters")

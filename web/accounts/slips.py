@@ -3,10 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask_babel import force_locale
 from markupsafe import Markup
 
 from web.accounts.invitations import Admission
@@ -29,12 +28,6 @@ class Slip:
     code: str
     picture: Markup
     ends_at: dt.datetime
-
-
-def written_in(spoken: str, caller: Callable[[], str]) -> str:
-    """Return a part of a page in another language than that of its reader; for `{% call %}`."""
-    with force_locale(spoken):
-        return caller()
 
 
 def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:

@@ -7,6 +7,7 @@ from itertools import dropwhile
 from typing import Final
 
 from flask import render_template, request, url_for
+from flask_babel import force_locale
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
@@ -33,6 +34,7 @@ from workflows.plans.values import day, mapping, number, rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
 _MINUTES: Final = (MEETING.process_id, "hold_meeting")
+_WRITTEN_IN: Final = "th"  # whatever the language of whoever prints it
 _LATEST: Final = 1_000  # finished steps of a round, among which the planning of its meeting is sought
 
 
@@ -45,8 +47,11 @@ def invitation(cycle: str, unit: str) -> str:
         if reader_of(current_user.actor.capacity, document) is not Reader.OWN:
             raise NotAuthorized
         task = invitation_signed_in(read, document, request.args.get("round", type=int))
-        panel = letter_panel(read, task) if task is not None else None
-        return render_template("plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel)
+        with force_locale(_WRITTEN_IN):
+            panel = letter_panel(read, task) if task is not None else None
+        return render_template(
+            "plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel, spoken=_WRITTEN_IN
+        )
 
 
 def letter_panel(read: Reading, task: Task) -> Panel | None:

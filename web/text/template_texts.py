@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from functools import lru_cache
 from typing import Final
 
 from flask import Flask, g
-from flask_babel import get_locale, get_translations
+from flask_babel import force_locale, get_locale, get_translations
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup
@@ -24,6 +25,12 @@ def language() -> str:
         kept = None
     locale = kept or get_locale()
     return _TH if locale is None else locale.language
+
+
+def written_in(spoken: str, caller: Callable[[], str]) -> str:
+    """Return a part of a page in another language than that of its reader; for `{% call %}`."""
+    with force_locale(spoken):
+        return caller()
 
 
 @pass_eval_context
@@ -47,4 +54,4 @@ def _whole(language: str, message: str) -> Markup:
 
 def install_texts(app: Flask) -> None:
     """Let templates ask here; what they say and how it is gathered stays as it is."""
-    app.jinja_env.globals.update(_=text, gettext=text)
+    app.jinja_env.globals.update(_=text, gettext=text, written_in=written_in)
