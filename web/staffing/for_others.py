@@ -43,6 +43,12 @@ def outside(*positions: str) -> bool:
     return appoints_outside(current_user.actor.groups, positions)
 
 
+def for_oneself(*people: object) -> bool:
+    """Tell whether the signed-in person is one of these and only acts in their position: their own gain is for two."""
+    capacity = current_user.capacity
+    return capacity is not None and bool(capacity.acting) and current_user.person_id in people
+
+
 def not_superior(*positions: str) -> bool:
     """Tell whether it is for two that the signed-in person lets somebody act in these positions."""
     return orders_outside(current_user.actor.groups, positions)
@@ -73,7 +79,9 @@ def said_of_names(read: Reading, names: Mapping[str, str]) -> list[str]:
 
 def list_is_outside(read: Reading, found: Proposal) -> bool:
     """Tell whether a list of staff is for two by what it lets begin or go on, or by new addresses and names."""
-    begins = outside(*(term.position for term in found.terms if term.written_from(read.now)))
+    written = [term for term in found.terms if term.written_from(read.now)]
+    known = [term.who.person.id for term in written if term.who.person]
+    begins = outside(*(term.position for term in written)) or for_oneself(*known)
     return begins or bool(placed_outside(read, _readdressed(found)) or named_by_two(read, _renamed(found)))
 
 

@@ -16,7 +16,7 @@ from web.core.page_forms import add_error, choice_field, choices, folded, page_f
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY
-from web.staffing.for_others import outside, said_of
+from web.staffing.for_others import for_oneself, outside, said_of
 from web.staffing.forms import refusal
 from web.staffing.offices import headed
 from web.staffing.periods import begins, ends, first_day_field, last_day_field
@@ -78,7 +78,8 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
     try:
         with reading() as read:
             said = said_of(read, position, bound)
-        arrival, done = transact_for_two("appoint", said, act, when=outside(position), back=office)
+        for_two = outside(position) or for_oneself(values.get("person") or values.get("same"))
+        arrival, done = transact_for_two("appoint", said, act, when=for_two, back=office)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PositionTaken):

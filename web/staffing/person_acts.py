@@ -11,6 +11,7 @@ from web.core.composition import Reading
 from web.core.second_person import author, with_positions
 from web.staffing.for_others import (
     as_one,
+    for_oneself,
     for_others,
     named_by_two,
     not_superior,
@@ -51,7 +52,7 @@ def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) ->
         position = str(values["position"])
         left = read.session.get_one(Holding, int(str(values["holding"])))
         said = [*said_of(read, position, bound, person=person.id), *said_given_up(read, [left])]
-        return "appoint", said if outside(position) else []
+        return "appoint", said if outside(position) or for_oneself(person.id) else []
     leaves = f"{_('Leaves the service')}: {with_positions(read, person.id)}"
     is_for_two = for_others() and person.id != author().id
     return "dismiss", [leaves, *said_days(values), *said_reason(values)] if is_for_two else []
@@ -73,8 +74,9 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
         return as_one(read, _acts_of_undoing(read, holding, act), said)
     start, end = as_day(bound.values["start"]), as_day(bound.values["end"]) if bound.values.get("end") else dt.date.max
     first, last = bangkok_date(holding.valid_from), last_day(holding.valid_to) or dt.date.max
-    follows_later = start > first and gives_way_to(read.session, holding) is not None  # whoever was there stays longer
-    acts = ["appoint"] if (start < first or end > last or follows_later) and outside(holding.position) else []
+    before = gives_way_to(read.session, holding) if start > first else None  # whoever was there stays longer
+    gain = [row.person_id for row in (holding if start < first or end > last else None, before) if row is not None]
+    acts = ["appoint"] if gain and (outside(holding.position) or for_oneself(*gain)) else []
     acts += ["dismiss"] if (start > first or end < last) and for_others() else []
     anew = [_("From then on:"), *said_days(bound.values), *said_reason(bound.values)]
     return as_one(read, acts, [*said_of_term(read, holding, _("Other days in a position")), *anew])
@@ -105,7 +107,8 @@ def _acts_of_return(read: Reading, person: Person) -> list[str]:
         return []
     rows = ended_by_leave(read.session, person)
     orders = [row.position for row in rows if isinstance(row, ActingOrder)]
-    acts = ["appoint"] if outside(*(row.position for row in rows if isinstance(row, Holding))) else []
+    held = [row.position for row in rows if isinstance(row, Holding)]
+    acts = ["appoint"] if outside(*held) or for_oneself(person.id) else []
     return [*acts, "acting_order"] if orders and not_superior(*orders) else acts
 
 
@@ -115,7 +118,8 @@ def _acts_of_undoing(read: Reading, holding: Holding, act: str) -> list[str]:
         going_on, ending = [holding], moved_to(read.session, holding)
     else:
         going_on, ending = [*moved_from(read.session, holding)], [holding]
-    acts = ["appoint"] if going_on and outside(*(row.position for row in going_on)) else []
+    is_for_two = outside(*(row.position for row in going_on)) or for_oneself(holding.person_id)
+    acts = ["appoint"] if going_on and is_for_two else []
     return [*acts, "dismiss"] if ending and for_others() else acts
 
 

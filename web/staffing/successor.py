@@ -18,7 +18,7 @@ from web.core.page_forms import add_error, choices, page_form, schema, text_fiel
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position
-from web.staffing.for_others import outside, said_of, said_of_term
+from web.staffing.for_others import for_oneself, outside, said_of, said_of_term
 from web.staffing.forms import refusal
 from web.staffing.periods import begins, first_day_field
 from web.staffing.person_field import Arrival, arrive, submit_who, tell_what_stays, who_fields, whoever
@@ -97,7 +97,8 @@ def follow(position: str) -> str | tuple[str, int] | Response:
                 if after
                 else []
             )
-        start, arrival, vacant = transact_for_two("appoint", said, act, when=outside(position, *others), back=page)
+        for_two = outside(position, *others) or for_oneself(values.get("person") or values.get("same"))
+        start, arrival, vacant = transact_for_two("appoint", said, act, when=for_two, back=page)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PeriodRefused):

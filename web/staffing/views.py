@@ -21,7 +21,16 @@ from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
-from web.staffing.for_others import ACTS, for_others, not_superior, outside, said_of, said_of_term, said_reason
+from web.staffing.for_others import (
+    ACTS,
+    for_oneself,
+    for_others,
+    not_superior,
+    outside,
+    said_of,
+    said_of_term,
+    said_reason,
+)
 from web.staffing.forms import position_forms, refusal
 from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
@@ -109,6 +118,7 @@ def change(position: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
         for_two = {"appoint": outside(position), "order": not_superior(position)}.get(act, for_others() and bool(said))
+        for_two = for_two or for_oneself(bound.values.get("person"))
         done = transact_for_two(ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_two)
     except DomainError as refused:
         add_error(bound, *refusal(refused))

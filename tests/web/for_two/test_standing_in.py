@@ -127,3 +127,25 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
     assert "แต่งตั้งหรือขยายเวลาดำรงตำแหน่ง" in shown
     assert "แก้ไขข้อมูลเดียวกันนี้เป็น “13 มีนาคม 2569”" in shown
     assert "แบบฟอร์ม" not in shown
+
+
+def test_who_only_acts_as_head_gives_herself_no_time_and_no_position_alone(two, second) -> None:
+    held, address, committee = holding(two, DEPUTY, DEPUTIES), f"/people/{DEPUTY}", "province_committee@TH-52"
+    last, until = ends(TODAY + 3 * DAY), select(Holding.valid_to).where(Holding.id == held)
+    with two.engine.unit_of_work() as uow:
+        end_holding(uow.session, held, end=last, reason="ย้าย", actor=SYSTEM, now=uow.now)
+        (acting,) = (one for one in capacities_of(uow.session, DEPUTY, uow.now) if one.order)
+    deputy = two.browser(DEPUTY, acting.capacity)
+    comes = {"v:person": DEPUTY, "v:reason": "ย้าย", **day("start", TODAY + DAY)}
+    (form,) = html.fromstring(deputy.get(f"{address}?term={held}").text).xpath('//form[input[@value="term"]]')
+
+    deputy.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
+    deputy.post(address, {"act": "go_on", "which": str(held)})
+    deputy.post(address, comes | {"act": "move", "v:holding": str(held), "v:position": committee})
+    deputy.post(f"/positions/{committee}", comes | {"act": "appoint"})
+    deputy.post(f"/positions/{committee}/successor", comes | {"v:present": "keeps"})
+    deputy.post("/offices/TH-52/people/new", comes | {"v:position": committee, "v:present": "keeps"})
+
+    assert (kept(two, select(ActRequest.state)), kept(two, until)) == (["waiting"] * 6, [last])
+    second.post("/approvals/1/approved")
+    assert kept(two, until) == [ends(TODAY + 30 * DAY)]
