@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import update
 
-from engine import Base, SystemClock, open_database
+from engine import Base, SystemClock, TaskFilter, open_database
 from web.cli.bench import installation
 from web.cli.bench.bulk import clone, settle
 from web.cli.bench.rows import Row
@@ -62,6 +62,7 @@ def _idle(run: Run, engine: ProcessEngine, floor: TimerFloor, now: dt.datetime, 
         for _ in range(run.size(300, 60)):
             yield partial(floor.look, now)
 
+    engine.run_due(now)  # what a worker still owes, such as welcoming the people of a new installation
     sides = {"product": looks(), "floor": floor_looks()}
     times = alternate(sides, slice_of=20, warm_up=5, around={"product": run.profiled})
     yield run.row(f"timers/idle-{waiting}", times["product"].median, times["floor"].median)
@@ -74,18 +75,17 @@ def _look(engine: ProcessEngine, now: dt.datetime) -> None:
 
 
 def _fire(run: Run, engine: ProcessEngine, floor: TimerFloor, moments: list[dt.datetime]) -> Iterator[Row]:
-    fired: list[int] = []
-
     def product() -> Work:
         for moment in moments:
-            yield lambda moment=moment: fired.append(engine.run_due(moment))  # type: ignore[misc]
+            yield partial(engine.run_due, moment)
 
     def bare() -> Work:
         for moment in moments:
             yield partial(floor.fire_due, moment)
 
     times = alternate({"product": product(), "floor": bare()}, slice_of=1, around={"product": run.profiled})
-    done = sum(fired)
+    with engine.reading() as read:  # other duties of the worker have their part in what `run_due` counts
+        done = read.tasks.count(TaskFilter(element_id="draft"))
     if done != run.size(500, 100):
         raise AssertionError(f"Expected every due timer to fire once, but {done} did.")
     yield run.row("timers", sum(times["product"].wall) / 1_000, sum(times["floor"].wall) / 1_000, "s")
