@@ -14,6 +14,8 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli.lean_log import load_lean_log
+
 if TYPE_CHECKING:
     from engine import Duty
 
@@ -28,6 +30,7 @@ def command(*, with_parent: bool) -> None:
 
     As many workers as wanted may run on one database. Started by root, it works as the account of the service.
     """
+    load_lean_log()
     from engine import SigningKey, Worker
     from web import create_app
     from web.accounts.worker import PasswordRequests

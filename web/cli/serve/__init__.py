@@ -6,6 +6,8 @@ import threading
 
 import click
 
+from web.cli.lean_log import load_lean_log
+
 
 @click.command("serve", short_help="Serve the pages.")
 @click.option("--workers", type=click.IntRange(1, 64), help="Processes; default SAANPHAEN_WORKERS.")
@@ -17,6 +19,7 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
 
     Timers and reminders need `saanphaen worker` beside it. Started by root, it works as the account of the service.
     """
+    load_lean_log()
     from web.cli.context import begin_service, read_settings
     from web.cli.serve.application import serve
     from web.cli.worker import end_with_parent
