@@ -8,7 +8,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import reading, transact
+from web.core.composition import reading_at_hand, transact
 from web.core.preferences import own_page
 from web.core.route_guards import opens, signed_in
 from web.core.sent_forms import sent_from
@@ -21,7 +21,7 @@ def own_requests() -> list[ActAsked]:
     """Return what the signed-in person waits for; nothing for those who read that among the approvals."""
     if opens("operations.asked_acts"):
         return []
-    with reading() as read:
+    with reading_at_hand() as read:
         return acts_asked(read.session, waiting=True, of=current_user.person_id)
 
 
