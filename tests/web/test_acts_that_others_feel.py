@@ -51,6 +51,16 @@ def begin(product: Product, key: str, element: str, position: str) -> tuple[Brow
     return browser, task
 
 
+def to_the_minutes(product: Product) -> str:
+    """Return a plan whose meeting is in ten days, with nobody invited."""
+    key = to_the_draft(product)
+    product.act(key, "draft", {"edition": 1})
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
+    product.act(key, "plan_meeting", meeting)
+    product.act(key, "sign_invitation", {}, "sign")
+    return key
+
+
 @pytest.mark.repeats_sql
 def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(product: Product) -> None:
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
@@ -153,11 +163,7 @@ def test_closing_an_office_names_its_people_and_the_work_that_stays_without_them
 
 
 def test_the_day_of_a_meeting_has_come_and_another_than_the_invited_is_asked_about(product: Product) -> None:
-    key = to_the_draft(product)
-    product.act(key, "draft", {"edition": 1})
-    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
-    product.act(key, "plan_meeting", meeting)
-    product.act(key, "sign_invitation", {}, "sign")
+    key = to_the_minutes(product)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
 
     def held(days: int, sure: str = "") -> str:

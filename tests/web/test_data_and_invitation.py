@@ -12,7 +12,7 @@ from sqlalchemy import select
 
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.web.test_acts_that_others_feel import begin, filled
+from tests.web.test_acts_that_others_feel import begin, filled, to_the_minutes
 from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
 from web.backups.stores import named_files
 from workflows.organization.offices import add_office
@@ -166,11 +166,7 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
 
 @pytest.mark.repeats_sql
 def test_a_drafter_whose_old_tab_knows_no_newer_draft_is_told_one_thing(product: Product) -> None:
-    key = to_the_draft(product)
-    product.act(key, "draft", {"edition": 1})
-    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
-    product.act(key, "plan_meeting", meeting)
-    product.act(key, "sign_invitation", {}, "sign")
+    key = to_the_minutes(product)
     product.clock.advance(days=10)
     opinions = [{"sector": "citizen", "text": "ขอถนน"}]
     product.act(
