@@ -34,7 +34,7 @@ from workflows.plans.values import day, mapping, number, rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
 _MINUTES: Final = (MEETING.process_id, "hold_meeting")
-_WRITTEN_IN: Final = "th"  # whatever the language of whoever prints it
+_WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
 _LATEST: Final = 1_000  # finished steps of a round, among which the planning of its meeting is sought
 
 
@@ -47,11 +47,8 @@ def invitation(cycle: str, unit: str) -> str:
         if reader_of(current_user.actor.capacity, document) is not Reader.OWN:
             raise NotAuthorized
         task = invitation_signed_in(read, document, request.args.get("round", type=int))
-        with force_locale(_WRITTEN_IN):
-            panel = letter_panel(read, task) if task is not None else None
-        return render_template(
-            "plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel, spoken=_WRITTEN_IN
-        )
+        panel = letter_panel(read, task) if task is not None else None
+        return render_template("plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel)
 
 
 def letter_panel(read: Reading, task: Task) -> Panel | None:
@@ -74,7 +71,10 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
     signed = given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
     signed_on = bangkok_date(task.ended_at) if task.ended_at and signed.get("outcome") == Outcome.SIGN else None
+    with force_locale(_WRITTEN_IN):
+        signature = _signature(read, task)
     context = {
+        "spoken": _WRITTEN_IN,
         "number": text(signed, "document_number"),
         "dated": day(signed, "document_date") or signed_on,
         "plan": document.title,
@@ -82,7 +82,7 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         "date": day(meeting, "date"),
         "place": text(meeting, "place"),
         "channel": text(meeting, "channel"),
-        "signature": _signature(read, task),
+        "signature": signature,
         "count": len(invited),
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
         "note": text(planned, "comment"),
