@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from functools import lru_cache
 from typing import Final
@@ -10,9 +11,10 @@ from flask import Flask, g
 from flask_babel import force_locale, get_locale, get_translations
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
-from markupsafe import Markup
+from markupsafe import Markup, escape
 
 _TH: Final = "th"
+_THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
 _OF_THIS_REQUEST: Final = g._get_current_object  # noqa: SLF001
 
 
@@ -31,6 +33,17 @@ def written_in(spoken: str, caller: Callable[[], str]) -> str:
     """Return a part of a page in another language than that of its reader; for `{% call %}`."""
     with force_locale(spoken):
         return caller()
+
+
+def lang_of(data: object) -> Markup:
+    """Return the attribute by which screen readers speak Thai data as Thai on a page in another language."""
+    return Markup(' lang="th"') if language() != _TH and _THAI_LETTER.search(str(data)) else Markup()
+
+
+def with_lang(data: object) -> Markup:
+    """Return data marked in the same way, for where it shares its element with words of the page."""
+    mark = lang_of(data)
+    return Markup("<span{}>{}</span>").format(mark, data) if mark else escape(data)
 
 
 @pass_eval_context
@@ -55,3 +68,4 @@ def _whole(language: str, message: str) -> Markup:
 def install_texts(app: Flask) -> None:
     """Let templates ask here; what they say and how it is gathered stays as it is."""
     app.jinja_env.globals.update(_=text, gettext=text, written_in=written_in)
+    app.jinja_env.filters.update(lang_of=lang_of, with_lang=with_lang)
