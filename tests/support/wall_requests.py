@@ -225,7 +225,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "plans.observations.close": {"edition": "1", "answer": "หน้า 3"},
         "privacy.file": {"reason": "x"},
         "privacy.take_out": {"reason": "x", "sure": "1"},
-        "preferences.language": {"language": "en"},
+        "preferences.language": {"language": "th"},
         "processes.act_on_instance": {"reason": "เหตุผล"},
         "processes.carry_out_repair": {"act": "set", "name": "budget", "kind": "number", "value": "1"},
         "processes.save_repair_rule": {"act": "repair", "reason": "เหตุผล"},

@@ -219,3 +219,11 @@ def test_language_is_a_switch_that_survives_signing_in(office: Office) -> None:
     browser.post("/sign-in", {"login": "somchai", "password": PASSWORD})
 
     assert "My work" in browser.get("/tasks").text
+    second_device = office.browser("somchai")
+    assert "My work" in second_device.get("/tasks").text
+    office.browser("admin").post("/preferences/language", {"language": "en", "visitor": "1"})  # an invited guest
+    assert "งานของฉัน" in office.browser("admin").get("/tasks").text
+    second_device.post("/preferences/language", {"language": "th"})
+    browser.post("/sign-out")
+    browser.post("/sign-in", {"login": "somchai", "password": PASSWORD})
+    assert "งานของฉัน" in browser.get("/tasks").text, "the last choice counts, not what this browser had"

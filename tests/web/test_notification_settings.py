@@ -12,7 +12,7 @@ from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.notifications import Channel, MessageKind, Notice, notify
-from workflows.notifications.own_settings import mutes_of, wishes_of
+from workflows.notifications.own_settings import mutes_of, save_language, wishes_of
 from workflows.notifications.preferences import NewTasks, Quiet
 from workflows.organization.models import Person
 
@@ -42,6 +42,7 @@ def browser(prepared: Product, person: str) -> Browser:
         row = uow.session.get(Person, person)
         assert row is not None
         row.email = "pim@example.go.th"
+        save_language(uow.session, person, "th", now=uow.now)
     opened = Browser(prepared.app.test_client())
     opened.post("/demo/switch", {"person": person, "capacity": ""})
     return opened
@@ -63,6 +64,7 @@ def test_what_is_chosen_counts_and_is_shown_again(prepared: Product, person: str
     assert wishes.new_tasks is NewTasks.MORNING
     assert shown.count(" checked") == 2, "a way, and when new tasks are told"
     assert "pim@example.go.th" in shown
+    assert '<html lang="en"' in shown
 
 
 @pytest.mark.parametrize("hours", [("", "07:00"), ("07:00", "07:00"), ("25:00", "07:00"), ("x", "y")])

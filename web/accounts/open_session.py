@@ -17,13 +17,14 @@ from web.accounts.sessions import EndReason, Stage
 from web.accounts.user_agents import browser_in_words
 from web.core.composition import composition, directory
 from web.core.identity import Capacity
+from web.core.preferences import JUST_CHOSEN, settle_language, speak
 from web.core.visibility import count_work
 from workflows.organization.authority import administers
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
 CAME_WITH = "provider"  # at which somebody may still be signed in, whoever signs in here
-_KEPT = ("language", "shortcuts", CAME_WITH)
+_KEPT = ("language", JUST_CHOSEN, "shortcuts", CAME_WITH)
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +34,7 @@ class Entrance:
     session_id: int
     token: str
     stage: Stage
+    language: str | None  # None until the second step is passed
 
 
 def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_enough: bool = False) -> Entrance:
@@ -62,12 +64,14 @@ def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_e
         now=uow.now,
         settings=settings,
     )
-    return Entrance(session_id, token, stage)
+    return Entrance(session_id, token, stage, None if stage is Stage.CODE else settle_language(uow, account.person_id))
 
 
 def give(entrance: Entrance) -> None:
     """Give the browser its session, once that is in the database; nothing of an earlier visitor goes on."""
     _start_over()
+    if entrance.language is not None:
+        speak(entrance.language)
     session[_SECOND_STEP if entrance.stage is Stage.CODE else _TOKEN] = entrance.token
 
 

@@ -27,7 +27,7 @@ from web.core.cpu_slots import computing
 from web.core.encryption import SealBroken, present_sealer
 from web.core.errors import WHY_SIGNED_OUT
 from web.core.people import DemoUnit
-from web.core.preferences import own_page
+from web.core.preferences import own_page, settle_language
 from web.core.route_guards import public, signed_in
 
 blueprint = Blueprint("accounts", __name__)
@@ -210,7 +210,7 @@ def _pass_second_step(
         return None
     throttle.refund(uow.session, buckets)
     renewed = sessions.promote(uow.session, opened.id, Stage.FULL, now=uow.now, settings=settings)
-    return Entrance(opened.id, renewed, Stage.FULL)
+    return Entrance(opened.id, renewed, Stage.FULL, settle_language(uow, opened.person_id))
 
 
 def let_in(entrance: Entrance, account_id: int | None, *, wanted: str | None = None, **facts: str) -> Response:

@@ -1,4 +1,4 @@
-"""Small choices that a browser remembers: the language, and whether single keys are shortcuts."""
+"""Small choices: the language, which browser and account remember, and whether single keys are shortcuts."""
 
 from __future__ import annotations
 
@@ -13,9 +13,13 @@ from werkzeug.exceptions import HTTPException
 from werkzeug.routing import RequestRedirect
 from werkzeug.wrappers import Response
 
+from engine import UnitOfWork
+from web.core.composition import present_user, transact
 from web.core.route_guards import public, signed_in
+from workflows.notifications.own_settings import chosen_language, save_language
 
 LANGUAGES = ("th", "en")
+JUST_CHOSEN: Final = "language_chosen"  # by somebody who has not signed in yet
 LONGEST_ADDRESS = 2_000
 blueprint = Blueprint("preferences", __name__, url_prefix="/preferences")
 
@@ -24,6 +28,19 @@ def select_locale() -> str:
     """Return the language of this browser; Thai unless it chose another."""
     chosen = session.get("language")
     return chosen if chosen in LANGUAGES else LANGUAGES[0]
+
+
+def speak(language: str) -> None:
+    """Let this browser have its pages in a language that the account knows of."""
+    session["language"] = language
+    session.pop(JUST_CHOSEN, None)
+
+
+def settle_language(uow: UnitOfWork, person: str) -> str:
+    """Return the language of somebody who signs in: what they have just chosen, which is kept; else their account's."""
+    if JUST_CHOSEN in session:
+        save_language(uow.session, person, select_locale(), now=uow.now)
+    return chosen_language(uow.session, person) or select_locale()
 
 
 def babel_locale() -> Locale:
@@ -82,9 +99,14 @@ def own_page(text: str | None, otherwise: str) -> str:
 @blueprint.post("/language")
 @public
 def language() -> Response:
-    """Switch the language."""
-    if request.form.get("language") in LANGUAGES:
-        session["language"] = request.form["language"]
+    """Switch the language, for the account too: its messages and its other devices follow."""
+    chosen, user = request.form.get("language", ""), present_user()
+    if chosen in LANGUAGES:
+        speak(chosen)
+        if user.is_authenticated and "visitor" not in request.form:  # a link may be opened in another's browser
+            transact(lambda uow: save_language(uow.session, user.person_id, chosen, now=uow.now))
+        else:
+            session[JUST_CHOSEN] = True
     return redirect(own_page(request.form.get("next"), url_for("tasks.inbox")), code=303)
 
 

@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
+from web.core.preferences import speak
 from web.core.qr_codes import picture_of
 from web.core.route_guards import signed_in
 from web.notifications.channels import offered
@@ -102,7 +103,7 @@ def save() -> Response:
     person, form = current_user.person_id, request.form
     ticked, kinds = set(form.getlist("tell")), _own_kinds()
 
-    def act(uow: UnitOfWork) -> None:
+    def act(uow: UnitOfWork) -> str | None:
         before = wishes_of(uow.session, person)
         open_ = open_channels(uow.session, person)
         choices = {
@@ -126,8 +127,10 @@ def save() -> Response:
             language=form.get("language", "") if form.get("language") in LANGUAGES else before.language,
         )
         save_wishes(uow.session, person, wishes, now=uow.now)
+        return wishes.language if wishes.language != before.language else None
 
-    transact(act)
+    if another_language := transact(act):
+        speak(another_language)
     flash(_("Saved. It counts from the next message on."), "done")
     return redirect(url_for("notification_settings.show"), code=303)
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import json
 from collections.abc import Collection, Sequence
+from dataclasses import replace
 from typing import Final
 
 from sqlalchemy import delete, select
@@ -16,6 +17,7 @@ from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address, Mute, Preference
 from workflows.notifications.muting import keep_back
 from workflows.notifications.preferences import Wishes, read_wishes
+from workflows.organization.models import Person
 
 LONGEST_SILENCE: Final = dt.timedelta(days=92)
 LONGEST_REASON: Final = 500
@@ -44,6 +46,17 @@ def languages_of(session: Session, people: Collection[str]) -> dict[str, str]:
     """Return the language in which each of some people is written to."""
     chosen = {row.person_id: row for row in session.scalars(select(Preference).where(Preference.person_id.in_(people)))}
     return {person: read_wishes(chosen.get(person)).language for person in people}
+
+
+def chosen_language(session: Session, person: str) -> str | None:
+    """Return the language of a person; None while they have set nothing."""
+    return session.scalar(select(Preference.language).where(Preference.person_id == person))
+
+
+def save_language(session: Session, person: str, language: str, *, now: dt.datetime) -> None:
+    """Write the language of a person, and leave all else as they have it."""
+    session.execute(select(Person.id).where(Person.id == person).with_for_update(key_share=True))  # a double click
+    save_wishes(session, person, replace(wishes_of(session, person), language=language), now=now)
 
 
 def save_wishes(session: Session, person: str, wishes: Wishes, *, now: dt.datetime) -> None:
