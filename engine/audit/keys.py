@@ -6,20 +6,12 @@ import hashlib
 import os
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Self
-
-from cryptography.exceptions import InvalidSignature
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
-from cryptography.hazmat.primitives.serialization import (
-    Encoding,
-    NoEncryption,
-    PrivateFormat,
-    PublicFormat,
-    load_pem_private_key,
-    load_pem_public_key,
-)
+from typing import TYPE_CHECKING, Self
 
 from engine.errors import InvalidArgument
+
+if TYPE_CHECKING:  # cryptography weighs megabytes: it is imported by who has a key in hand
+    from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 
 _OWNER_ONLY = 0o600
 
@@ -34,6 +26,8 @@ class PublicKey:
     @classmethod
     def of(cls, key: Ed25519PublicKey) -> Self:
         """Return a key with its id."""
+        from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
         raw = key.public_bytes(Encoding.Raw, PublicFormat.Raw)
         return cls(hashlib.sha256(raw).hexdigest()[:16], key)
 
@@ -45,6 +39,9 @@ class PublicKey:
             InvalidArgument: It holds no public Ed25519 key.
             OSError: It cannot be read.
         """
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
+        from cryptography.hazmat.primitives.serialization import load_pem_public_key
+
         try:
             key = load_pem_public_key(path.read_bytes())
         except ValueError as error:
@@ -56,10 +53,14 @@ class PublicKey:
     @property
     def pem(self) -> bytes:
         """The key as it stands in a file."""
+        from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
+
         return self._key.public_bytes(Encoding.PEM, PublicFormat.SubjectPublicKeyInfo)
 
     def verifies(self, signature: bytes, content: bytes) -> bool:
         """Tell whether this key's private half has signed the content."""
+        from cryptography.exceptions import InvalidSignature
+
         try:
             self._key.verify(signature, content)
         except InvalidSignature:
@@ -80,6 +81,9 @@ class SigningKey:
         Raises:
             FileExistsError: There is a file already: a key is never overwritten.
         """
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+        from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat
+
         key = Ed25519PrivateKey.generate()
         content = key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption())
         descriptor = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, _OWNER_ONLY)
@@ -97,6 +101,9 @@ class SigningKey:
             InvalidArgument: It holds no private Ed25519 key.
             OSError: It cannot be read.
         """
+        from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+        from cryptography.hazmat.primitives.serialization import load_pem_private_key
+
         try:
             key = load_pem_private_key(path.read_bytes(), password=None)
         except (ValueError, TypeError) as error:

@@ -21,6 +21,7 @@ _ADVISORY_LOCK: Final = 5_170_001  # one upgrade at a time on PostgreSQL; any co
 _VERSIONS: Final = "alembic_version"
 _VERSIONS_BESIDE: Final = "bpm_alembic_version"  # where the usual table is that of the host's own migrations
 _OUR_REVISION: Final = re.compile(r"\d{8}_\d{4}")
+_LINKS: Final = re.compile(r"""^(revision|down_revision) = ["'](\w+)["']""", re.MULTILINE)
 _FIRST_TABLE: Final = "bpm_process_instance"
 _INSTALLED: Final = "saanphaen_migrations"  # see setup.py
 _in_memory: Final[list[sqlite3.Connection]] = []  # all tables without a row
@@ -28,12 +29,14 @@ _in_memory: Final[list[sqlite3.Connection]] = []  # all tables without a row
 
 @cache
 def head_revision() -> str:
-    """Name the newest revision that this code brings."""
-    from alembic.script import ScriptDirectory
+    """Name the newest revision that this code brings: the one that no other follows.
 
-    head = ScriptDirectory.from_config(_config()).get_current_head()
-    assert head is not None
-    return head
+    Every start asks, so the migrations are read as text: Alembic and their code weigh megabytes.
+    """
+    scripts = [dict(_LINKS.findall(path.read_text("utf-8"))) for path in (_scripts() / "versions").glob("[!_.]*.py")]
+    heads: set[str] = {one["revision"] for one in scripts} - {one.get("down_revision") for one in scripts}
+    assert len(heads) == 1, f"Expected migrations in one line, but they end in {sorted(heads)}."
+    return heads.pop()
 
 
 def knows_revision(revision: str) -> bool:

@@ -29,7 +29,6 @@ from workflows.organization.people_search import Among, Candidate
 from workflows.organization.roles import split_group
 from workflows.organization.titles import acting_title, position_title, position_titles, unit_name
 from workflows.organization.units import unit_names
-from workflows.replay.cast import people
 
 
 class OrganizationDirectory(Directory):
@@ -98,6 +97,8 @@ class OrganizationDirectory(Directory):
 
     @override
     def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:
+        from workflows.replay.cast import people  # with the replay and all districts: of no use to a real installation
+
         order = {person: place for place, person in enumerate(people())}
         holders = capacities.capacities_of_any(session, order, at)
         titles = position_titles(session, {holder.position for holder in holders}, language=language())

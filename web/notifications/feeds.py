@@ -6,12 +6,11 @@ import datetime as dt
 import hashlib
 import uuid
 from collections.abc import Iterator
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, Response, abort, request, url_for
 from flask_babel import force_locale
 from flask_babel import gettext as _
-from icalendar import Calendar, Event
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
@@ -24,6 +23,9 @@ from workflows.notifications.models import Address
 from workflows.notifications.own_settings import wishes_of
 from workflows.organization.capacities import is_active
 from workflows.plans.queries import subjects
+
+if TYPE_CHECKING:
+    from icalendar import Calendar, Event
 
 FEED: Final = "calendar"
 """The channel under which the secret address of a feed stands among a person's addresses."""
@@ -64,6 +66,8 @@ def feed(secret: str) -> Response:
 
 def calendar_of(read: Reading, person: str) -> Calendar:
     """Return the due dates of what a person has, or may take, as days."""
+    from icalendar import Calendar
+
     calendar = Calendar()
     calendar.add("prodid", "-//Saanphaen//Due dates//TH")
     calendar.add("version", "2.0")
@@ -92,6 +96,8 @@ def _due_tasks(read: Reading, person: str) -> Iterator[Task]:
 
 
 def _event(task: Task, about: str, revision: Revision | None) -> Event:
+    from icalendar import Event
+
     assert task.due_at is not None
     day = bangkok_date(task.due_at)
     event = Event()

@@ -9,7 +9,7 @@ of 1 means that the product is as fast. `http/cpu` is the servers' processor tim
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, contextmanager
+from contextlib import ExitStack, closing, contextmanager
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -84,11 +84,11 @@ def product_side(url: str, places: Sequence[str], runs: int, *, processes: int =
     """Serve the product with so many waiting runs in these provinces: their drafts, then their signatures."""
     with installation.installed(url, "bench-approval") as engine:
         _prepare(engine, places, runs)
-        with product(url, processes=processes, threads=THREADS) as server:
+        with product(url, processes=processes, threads=THREADS) as server, ExitStack() as lines:
 
             def clients(role: str, person: Callable[[str], Actor]) -> list[Client]:
                 return [
-                    Client(_signed_in(server, person(place).id), _open_tasks(engine, f"{role}@{place}", runs))
+                    Client(_signed_in(server, lines, person(place).id), _open_tasks(engine, f"{role}@{place}", runs))
                     for place in places
                 ]
 
@@ -112,11 +112,11 @@ def bare_side(url: str, places: Sequence[str], runs: int, *, processes: int = PR
             place = places[number % len(places)]
             rows.start(f"planner@{place}", {"unit": place})
         module = ("web.cli.serve.floor", "--database", url, "--workers", str(processes), "--threads", str(THREADS))
-        with serving(module, {}, "/sign-in", processes=processes) as server:
+        with serving(module, {}, "/sign-in", processes=processes) as server, ExitStack() as lines:
 
             def clients(role: str) -> list[Client]:
                 return [
-                    Client(_signed_in(server, f"{role}@{place}"), rows.open_tasks_of(f"{role}@{place}"))
+                    Client(_signed_in(server, lines, f"{role}@{place}"), rows.open_tasks_of(f"{role}@{place}"))
                     for place in places
                 ]
 
@@ -138,8 +138,9 @@ def _prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
         engine.start("bench-approval", installation.offices(place), f"bench:http:{number}")
 
 
-def _signed_in(server: Server, login: str) -> Browser:
-    browser = Browser(server.port)
+def _signed_in(server: Server, lines: ExitStack, login: str) -> Browser:
+    """Sign a browser in that hangs up with the other `lines`: a server that stops waits for open ones."""
+    browser = lines.enter_context(closing(Browser(server.port)))
     browser.sign_in(login, _PASSWORD)
     return browser
 

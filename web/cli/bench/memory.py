@@ -48,7 +48,7 @@ def measure(run: Run) -> Iterator[Row]:
         first = _after_some(own, floor, run.size(100, 4))
         take_turns((own, floor), slice_of=run.size(100, 4), warm_up=0)
         web, web_floor = _resident(own), _resident(floor)
-        worker = _worker(url)
+        worker = worker_holds(url)
     yield run.row("memory", max(web, worker), web_floor, "MB")
     yield run.row("memory/web", web, web_floor, "MB")
     yield run.row("memory/web-growth", web - first[0], unit="MB")
@@ -69,7 +69,7 @@ def _resident(side: Side) -> float:
     return max(psutil.Process(pid).memory_info().rss for pid in side.server.pids) / _MB
 
 
-def _worker(url: str) -> float:
+def worker_holds(url: str) -> float:
     """Start a worker, let it look at what is due until it tells that it lives, and return what it holds."""
     database = open_database(url)
     try:
@@ -115,7 +115,7 @@ def _running(url: str) -> Iterator[subprocess.Popen[bytes]]:
 
 def _completing(run: Run) -> list[float]:
     """Return the megabytes that a process holds, from after its warm-up to the end of its completions."""
-    warm_up, count = run.size((6_000, 20_000), (100, 400))
+    warm_up, count = run.size((6_000, 20_000), (20, 80))
     with run.database() as url:
         command = (sys.executable, "-m", "web.cli.bench.completing", "--database", url)
         sizes = ("--warm-up", str(warm_up), "--count", str(count))

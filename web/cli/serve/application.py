@@ -16,7 +16,6 @@ from web.core.config.databases import shown
 from web.core.config.settings import Settings
 from web.core.logs import log
 from web.core.people_directory import OrganizationDirectory
-from workflows.demo import DemoRefused, is_demo
 from workflows.install import open_engine
 
 
@@ -30,8 +29,11 @@ def make_application(settings: Settings) -> Flask:
     """
     manifest()
     engine = open_engine(settings.database_url, patience=settings.database_patience)
-    if settings.demo and not is_demo(engine):
-        raise DemoRefused
+    if settings.demo:
+        from workflows.demo import DemoRefused, is_demo
+
+        if not is_demo(engine):
+            raise DemoRefused
     return create_app(settings, engine=engine, people=OrganizationDirectory())
 
 
