@@ -86,12 +86,13 @@ def begin_service(settings: Settings) -> None:
         SettingsFileError: The service may not read the settings file, or the program.
         DatabaseUnavailable: There is no installation, or the service may not use its file.
     """
-    from web.core.config.running_processes import note_running
+    from web.core.config.running_processes import forget_running, note_running
     from web.core.logs import configure_logging, log
 
     account = become_service(settings)
     ensure_installed(settings.database_url)
     note_running(settings)
+    click.get_current_context().call_on_close(forget_running)
     configure_logging(settings)
     if account is not None:
         log.info("account_changed", account=account)
