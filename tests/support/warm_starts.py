@@ -27,7 +27,7 @@ from web.cli import NOUNS
 
 _ROOT: Final = Path(__file__).resolve().parents[2]
 _SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
-_MODULES: Final = ("web.cli", "tests.soak.harness.mutants")
+_MODULES: Final = ("web.cli", "web.cli.serve.floor", "web.cli.bench.completing", "tests.soak.harness.mutants")
 _ADOPT_ORPHANS: Final = 36  # PR_SET_CHILD_SUBREAPER
 _ASIDE: Final = 500  # descriptors wait from here on until they get their numbers
 _start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-defined]

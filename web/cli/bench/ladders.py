@@ -33,7 +33,7 @@ _BASE: Final = 1_000
 
 def measure(run: Run) -> Iterator[Row]:
     """Fill the open due dates in, then climb a rung of some of them at each of some moments."""
-    waiting, due = run.size((100_000, 5_000), (5_000, 500))
+    waiting, due = run.size((100_000, 5_000), (1_000, 100))
     with (
         run.database() as url,
         run.database(empty=True) as bare,

@@ -23,7 +23,7 @@ def measure(run: Run) -> Iterator[Row]:
     """Read both lists, product and floor in turns; no store is asked, so that one of them tells it."""
     if run.store.name != "sqlite":
         return
-    few, many = run.size((_FEW, _MANY), (100, 1_000))
+    few, many = run.size((_FEW, _MANY), (20, 200))
     of_few, of_many = (_read(run, count) for count in (few, many))
     yield run.row(f"lists/{_FEW}", *of_few)
     yield run.row("lists", *of_many)

@@ -52,7 +52,7 @@ _SCAN: Final = "SELECT id, name FROM org_person WHERE name LIKE ? ORDER BY name 
 def measure(run: Run) -> Iterator[Row]:
     """Type every kind of words in random order, and beside it scan for them."""
     with run.database() as url:
-        login = _fill(url, run.size(50_000, 3_000))
+        login = _fill(url, run.size(50_000, 1_000))
         settle(url)
         with (
             product(url, processes=1) as server,

@@ -34,8 +34,8 @@ _PLACE: Final = "TH-52"
 
 def measure(run: Run) -> Iterator[Row]:
     """Fill the waiting runs in, measure idle looks, fire what is due, then measure idle looks over very many."""
-    waiting, due = run.size((10_000, 500), (2_000, 100))
-    very_many = run.size(1_000_000, 100_000)
+    waiting, due = run.size((10_000, 500), (500, 100))
+    very_many = run.size(1_000_000, 5_000)
     with (
         run.database() as url,
         run.database(empty=True) as bare,
@@ -55,11 +55,11 @@ def measure(run: Run) -> Iterator[Row]:
 
 def _idle(run: Run, engine: ProcessEngine, floor: TimerFloor, now: dt.datetime, waiting: int) -> Iterator[Row]:
     def looks() -> Work:
-        for _ in range(run.size(300, 60)):
+        for _ in range(run.size(300, 20)):
             yield partial(_look, engine, now)
 
     def floor_looks() -> Work:
-        for _ in range(run.size(300, 60)):
+        for _ in range(run.size(300, 20)):
             yield partial(floor.look, now)
 
     engine.run_due(now)  # what a worker still owes, such as welcoming the people of a new installation

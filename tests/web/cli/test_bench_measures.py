@@ -1,0 +1,36 @@
+"""Every measure of `saanphaen bench` runs to its end and tells its figure; how large that is, is not asked."""
+
+from __future__ import annotations
+
+import importlib
+import math
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from web.cli.bench.measures import MEASURES
+from web.cli.bench.run import Run
+from web.cli.bench.stores import SqliteStore, sqlite_store
+
+
+@pytest.fixture(scope="module")
+def store(sqlite_template: Path) -> Iterator[SqliteStore]:
+    with sqlite_store() as opened:
+        opened._template = sqlite_template
+        yield opened
+
+
+@pytest.mark.slow
+@pytest.mark.usefixtures("warm_starts")
+@pytest.mark.parametrize("name", MEASURES)
+def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
+    measure = importlib.import_module(f"web.cli.bench.{name.replace('-', '_')}").measure
+
+    rows = list(measure(Run(store, quick=True)))
+
+    names = [row.name for row in rows]
+    assert len(set(names)) == len(names)
+    assert all(found.partition("/")[0] == name for found in names)
+    assert name in names or name == "instances"  # it has shapes, and no figure for all of them
+    assert all(math.isfinite(row.value) and math.isfinite(row.floor or 0) for row in rows)
