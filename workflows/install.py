@@ -35,11 +35,13 @@ from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
+from workflows.organization.following import follow_terms
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
@@ -121,6 +123,7 @@ def open_engine(
     """
     from engine import ApprovedDrafts, BatchedMigrations
 
+    follow_terms(tell_of_other_end)
     directory = Directory()
     authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by))
     positions = OrganizationPositions()

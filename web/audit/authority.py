@@ -16,7 +16,7 @@ from sqlalchemy.orm import QueryableAttribute
 from engine import SYSTEM
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
-from web.audit.terms import capacity_of, operators_of
+from web.audit.terms import capacity_of, causes_of, operators_of
 from web.core.acting import order_in_words
 from web.core.composition import Reading, directory
 from web.core.done_by_two import by_command, with_approver
@@ -29,7 +29,7 @@ from workflows.organization.acting import signing_kind
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding
 from workflows.organization.term_changes import Dated, Days, How, TermChange, TermHistory, days_of, is_change
 from workflows.repairs import RequestState
-from workflows.repairs.authors import authors_of, changers_of, enders_of
+from workflows.repairs.authors import authors_of, capacities_of_changers, changers_of, enders_of
 from workflows.repairs.models import ActRequest
 
 Row = TypeVar("Row", Holding, ActingOrder, ActRequest, Absence, Correction)
@@ -151,15 +151,24 @@ def _ended(names: NamesThen, ender: tuple[str, str], at: dt.datetime | None, rea
 def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
     records = [one.record for one in changes]
     writers, operators = changers_of(read.session, records), operators_of(read.session, records)
-    substitutes = {days.substitute for one in changes for days in (one.before, one.after) if days}
-    names = directory().names_then(read.session, substitutes.union(*writers, (one.person_id or "" for one in records)))
+    capacities, causes = capacities_of_changers(read.session, changes, writers), causes_of(read.session, changes)
+    acted_as = {one: directory().capacity_title(read.session, one) for one in set(capacities)}
+    others = {days.substitute for one in changes for days in (one.before, one.after) if days}
+    others |= {one.person_id for one in causes.values()}
+    names = directory().names_then(read.session, others.union(*writers, (one.person_id or "" for one in records)))
     positions = {one.term.position for one in changes if isinstance(one.term, Holding | ActingOrder)}
-    titles = directory().group_titles(read.session, positions)
-    for one, writer in zip(changes, writers, strict=True):
+    titles = directory().group_titles(read.session, positions | {one.position for one in causes.values()})
+    for one, writer, capacity in zip(changes, writers, capacities, strict=True):
         at, person, term = one.record.recorded_at, one.record.person_id or "", one.term
         where, proof = str(_KINDS["absence"]) if term else "", ""
         if isinstance(term, Holding | ActingOrder):
             where, proof = titles[term.position], capacity_of(term)
+        facts = [*_order(term), _before_and_after(one, names)]
+        if title := acted_as[capacity]:
+            facts.append(_("Done or asked for as: %(position)s", position=title))
+        if (cause := causes.get(one.cause)) is not None:
+            whose = {"who": _name(names, cause.person_id, at), "position": titles[cause.position]}
+            facts.append(_("Cause: it follows the term of %(who)s as %(position)s", **whose))
         yield Found(
             place=_place(one.record, at),
             at=at,
@@ -168,7 +177,7 @@ def _changes(read: Reading, changes: Sequence[TermChange]) -> Iterator[Found]:
             about=_name(names, person, at),
             url=url_for("staffing.person", person_id=person),
             comment=one.record.reason,
-            facts=[*_order(term), _before_and_after(one, names)],
+            facts=facts,
             proof=proof,
         )
 

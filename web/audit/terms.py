@@ -11,12 +11,18 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM
 from web.accounts.models import AccountAct
 from workflows.organization.models import ActingOrder, Correction, Holding
-from workflows.organization.term_changes import operators_at
+from workflows.organization.term_changes import TermChange, operators_at
 
 
 def capacity_of(term: Holding | ActingOrder) -> str:
     """Return a term as the history names it."""
     return f"{term.position}#{term.id}" if isinstance(term, ActingOrder) else term.position
+
+
+def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | None, Holding]:
+    """Return by their numbers the holdings that some changes only follow."""
+    numbers = {one.cause for one in changes} - {None}
+    return {one.id: one for one in session.scalars(select(Holding).where(Holding.id.in_(numbers)))} if numbers else {}
 
 
 def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:

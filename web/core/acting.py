@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Collection, Sequence
 
 from flask_babel import gettext as _
@@ -65,3 +66,14 @@ def substitutions(read: Reading, task_ids: Collection[str]) -> dict[str, str]:
         task: _("at that time the substitute of %(who)s, who was away", who=", ".join(names[one] for one in people))
         for task, people in away.items()
     }
+
+
+def uncovered_words(substitute: str, start: dt.datetime) -> str:
+    """Return to somebody who will be away from when on nobody stands in, and what to do."""
+    words = _(
+        "Nobody does your work from %(date)s on: the term of %(who)s ends before you are back. "
+        "Enter an absence with another colleague for those days.",
+        date=long_date(start),
+        who=substitute,
+    )
+    return str(words)

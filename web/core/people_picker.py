@@ -6,8 +6,9 @@ only: whoever may not open the page learns no name through the address.
 
 from __future__ import annotations
 
+import datetime as dt
 import json
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from dataclasses import asdict, dataclass, field, replace
 from typing import Any, Final
 
@@ -18,11 +19,13 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading
 from web.core.encryption import SealBroken, present_sealer
+from web.core.people import Colleague
 from web.core.route_guards import signed_in
 from web.task_forms import Hits, Option, Records
 from web.task_forms.records import LONGEST, said
 from web.task_forms.values import clean_text
 from web.text.areas import area_name
+from web.text.formatting import long_date
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 from workflows.organization.geography import NATION, clusters, province_of, provinces
@@ -30,6 +33,7 @@ from workflows.organization.models import Unit
 from workflows.organization.office_search import find_offices
 from workflows.organization.people_search import SHOWN, Among, Others
 from workflows.organization.places import find_places
+from workflows.organization.substitutes import held_until
 
 _POLICY: Final = Authority(Directory())
 blueprint = Blueprint("picking", __name__)
@@ -57,7 +61,7 @@ class People:
         """Return who can be chosen and has what was typed; asked once for a page, however many fields it has."""
         if text not in self._found:
             found = directory().find_people(self.read.session, text, self.among, self.read.now)
-            options = tuple(Option(each.name, each.id, explain=each.title) for each in found.people)
+            options = self._options(found.people)
             left_out = _only_by_rule() if self.among.held and text and not options else ""
             self._found[text] = Hits(options, found.more, closed=self.among.others is Others.NOBODY, left_out=left_out)
         return self._found[text]
@@ -65,7 +69,20 @@ class People:
     def chosen(self, code: str) -> Option | None:
         """Return somebody who was chosen, None where that one cannot be."""
         found = directory().find_choosable(self.read.session, code, self.among, self.read.now)
-        return Option(found.name, found.id, explain=found.title) if found else None
+        return self._options([found])[0] if found else None
+
+    def _options(self, people: Sequence[Colleague]) -> tuple[Option, ...]:
+        """Return people with their positions; of who is to stand in also the last day there, if there is one."""
+        read, held = self.read, self.among.held
+        ends = held_until(read.session, [one.id for one in people], held, read.now) if held and people else {}
+        lasts = {
+            person: _("in this position up to %(date)s", date=long_date(end - dt.timedelta.resolution))
+            for person, end in ends.items()
+            if end is not None and end > read.now
+        }
+        return tuple(
+            Option(one.name, one.id, explain=" · ".join(filter(None, (one.title, lasts.get(one.id))))) for one in people
+        )
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

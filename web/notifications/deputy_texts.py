@@ -11,6 +11,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.acting import uncovered_words
 from web.core.composition import Reading, directory
 from web.core.skipped_tasks import skipped_words
 from web.text.formatting import long_date, period
@@ -87,13 +88,20 @@ def _with_skip(read: Reading, message: Message) -> Message:
 def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     """Say who acts in a position, how, from when to when, and by whose order."""
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
+    if "absence" in facts and start is not None and end is not None:
+        who = str(facts.get("person_name") or "–")
+        if facts["lost"]:
+            return uncovered_words(who, end)
+        return str(_("%(who)s does your work again as you had entered it: %(time)s.", who=who, time=period(start, end)))
     title = str(facts.get("title") or "")
     kind = signing_kind(str(facts.get("how") or ActingKind.AWAY), str(facts.get("group") or ""))
     how = acting_title(kind, title, language=language())
-    time = period(start, end) if start is not None else "–"
+    time = "–" if start is None else _("never in force") if start == end else period(start, end)
     said = [_("%(who)s: %(how)s, %(time)s.", who=facts.get("person_name") or "–", how=how, time=time)]
     if facts.get("own"):
         said = [_("You stand in: %(how)s, %(time)s.", how=how, time=time)]
+    if "lost" in facts:
+        said.insert(0, _("The end of an order has changed with the term of the person who acts by it."))
     if facts.get("name"):
         said.append(_("By order %(number)s.", number=facts["name"]))
     if facts.get("by_name"):

@@ -163,6 +163,8 @@ def _place_of_substitute(message: Message) -> str:
 
 def _place_of_position(facts: Mapping[str, object]) -> str:
     """Return the page of the position that a message is about; where there is no such position, what is stuck."""
+    if "absence" in facts:
+        return url_for("staffing.away")
     if facts["group"] not in current_user.all_groups:
         return ""
     if facts.get("exists") is False or "incident" in facts:

@@ -11,6 +11,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
+from web.core.acting import uncovered_words
 from web.core.composition import Reading, directory, reading, transact
 from web.core.page_forms import (
     ON_A_PAPER,
@@ -35,7 +36,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.task_forms.date_limits import YEAR
 from web.task_forms.schema import FormSchema
 from workflows.notifications.orders import tell_of_order
-from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone, orders_of
+from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone, orders_of, uncovered
 from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_from_now_on
@@ -124,7 +125,14 @@ def _page(read: Reading, bound: BoundForm) -> str:
     mine = absences_of(read.session, current_user.person_id)
     names = directory().names_of(read.session, {absence.substitute_id for absence in mine}) if mine else {}
     done = done_meanwhile(read, mine)
-    return render_template("staffing/away.html", absences=mine, names=names, now=read.now, form=bound, done=done)
+    gaps = {
+        one.id: (*days, uncovered_words(names.get(one.substitute_id, "–"), days[0]))
+        for one in mine
+        if (days := uncovered(read.session, one, read.now))
+    }
+    return render_template(
+        "staffing/away.html", absences=mine, names=names, now=read.now, form=bound, done=done, gaps=gaps
+    )
 
 
 def _form(read: Reading) -> TaskForm:

@@ -1,8 +1,9 @@
-"""Tells whoever holds a position that an order lets somebody else act in it, and who acts by it."""
+"""Tells whoever holds a position that an order lets somebody else act in it, and who acts by it; and when that ends."""
 
 from __future__ import annotations
 
 import datetime as dt
+import uuid
 
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
@@ -10,6 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.models import Absence, ActingOrder, Holding
+from workflows.organization.term_changes import Cut
 
 
 def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> None:
@@ -27,7 +29,7 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
         "from": order.valid_from.isoformat(),
         "until": order.valid_to.isoformat() if order.valid_to is not None else None,
     }
-    people = {*session.scalars(_whose(order, now)), order.person_id} - {order.recorded_by}
+    people = {*session.scalars(_whose(order, now, order.valid_to)), order.person_id} - {order.recorded_by}
     notices = [
         Notice(
             person_id=one,
@@ -41,10 +43,26 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
     notify(session, notices, now=now)
 
 
-def _whose(order: ActingOrder, now: dt.datetime) -> Select[str]:
-    """Return whose rights the order hands on."""
+def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | None, now: dt.datetime) -> None:
+    """Tell at once who is away, or holds the position, that the term of who stands in has moved the end of that."""
+    until = row.valid_to.isoformat() if row.valid_to is not None else None
+    facts = {"as": "concerned", "from": row.valid_from.isoformat(), "until": until, "lost": cut is not None}
+    if isinstance(row, Absence):
+        people, facts = {row.person_id}, facts | {"person": row.substitute_id, "absence": row.id}
+    elif row.absence_id is None:
+        people = set(session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)))
+        facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
+    else:
+        return  # its absence tells
+    key, kind = f"other-end:{uuid.uuid4().hex}", MessageKind.ACTED_FOR
+    notices = [Notice(person_id=one, kind=kind, key=key, facts=facts, urgent=True) for one in sorted(people)]
+    notify(session, notices, now=now)
+
+
+def _whose(order: ActingOrder, now: dt.datetime, end: dt.datetime | None) -> Select[str]:
+    """Return whose rights the order hands on, up to a moment."""
     if order.absence_id is not None:
         return select(Absence.person_id).where(Absence.id == order.absence_id)
     lasts = or_(Holding.valid_to.is_(None), Holding.valid_to > max(order.valid_from, now))
     held = select(Holding.person_id).where(Holding.position == order.position, lasts)
-    return held if order.valid_to is None else held.where(Holding.valid_from < order.valid_to)
+    return held if end is None else held.where(Holding.valid_from < end)

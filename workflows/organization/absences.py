@@ -20,6 +20,7 @@ from workflows.organization.errors import AbsenceRefused, UnknownRecord
 from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, covers, overlaps
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_until, may_act_for
+from workflows.organization.term_changes import cut_of
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -142,6 +143,20 @@ def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Ab
     """Return the absences of a person, the newest first."""
     mine = select(Absence).where(Absence.person_id == person_id).order_by(Absence.valid_from.desc(), Absence.id.desc())
     return list(session.scalars(mine.limit(limit)))
+
+
+def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.datetime, dt.datetime] | None:
+    """Return the first days, not over at a moment, that an absence has lost with the term of its substitute."""
+    cut, start = cut_of(session, absence), absence.valid_to
+    if cut is None or cut.planned is None or start is None or cut.cause.person_id != absence.substitute_id:
+        return None
+    end = cut.planned
+    others = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
+    for other in session.scalars(others.order_by(Absence.valid_from)).all():
+        if other.valid_from > max(start, at):
+            return start, other.valid_from
+        start = other.valid_to or end
+    return (start, end) if max(start, at) < end else None
 
 
 def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:

@@ -122,7 +122,8 @@ def leave(
         still = or_(table.valid_to.is_(None), table.valid_to > at)
         rows += session.scalars(select(table).where(table.person_id == person_id, still))
     for row in rows:
-        bring_to_end(row, max(at, row.valid_from), reason, actor, now=now, how=How.LEFT)
+        if isinstance(row, Holding) or row.absence_id is None:  # the others go with their absence (`following.py`)
+            bring_to_end(row, max(at, row.valid_from), reason, actor, now=now, how=How.LEFT)
     session.flush()
 
 

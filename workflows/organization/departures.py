@@ -1,6 +1,6 @@
 """What goes with somebody who leaves a position: orders that name them end, absences get another substitute.
 
-Tasks are the duty's matter (`lapsing.py`), which calls this on the day.
+The command that changes a term sets their ends (`following.py`); on the day the duty passes tasks on (`lapsing.py`).
 """
 
 from __future__ import annotations
@@ -8,6 +8,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Sequence
 from itertools import groupby
+from typing import TypeAlias
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -21,6 +22,9 @@ from workflows.organization.models import Absence, ActingOrder, Holding, Period,
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_positions, holders_at
 from workflows.organization.term_changes import How, changing
+
+Resting: TypeAlias = ActingOrder | Absence
+"""What lasts no longer than the holdings that allow it."""
 
 
 def home_of(position: str) -> str:
@@ -53,11 +57,11 @@ def orders_with(session: Session, holding: Holding, end: dt.datetime) -> Sequenc
     stand_ins = (ActingOrder.position == holding.position) & ActingOrder.absence_id.in_(own_absences)
     theirs = ActingOrder.person_id == holding.person_id
     found = session.scalars(select(ActingOrder).where(still, stand_ins | theirs).order_by(ActingOrder.id)).all()
-    was_held, leaves_home = end > holding.valid_from, _leaves_home(session, holding, end)
+    was_held, leaves_home = end > holding.valid_from, _leaves_home(session, holding, end, end)
 
     def ends(order: ActingOrder) -> bool:
         if order.person_id != holding.person_id:
-            return was_held
+            return was_held and order.position not in _held(session, holding.person_id, max(end, order.valid_from))
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
         without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
         able = _grounds(session, [order.position], order, end, without=without)
@@ -72,23 +76,47 @@ def over_at(holding: Holding) -> dt.datetime | None:
     return holding.acted_until or holding.valid_to
 
 
+def ending_with(session: Session, holding: Holding, end: dt.datetime, successor: str | None) -> list[Resting]:
+    """Return all that ends with a holding; an absence that nobody covers does, so that somebody hears of the work."""
+    own = select(Absence).where(Absence.person_id == holding.person_id, overlaps(Absence, end, None))
+    found: list[Resting] = [*orders_with(session, holding, end)]
+    found += [one for one in session.scalars(own).all() if _leaves_home(session, holding, end, one.valid_from)]
+    for absence in _left_uncovered(session, holding, end):
+        orders = select(ActingOrder).where(ActingOrder.absence_id == absence.id, overlaps(ActingOrder, end, None))
+        found += session.scalars(orders.order_by(ActingOrder.id))
+        found += [absence] if successor in {None, absence.person_id} else []
+    return list(dict.fromkeys(found))
+
+
+def end_with(row: Resting, holding: Holding, end: dt.datetime, now: dt.datetime) -> None:
+    """Let an order or an absence end because a holding does."""
+    bring_to_end(row, max(end, row.valid_from), holding.end_reason or "–", SYSTEM, noted=now, cause=holding)
+
+
 def let_go(session: Session, holding: Holding, successor: str | None, now: dt.datetime) -> None:
     """End what names somebody who has left a position, from that moment on; a successor stands in where they did."""
-    end, reason = over_at(holding), holding.end_reason or "–"
+    end = over_at(holding)
     if end is None:
         return
-    for order in orders_with(session, holding, end):
-        bring_to_end(order, max(end, order.valid_from), reason, SYSTEM, noted=now)
-    leaves_home, still = _leaves_home(session, holding, end), overlaps(Absence, end, None)
-    if leaves_home:
-        for absence in session.scalars(select(Absence).where(Absence.person_id == holding.person_id, still)).all():
-            bring_to_end(absence, max(end, absence.valid_from), reason, SYSTEM, noted=now)
-    for absence in session.scalars(select(Absence).where(Absence.substitute_id == holding.person_id, still)).all():
-        start = max(end, absence.valid_from)
-        able = _grounds(session, _held(session, absence.person_id, start), absence, end, without={absence.person_id})
-        if _lapses(session, holding, absence, end, able=able, is_last=leaves_home):
-            _replace_substitute(session, absence, successor, start=start, reason=reason, now=now)
+    for row in ending_with(session, holding, end, successor):
+        end_with(row, holding, end, now)
+    if successor is not None:
+        for absence in _left_uncovered(session, holding, end):
+            _replace_substitute(session, absence, successor, holding, start=max(end, absence.valid_from), now=now)
     session.flush()
+
+
+def _left_uncovered(session: Session, holding: Holding, end: dt.datetime) -> list[Absence]:
+    """Return the absences of others in which somebody can stand in no longer when a holding ends."""
+    leaves_home = _leaves_home(session, holding, end, end)
+
+    def lapses(absence: Absence) -> bool:
+        held = _held(session, absence.person_id, max(end, absence.valid_from))
+        able = _grounds(session, held, absence, end, without={absence.person_id})
+        return _lapses(session, holding, absence, end, able=able, is_last=leaves_home)
+
+    covered = select(Absence).where(Absence.substitute_id == holding.person_id, overlaps(Absence, end, None))
+    return list(filter(lapses, session.scalars(covered.order_by(Absence.id)).all()))
 
 
 def _grounds(
@@ -116,26 +144,20 @@ def _held(session: Session, person: str, at: dt.datetime) -> Sequence[str]:
     return session.scalars(select(Holding.position).where(Holding.person_id == person, covers(Holding, at))).all()
 
 
-def _leaves_home(session: Session, holding: Holding, end: dt.datetime) -> bool:
-    """Tell whether a holding was somebody's last position in its province, cluster or body."""
-    homes = map(home_of, _held(session, holding.person_id, end))
+def _leaves_home(session: Session, holding: Holding, end: dt.datetime, then: dt.datetime) -> bool:
+    """Tell whether a holding was somebody's last position in its province, cluster or body, and they are not back."""
+    homes = map(home_of, _held(session, holding.person_id, max(end, then)))
     return end > holding.valid_from and home_of(holding.position) not in homes
 
 
 def _replace_substitute(
-    session: Session, absence: Absence, successor: str | None, *, start: dt.datetime, reason: str, now: dt.datetime
+    session: Session, absence: Absence, successor: str, left: Holding, *, start: dt.datetime, now: dt.datetime
 ) -> None:
-    """Let the successor stand in for who is away; without one the absence ends, so that somebody hears of the work."""
+    """Let the successor stand in for who is away."""
     orders = session.scalars(
         select(ActingOrder).where(ActingOrder.absence_id == absence.id).order_by(ActingOrder.position, ActingOrder.id)
     ).all()
-    for order in orders:
-        if order.valid_to is None or order.valid_to > start:
-            bring_to_end(order, max(start, order.valid_from), reason, SYSTEM, noted=now)
-    if successor is None or successor == absence.person_id:
-        bring_to_end(absence, start, reason, SYSTEM, noted=now)
-        return
-    with changing(absence, How.SUBSTITUTE, reason=reason, actor=SYSTEM, now=now):
+    with changing(absence, How.SUBSTITUTE, reason=left.end_reason or "–", actor=SYSTEM, now=now, cause=left):
         absence.substitute_id = successor
     for position, of_position in groupby(orders, key=lambda order: order.position):
         last = list(of_position)[-1]

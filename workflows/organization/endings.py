@@ -14,11 +14,12 @@ from workflows.organization.term_changes import How, changing
 def bring_to_end(
     row: Holding | ActingOrder | Absence, end: dt.datetime, reason: str, actor: Actor, *,
     now: dt.datetime | None = None, how: How = How.ENDED, noted: dt.datetime | None = None,
+    cause: Holding | None = None,
 ) -> None:  # fmt: skip
     """Let a dated row end at a moment; to end at its start, or earlier on that day, means it never began.
 
     Where `now` comes after the end, the person could act until then, and what they did stays valid.
-    An end that only follows from another is `noted` instead, which tells auditors when.
+    An end that only follows from another is `noted` instead, which tells auditors when, and its `cause` why.
 
     Raises:
         PeriodRefused: The end is before the start or after the end that it has, or nobody says why it ends.
@@ -38,7 +39,7 @@ def bring_to_end(
             row.was_until = known
         row.acted_until, row.ended_at = acted_until(row, end, now or end), now
     how = How.CALLED_OFF if how is How.ENDED and end == start else how
-    with changing(row, how, reason=reason, actor=actor, now=now or noted or end):
+    with changing(row, how, reason=reason, actor=actor, now=now or noted or end, cause=cause):
         row.valid_to, row.ended_by, row.end_reason = end, actor.id, reason.strip()
 
 

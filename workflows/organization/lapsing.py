@@ -57,7 +57,8 @@ class LapsedTasks(TimedDuty):
         ended: list[Holding | ActingOrder] = []
         for table in (Holding, ActingOrder):
             due = select(table).where(ENDING, table.valid_to <= uow.now).order_by(table.valid_to, table.id)
-            ended += uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True))
+            if len(ended) < BATCH:  # an order waits for the holding that it ends with, which names who goes on
+                ended += uow.session.scalars(due.limit(BATCH).with_for_update(skip_locked=True))
         for row in ended:
             heir = successor_of(uow.session, row, uow.now)
             if isinstance(row, Holding):

@@ -132,7 +132,7 @@ def ended_by_leave(session: Session, person: Person) -> Sequence[Holding | Actin
         by_it = or_(table.valid_to == left, and_(table.valid_to == table.valid_from, table.valid_from > left))
         mine = select(table).where(table.person_id == person.id, table.ended_by.is_not(None), by_it)
         rows += session.scalars(mine.order_by(table.id))
-    return rows
+    return [row for row in rows if isinstance(row, Holding) or row.absence_id is None]
 
 
 def take_back_appointment(

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterator
+from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -12,6 +13,8 @@ from workflows.organization.geography import provinces
 from workflows.organization.models import Holding, covers, overlaps
 from workflows.organization.roles import ROLES, UnitKind, near, split_group
 from workflows.organization.substitute_rules import changes_after, substitutes_at
+
+_MOST_ENDS: Final = 10  # an office in which more terms end is not left empty soon
 
 
 def able_positions(session: Session, position: str, at: dt.datetime, *, without: Collection[str]) -> tuple[str, ...]:
@@ -33,11 +36,19 @@ def able_positions(session: Session, position: str, at: dt.datetime, *, without:
 def able_from_now_on(
     session: Session, positions: Collection[str], at: dt.datetime, *, without: Collection[str]
 ) -> list[str]:
-    """Return the positions whose holders may act in some of others, by the rules of a moment and by those to come."""
+    """Return the positions whose holders may act in some of others: at a moment, by rules to come, as terms end."""
     roles = {split_group(position)[0] for position in positions}
     moments = [at, *(rule.valid_from for rule in changes_after(session, roles, at))]
-    able = (able_positions(session, one, moment, without=without) for one in positions for moment in moments)
-    return sorted({each for some in able for each in some})
+
+    def able(*when: dt.datetime) -> set[str]:
+        return {
+            each for one in positions for then in when for each in able_positions(session, one, then, without=without)
+        }
+
+    found = able(*moments)
+    ending = select(Holding.valid_to).where(Holding.position.in_(found), Holding.valid_to > at).distinct()
+    ends = session.scalars(ending.order_by(Holding.valid_to).limit(_MOST_ENDS)).all()
+    return sorted(found | able(*filter(None, ends)))
 
 
 def may_act_for(session: Session, person: str, position: str, at: dt.datetime, *, without: Collection[str]) -> bool:
@@ -64,18 +75,22 @@ def able_until(
     session: Session, person: str, position: str, start: dt.datetime, *, without: Collection[str]
 ) -> dt.datetime | None:
     """Return when the positions end by which a person may act in another from a moment on; None where they go on."""
-    able = able_positions(session, position, start, without=without)
+    return held_until(session, [person], able_positions(session, position, start, without=without), start)[person]
+
+
+def held_until(
+    session: Session, people: Collection[str], positions: Collection[str], start: dt.datetime
+) -> dict[str, dt.datetime | None]:
+    """Return until when each of some people holds any of these positions without a gap; None where that goes on."""
     held = select(Holding).where(
-        Holding.person_id == person, Holding.position.in_(able), overlaps(Holding, start, None)
+        Holding.person_id.in_(people), Holding.position.in_(positions), overlaps(Holding, start, None)
     )
-    until = start
-    for one in session.scalars(held.order_by(Holding.valid_from)).all():
-        if one.valid_from > until:
-            break
-        if one.valid_to is None:
-            return None
-        until = max(until, one.valid_to)
-    return until
+    found: dict[str, dt.datetime | None] = dict.fromkeys(people, start)
+    for one in session.scalars(held.order_by(Holding.valid_from)):
+        until = found[one.person_id]
+        if until is not None and one.valid_from <= until:
+            found[one.person_id] = one.valid_to and max(until, one.valid_to)
+    return found
 
 
 def holders_at(session: Session, position: str, at: dt.datetime) -> set[str]:

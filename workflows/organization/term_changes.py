@@ -8,12 +8,13 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Final, TypeAlias
+from itertools import takewhile
+from typing import Final, NamedTuple, TypeAlias
 
 from sqlalchemy import ColumnElement, and_, or_, select
 from sqlalchemy.orm import Session, aliased, object_session
 
-from engine import Actor
+from engine import SYSTEM, Actor
 from workflows.organization.corrections import FOR_AUDITORS
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding
 
@@ -52,6 +53,27 @@ class TermChange:
     term: Dated | None = None
     before: Days | None = None
     after: Days | None = None
+    capacity: str = ""  # in which it was written, where that is known
+    cause: int | None = None  # the holding that it only follows
+
+
+@dataclass(frozen=True, slots=True)
+class Cut:
+    """An order or an absence ends earlier than people have said, because a holding does."""
+
+    cause: Holding
+    planned: dt.datetime | None
+    at: dt.datetime
+    ended: Correction | None  # by which somebody had set the planned end, unless it was entered so
+
+
+class _What(NamedTuple):
+    """The parts of `what` of a change: `audit:ended:org_absence:5|governor@TH-52#17|9`; older ones have no bars."""
+
+    how: How
+    key: str
+    capacity: str
+    cause: int | None
 
 
 def days_of(term: Dated) -> Days:
@@ -60,18 +82,37 @@ def days_of(term: Dated) -> Days:
 
 
 @contextmanager
-def changing(term: Dated, how: How, *, reason: str, actor: Actor, now: dt.datetime) -> Iterator[None]:
-    """Keep what is changed of a term meanwhile, as one act."""
+def changing(
+    term: Dated, how: How, *, reason: str, actor: Actor, now: dt.datetime, cause: Holding | None = None
+) -> Iterator[None]:
+    """Keep what is changed of a term meanwhile, as one act; `cause` is the holding that it only follows."""
     before = days_of(term)
     yield
     after, session = days_of(term), object_session(term)
     if session is not None and after != before:
+        what = f"{FOR_AUDITORS}{how}:{_key(term)}|{actor.capacity}|{cause.id if cause else ''}"
         session.add(
             Correction(
-                person_id=term.person_id, what=f"{FOR_AUDITORS}{how}:{_key(term)}", before=_written(before),
-                after=_written(after), reason=reason.strip(), recorded_at=now, recorded_by=actor.id,
+                person_id=term.person_id, what=what, before=_written(before), after=_written(after),
+                reason=reason.strip(), recorded_at=now, recorded_by=actor.id,
             )
         )  # fmt: skip
+
+
+def cut_of(session: Session, row: ActingOrder | Absence) -> Cut | None:
+    """Return how a row was cut to the end of a holding; None where it has the end that people gave it."""
+    if row.ended_by != SYSTEM.id:
+        return None
+    theirs = select(Correction).where(Correction.person_id == row.person_id, Correction.what.startswith(FOR_AUDITORS))
+    newest = session.scalars(theirs.where(Correction.what.contains(_key(row))).order_by(Correction.id.desc()))
+    records = [one for one in newest if _what(one).key == _key(row)]
+    caused = list(takewhile(lambda one: _what(one).cause is not None, records))
+    if not caused:
+        return None
+    before = records[len(caused) :][:1]
+    ended = next((one for one in before if _what(one).how in {How.ENDED, How.LEFT}), None)
+    cause = session.get_one(Holding, _what(caused[0]).cause)
+    return Cut(cause, _read(caused[-1].before).end, caused[-1].recorded_at, ended)
 
 
 def keep_operator(session: Session, province: str, operator: str, *, actor: Actor, now: dt.datetime) -> None:
@@ -115,9 +156,11 @@ class TermHistory:
         returns = {(one.person_id, one.recorded_at) for one in records if one.what == "left_at"}
         for one in records:
             if one.what.startswith(FOR_AUDITORS):
-                how, _colon, key = one.what.removeprefix(FOR_AUDITORS).partition(":")
+                how, key, capacity, cause = _what(one)
                 self._entered[key] = before = _read(one.before)
-                self._changes[one.id] = TermChange(one, How(how), terms.get(key), before, _read(one.after or ""))
+                self._changes[one.id] = TermChange(
+                    one, how, terms.get(key), before, _read(one.after or ""), capacity, cause
+                )
             elif one.what in _EDGES:
                 how = How.TAKEN_BACK if (one.person_id, one.recorded_at) in returns else How.DAYS
                 self._changes[one.id] = self._older(one, how, held[one.person_id])
@@ -155,6 +198,12 @@ def _terms_of(session: Session, people: Collection[str | None]) -> Iterator[Date
 
 def _key(term: Dated) -> str:
     return f"{term.__tablename__}:{term.id}"
+
+
+def _what(record: Correction) -> _What:
+    said, capacity, cause = [*record.what.removeprefix(FOR_AUDITORS).split("|"), "", ""][:3]
+    how, _colon, key = said.partition(":")
+    return _What(How(how), key, capacity, int(cause) if cause else None)
 
 
 def _with(days: Days, edge: str, kept: str) -> Days:

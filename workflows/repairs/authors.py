@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.models import ActingOrder, Correction, Holding
+from workflows.organization.term_changes import TermChange
 from workflows.repairs.models import ActRequest
 from workflows.repairs.requests import RequestState
 
@@ -35,6 +36,21 @@ def enders_of(session: Session, terms: Sequence[Holding | ActingOrder]) -> list[
 def changers_of(session: Session, changes: Sequence[Correction]) -> list[tuple[str, str]]:
     """Return the same of changes of terms."""
     return writers_of(session, [((one.recorded_by, one.recorded_at), (*OF_STAFF, "acting_order")) for one in changes])
+
+
+def capacities_of_changers(
+    session: Session, changes: Sequence[TermChange], writers: Sequence[tuple[str, str]]
+) -> list[str]:
+    """Return in which capacity each change was made, or asked for where another approved it; empty where unknown."""
+    moments = {one.record.recorded_at for one in changes}
+    asked = select(ActRequest.answered_at, ActRequest.asked_by, ActRequest.capacity).where(
+        ActRequest.answered_at.in_(moments), ActRequest.state == RequestState.APPROVED
+    )
+    known = {(at, asker): capacity for at, asker, capacity in session.execute(asked)} if moments else {}
+    return [
+        known[one.record.recorded_at, author] if approver else one.capacity
+        for one, (author, approver) in zip(changes, writers, strict=True)
+    ]
 
 
 def writers_of(session: Session, records: Sequence[tuple[Written, Collection[str]]]) -> list[tuple[str, str]]:

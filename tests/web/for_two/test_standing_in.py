@@ -10,18 +10,31 @@ from sqlalchemy import select
 from engine import SYSTEM
 from tests.support.product import Product
 from tests.web.for_two.test_acts_for_two import TODAY, day
-from tests.web.for_two.test_authority_for_two import DEPUTY, GOVERNOR, HEAD, POSITION, holding, kept, name, order
+from tests.web.for_two.test_authority_for_two import (
+    AUDITOR,
+    DEPUTY,
+    GOVERNOR,
+    HEAD,
+    POSITION,
+    holding,
+    kept,
+    name,
+    order,
+)
+from tests.web.test_audit_page import search
 from tests.web.test_plan_pages import words
 from web.staffing.periods import ends
-from workflows.notifications.models import Delivery
+from workflows.notifications.models import Delivery, Notification
 from workflows.organization.absences import away
 from workflows.organization.acting import withdraw_order
 from workflows.organization.appointments import appoint, end_holding
-from workflows.organization.capacities import capacities_of
-from workflows.organization.models import ActingOrder, Holding, Person
+from workflows.organization.capacities import capacities_of, holders_of
+from workflows.organization.models import ActingOrder, Correction, Holding, Person
+from workflows.organization.reversals import correct_holding
 from workflows.repairs.models import ActRequest
 
 DEPUTIES, PLANNERS, DAY = "deputy_governor@TH-52", "province_strategy@TH-52", dt.timedelta(days=1)
+UNCOVERED = "ไม่มีผู้ทำงานแทนท่านตั้งแต่วันที่"
 
 
 def absence(days: int) -> dict[str, str]:
@@ -51,13 +64,89 @@ def test_who_is_deputy_no_longer_stands_in_no_longer_whatever_else_she_is(two, f
 
     asked = first.post(f"/positions/{DEPUTIES}", form).location
     shown = words(second.get(asked).text)
-    second.post(f"{asked}/approved")
-    two.engine.run_due()
+    second.post(f"{asked}/approved")  # and no worker runs
 
     assert f"คำสั่งที่สิ้นสุดตามไปด้วย: {name(two, DEPUTY)} · รักษาราชการแทนผู้ว่าราชการจังหวัดลำปาง · 9/2569" in shown
     with two.engine.reading() as read:
         assert [one.position for one in capacities_of(read.session, DEPUTY, read.now)] == [PLANNERS]
         assert away(read.session, [GOVERNOR], read.now) == {}
+    assert f"{UNCOVERED} 11 มีนาคม 2569" in words(two.browser(GOVERNOR).get("/notifications").text)
+    written = kept(two, select(Correction.id))
+    two.engine.run_due()
+    assert kept(two, select(Correction.id)) == written, "the worker finds it done"
+
+
+def shorten(product: Product, person: str, position: str, days: int | None) -> None:
+    """Let the governor give a term a last day, or none."""
+    product.clock.advance(minutes=1)
+    number, governor = holding(product, person, position), product.browser(GOVERNOR)
+    (form,) = html.fromstring(governor.get(f"/people/{person}?term={number}").text).xpath(
+        '//form[input[@value="term"]]'
+    )
+    last = day("end", TODAY + (days or 0) * DAY)
+    sent = dict(form.form_values()) | (dict.fromkeys(last, "") if days is None else last)
+    assert governor.post(f"/people/{person}", sent).status_code == 303
+
+
+def acts_for_governor(product: Product, at: dt.datetime) -> list[str]:
+    with product.engine.reading() as read:
+        return [one.person for one in holders_of(read.session, "governor@TH-52", at) if one.order]
+
+
+def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_with_it(two) -> None:
+    def acts(days: int) -> tuple[list[str], list[str]]:
+        end = ends(TODAY + days * DAY)
+        return acts_for_governor(two, end - dt.timedelta.resolution), acts_for_governor(two, end)
+
+    order_end = select(ActingOrder.valid_to, ActingOrder.ended_by).where(ActingOrder.person_id == DEPUTY)
+    with two.engine.reading() as read:
+        entered = read.session.execute(order_end).all()
+    for days in (5, 3, 8):
+        shorten(two, DEPUTY, DEPUTIES, days)
+        assert acts(days) == ([DEPUTY], [])
+    shorten(two, DEPUTY, DEPUTIES, None)
+
+    with two.engine.reading() as read:
+        assert read.session.execute(order_end).all() == entered
+    assert kept(two, select(Notification.person_id).where(Notification.key.startswith("other-end"))) == [GOVERNOR] * 4
+    assert "วันสิ้นสุดของคำสั่งเปลี่ยนไป" in words(two.browser(GOVERNOR).get("/notifications").text)
+    *_entries, term, cut = search(two.browser(AUDITOR), "/authority", person=DEPUTY, act="change")[::-1]
+    assert "ดำเนินการหรือขอในฐานะ: ผู้ว่าราชการจังหวัดลำปาง" in term
+    assert f"สาเหตุ: เป็นไปตามวาระของ {name(two, DEPUTY)} ในตำแหน่งรองผู้ว่าราชการจังหวัดลำปาง" in cut
+    shorten(two, DEPUTY, DEPUTIES, 1)
+    two.clock.set(ends(TODAY + DAY))
+    with two.engine.unit_of_work() as uow:
+        take = {"title": "", "reason": "", "actor": SYSTEM, "now": uow.now}
+        held = uow.session.scalars(select(Holding).filter_by(person_id=DEPUTY, position=DEPUTIES)).one()
+        assert capacities_of(uow.session, DEPUTY, uow.now) == []
+        correct_holding(uow.session, held.id, start=held.valid_from, end=None, **take)
+    assert acts_for_governor(two, two.clock.now()) == [], "an end that has come is for good"
+
+
+def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
+    without_orders(two)
+    governor, planned = two.browser(GOVERNOR), absence(29) | day("start", TODAY + 20 * DAY)
+    assert governor.post("/away", planned).status_code == 303
+
+    def gaps() -> list[str]:
+        rows = html.fromstring(governor.get("/away").text).xpath("//tr[@data-uncovered]/td[1]")
+        return [words(row.text_content()).strip() for row in rows]
+
+    shorten(two, DEPUTY, DEPUTIES, 9)
+    assert (gaps(), acts_for_governor(two, ends(TODAY + 20 * DAY))) == (["31 มี.ค. 69 – 9 เม.ย. 69"], [])
+    assert "ดำรงตำแหน่งถึงวันที่ 20 มีนาคม 2569" in governor.post("/away", {"v:substitute:find": "1"}).text
+    shorten(two, DEPUTY, DEPUTIES, 24)
+    assert gaps() == ["5 เม.ย. 69 – 9 เม.ย. 69"]
+    assert f"{UNCOVERED} 5 เมษายน 2569" in words(governor.get("/notifications").text)
+    shorten(two, DEPUTY, DEPUTIES, None)
+    assert (gaps(), acts_for_governor(two, ends(TODAY + 28 * DAY))) == ([], [DEPUTY])
+    assert "ทำงานแทนท่านได้ตามเดิม: 31 มี.ค. 69 – 9 เม.ย. 69" in words(governor.get("/notifications").text)
+
+    shorten(two, DEPUTY, DEPUTIES, 24)
+    rest = planned | day("start", TODAY + 25 * DAY) | {"v:substitute": HEAD}
+    assert governor.post("/away", rest).status_code == 303
+    shorten(two, DEPUTY, DEPUTIES, None)
+    assert (gaps(), acts_for_governor(two, ends(TODAY + 26 * DAY))) == ([], [HEAD]), "who was named since stays"
 
 
 def test_nobody_is_named_beyond_the_end_of_their_position_nor_against_the_rule(two, first) -> None:

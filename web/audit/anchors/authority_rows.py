@@ -10,17 +10,18 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM
-from web.audit.terms import capacity_of, operators_of
+from web.audit.terms import capacity_of, causes_of, operators_of
 from workflows.cells import harmless
 from workflows.organization.acting import signing_kind
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding
 from workflows.organization.term_changes import Days, TermHistory, days_of, is_change
-from workflows.repairs.authors import authors_of, changers_of, enders_of
+from workflows.repairs.authors import authors_of, capacities_of_changers, changers_of, enders_of
 
 OF_PEOPLE: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
 COLUMNS: Final = (
     "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by", "ended_by",
     "end_approved_by", "change", "from_before", "until_before", "from_now", "until_now", "signs_as", "operator",
+    "changed_as", "follows",
 )  # fmt: skip
 _AT_ONCE: Final = 500
 
@@ -46,11 +47,14 @@ def _entries(session: Session, terms: Sequence[Holding | ActingOrder]) -> Iterat
 
 def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[str, str]]:
     history, operators = TermHistory(session, {one.person_id or "" for one in records}), operators_of(session, records)
-    for record, writer in zip(records, changers_of(session, records), strict=True):
-        one = history.change(record)
+    changes, writers = [history.change(record) for record in records], changers_of(session, records)
+    capacities, causes = capacities_of_changers(session, changes, writers), causes_of(session, changes)
+    for record, one, writer, capacity in zip(records, changes, writers, capacities, strict=True):
         if isinstance(one.term, Absence):
             continue  # its orders have rows
-        row = {"change": str(one.how), **_written(record, writer, operators)}
+        follows = capacity_of(causes[one.cause]) if one.cause is not None else ""
+        row = {"change": str(one.how), "changed_as": capacity, "follows": follows}
+        row |= _written(record, writer, operators)
         if one.term is not None and one.before is not None and one.after is not None:
             yield row | _what(one.term) | _days(one.after) | _days(one.before, "_before")
         else:

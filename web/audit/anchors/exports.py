@@ -34,7 +34,8 @@ authority.csv  with it, every acting order, and the appointments that people ent
                `capacity` as the history names it, the order's number and date, who asked for it and who approved it
                (empty where it was not for two; `operator` ran the command of "system"). A row without `change` says
                what was entered then, and in `from_now`, `until_now` how it stands. Each later change is a row of its
-               own, with the days before it. It comes from the register and is not hashed either.
+               own, with the days before it, the capacity of who made it (`changed_as`), or the position whose term
+               it only `follows`. It comes from the register and is not hashed either.
 
 1. Signature of an anchor, with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
