@@ -20,6 +20,7 @@ from tests.web.test_shown_editions import PLANNER
 from web.core import request_limits
 from web.core.refusal_words import Refusal
 from web.core.sent_forms import SentForm
+from web.processes.editor.typed_together import BEGAN, began_with
 from web.refused.refilling import refilled
 from workflows.organization.errors import OfficeExists
 
@@ -54,6 +55,12 @@ def test_a_form_is_put_back_as_it_was_sent_but_hides_nothing_that_a_colleague_ha
 
     page = back(product, Refusal("ไม่ได้"), "/gone")
     assert page.xpath("string(//*[@id='messages']//textarea)") == WHY[1:]
+
+
+def test_the_marks_that_an_editor_sends_along_are_no_text_to_copy() -> None:
+    marks = [(BEGAN, began_with({"name": ["ร่าง"], "due": ["P3D"]})), ("ways", "Flow_1, Flow_2")]
+
+    assert SentForm([*marks, ("name", "ร่างแผน")], {}).texts == ["ร่างแผน"]
 
 
 def test_a_refusal_stands_at_its_field_also_the_second_time(product: Product, monkeypatch: pytest.MonkeyPatch) -> None:
