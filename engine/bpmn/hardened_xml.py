@@ -150,8 +150,8 @@ def _tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Elemen
     # The declaration is cut off because lxml would believe its encoding, though the text is decoded already.
     declared = _ANY_DECLARATION.match(text)
     if declared and not _DECLARATION.fullmatch(declared[1]):
-        raise UnreadableXml([rules.MALFORMED.problem(file=file, line=1, reason="its XML declaration is none")])
-    body = _ANY_DECLARATION.sub(_as_blank_lines, text, count=1)
+        raise _malformed(file, "its XML declaration is none", 1, 1)
+    body = _ANY_DECLARATION.sub(_as_blanks, text, count=1)
     parser = etree.XMLParser(
         encoding="utf-8",
         resolve_entities=False,
@@ -169,16 +169,21 @@ def _tree(text: str, file: str, limits: Limits, *, whole: bool) -> etree._Elemen
     try:
         root = etree.fromstring(body.encode("utf-8"), parser)
     except (etree.XMLSyntaxError, ValueError) as error:
-        line = error.lineno if isinstance(error, etree.XMLSyntaxError) else None
+        line, column = error.position if isinstance(error, etree.XMLSyntaxError) else (1, 1)
         if "Excessive depth" in str(error):  # the parser's own limit is 256
             raise UnreadableXml([rules.TOO_DEEP.problem(file=file, line=line, limit=limits.max_depth)]) from error
         reason = _PARSER_PLACE.sub("", str(error).splitlines()[0]) if str(error) else "it is empty"
-        raise UnreadableXml([rules.MALFORMED.problem(file=file, line=line, reason=reason)]) from error
+        raise _malformed(file, reason, line, column) from error
     return root
 
 
-def _as_blank_lines(declaration: re.Match[str]) -> str:
-    return "\n" * declaration[0].count("\n")
+def _malformed(file: str, reason: str, line: int, column: int) -> UnreadableXml:
+    return _unreadable(rules.MALFORMED, file, line=line, at_line=line, column=column, reason=reason)
+
+
+def _as_blanks(declaration: re.Match[str]) -> str:
+    """Return what keeps the lines and columns of all that follows."""
+    return re.sub(r"[^\n]", " ", declaration[0])
 
 
 def _beyond_limits(root: etree._Element, file: str, limits: Limits) -> list[Problem]:

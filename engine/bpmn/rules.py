@@ -33,13 +33,13 @@ DOCTYPE = Rule(
 )
 MALFORMED = Rule(
     "malformed_xml",
-    "Expected well-formed XML, but {reason}.",
-    "Save the file again with a BPMN modeler.",
+    "Expected well-formed XML, but reading stops at line {at_line}, column {column}: {reason}.",
+    "Mend that place, or save the file again with the modeler that drew it.",
 )
 NOT_BPMN = Rule(
     "not_bpmn",
     "Expected BPMN 2.0 `definitions`, but the file begins with `{tag}`.",
-    "Export the diagram as BPMN 2.0 XML.",
+    "Export the diagram from its modeler as a .bpmn file (BPMN 2.0 XML).",
 )
 TOO_MANY_ELEMENTS = Rule(
     "too_many_elements",
@@ -196,7 +196,7 @@ ERROR_NON_INTERRUPTING = Rule(
 ASSUMED_EXECUTABLE = Rule(
     "assumed_executable",
     "Process {process} does not say whether it is executable; it is run, as the engine that it was drawn for would.",
-    "Write isExecutable: true, or false if it is a drawing.",
+    "Say whether the process is run or only a drawing (in the file: `isExecutable`).",
     Severity.WARNING,
     clause="10.2",
 )

@@ -17,6 +17,7 @@ SHIPPED = (
     "web/notifications/texts/*.th.txt",
 )
 QUOTED = re.compile(r"“([^”%{]*[ก-๙][^”%{]*)”")
+PLACEHOLDER = re.compile(r"\{\w+\}|%\(\w+\)")
 NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม", "ภาคอื่น", "ข้ามโดย", "ผู้ว่าราชการ"}  # iPhones' menu; parts of sentences
 
 
@@ -64,3 +65,12 @@ def test_a_page_tab_or_field_that_a_text_names_is_called_so() -> None:
     names = {*_catalogue(), *NO_NAMES_OF_OURS, *re.findall('"([^"]*)"', "\n".join(_shipped()))}
 
     assert [(name, text) for text in _catalogue() for name in QUOTED.findall(text) if name not in names] == []
+
+
+def test_a_translation_has_just_the_placeholders_of_its_english() -> None:
+    def placeholders(texts: object) -> set[str]:
+        return set(PLACEHOLDER.findall(str(texts)))  # of singular and plural together
+
+    messages = [message for path in catalogue_files() for message in read_catalogue(path) if message.id]
+
+    assert [one.id for one in messages if placeholders(one.id) != placeholders(one.string)] == []

@@ -27,8 +27,8 @@ FILE_ENTITY = b'<?xml version="1.0"?><!DOCTYPE d [<!ENTITY a SYSTEM "file:///etc
 HOSTILE = [
     ("bomb.bpmn", BOMB, "DOCTYPE"),
     ("entity.bpmn", FILE_ENTITY, "DOCTYPE"),
-    ("broken.bpmn", plan_diagram()[:300], "เนื้อหาไม่สมบูรณ์"),
-    ("empty.bpmn", b"", "เนื้อหาไม่สมบูรณ์"),
+    ("broken.bpmn", plan_diagram()[:300], "เนื้อหา XML ผิดรูปแบบที่บรรทัด"),
+    ("empty.bpmn", b"", "ไฟล์ว่างเปล่า"),
     ("page.bpmn", b"<html><body>x</body></html>", "ขึ้นต้นด้วย “html”"),
     ("plan.zip", _zip(), "ต้องแก้ไข"),
     ("picture.png", b"\x89PNG\r\n\x1a\n" + b"\x00" * 100, "ต้องแก้ไข"),
@@ -52,7 +52,7 @@ def test_a_broken_form_is_told_with_its_file(admin: Browser) -> None:
     answer = admin.deploy(("plan.bpmn", plan_diagram()), ("decide.form", b"{not json"))
 
     assert answer.status_code == 422
-    assert "แบบฟอร์มอ่านไม่ได้" in answer.text
+    assert "อ่านไม่ได้: ขาดชื่อในเครื่องหมายคำพูด ที่บรรทัด 1 คอลัมน์ 2" in answer.text
     assert "decide.form" in answer.text
 
 

@@ -36,7 +36,7 @@ def follow_addresses(uow: UnitOfWork, persons: Collection[str]) -> Sequence[str]
             ngettext(
                 "A letter with a link lay at the earlier address. That link opens nothing any more; "
                 "a new letter leaves now to %(addresses)s.",
-                "%(num)d letters with links lay at earlier addresses. Those links open nothing any more; "
+                "Letters with links lay at earlier addresses. Those links open nothing any more; "
                 "new letters leave now to %(addresses)s.",
                 len(reached),
                 addresses=", ".join(reached),

@@ -38,7 +38,7 @@ _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),
     "absence": _l("Away from the office"),
-    "change": _l("Later change of a term"),
+    "change": _l("Later change, end or cancellation of a term"),
     **{act: ACTS[act] for act in _OTHER_ACTS},
 }
 _HOWS: Final[Mapping[How, LazyString]] = {

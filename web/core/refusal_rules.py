@@ -25,7 +25,10 @@ RULES: Final[Mapping[str, LazyString]] = {
     "observation_closed": _l("Somebody has closed this remark already; their proof stands."),
     "observation_not_due": _l("This remark is no longer due here. Answer it in the edition in which it is due."),
     "edition_frozen": _l("This edition has been sent on and does not change any more. Begin a new edition."),
-    "not_uploaded": _l("The system writes this file from the content of the plan. Change the content instead."),
+    "not_uploaded": _l(
+        "The system writes this file from the content of the plan, so it cannot be replaced or removed. Change "
+        "the content instead."
+    ),
     "content_refused": _l("A field cannot hold what was entered. Correct it, and save again."),
     "content_misplaced": _l("This part of the plan cannot stand there. Choose another place."),
     "content_has_parts": _l("Other parts of the plan stand below this one. Move them, or remove them with it."),

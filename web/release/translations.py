@@ -17,6 +17,7 @@ from babel.messages.pofile import read_po, write_po
 
 from engine import GATE_RULES
 from web.processes.text.editor import TEXTS
+from web.processes.text.parser_reasons import REASONS
 from workflows.deploy_rules.gate import DOMAIN_RULES
 
 HERE = Path(__file__).resolve().parents[1]
@@ -98,7 +99,7 @@ def collect() -> Catalog:
     for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # what web.processes.gate_texts says of them
         catalogue.add(rule.message, None)
         catalogue.add(rule.remedy, None)
-    for text in TEXTS:  # what the scripts of the editor show
+    for text in (*TEXTS, *REASONS):  # what the scripts of the editor show, and what parsers say
         catalogue.add(text, None)
     return catalogue
 

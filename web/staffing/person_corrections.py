@@ -114,7 +114,9 @@ def mend(uow: UnitOfWork, person: Person, act: str, bound: BoundForm | None) -> 
         end=holding.valid_to if last_day(holding.valid_to) == last_day(end) else end,
         reason=str(bound.values.get("reason") or "") if bound is not None else "", **said,
     )  # fmt: skip
-    return str(_("Corrected. What stood there before is kept on the page of the person."))
+    return str(
+        _("Corrected. What stood there before is kept on the page of the person, in its history of corrections.")
+    )
 
 
 def corrected_words(*, name: bool, address: bool) -> str:

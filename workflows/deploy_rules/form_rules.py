@@ -15,7 +15,7 @@ FORM_SHAPE: Final = Rule(
 FORM_FIELD_TYPE: Final = Rule(
     "form_field_type",
     "Expected in form `{form}` a field that pages can show, but found `{field}`.",
-    "Use another field (docs/forms.md).",
+    "Use another type of field (all of them: `docs/forms.md`).",
 )
 FORM_FIELD_KEY: Final = Rule(
     "form_field_key",

@@ -44,7 +44,7 @@ if TYPE_CHECKING:
 UNKNOWN_ROLE: Final = Rule(
     "unknown_role",
     "Expected a role of the table of roles, but found `{role}`.",
-    "Choose one of the roles, written `role@unit`: {known}.",
+    "Choose a role from the list; in the file it is written `role@unit`, with one of: {known}.",
 )
 UNKNOWN_OFFICE: Final = Rule(
     "unknown_office",

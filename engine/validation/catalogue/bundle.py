@@ -43,7 +43,7 @@ NO_PROCESS = Rule(
 NOT_EXECUTABLE = Rule(
     "not_executable",
     "Expected an executable process, but none in the file says that it is: by the standard it is a drawing.",
-    "Tick Executable in the modeler (isExecutable is true).",
+    "Say that the process is run (in the file: `isExecutable` is `true`).",
     clause="10.2",
 )
 POOL_NOT_EXECUTED = Rule(
@@ -86,12 +86,12 @@ CALL_RECURSION = Rule(
 UNKNOWN_FORM = Rule(
     "unknown_form",
     "Expected form {form} to be in the bundle, but it is not.",
-    "Add the .form file with this id, or correct the id.",
+    "Choose a form of the bundle, or add the .form file with this id.",
 )
 FORM_ID_EXPRESSION = Rule(
     "form_id_expression",
     "A form is named by a fixed id, but this one is an expression.",
-    "Write the id as plain text; choose between two user tasks with a gateway.",
+    "Choose one form, by its id as plain text; for different ones, draw two user tasks behind a gateway.",
 )
 FORM_KEY = Rule(
     "form_key",
@@ -111,7 +111,8 @@ DUPLICATE_FORM = Rule(
 UNKNOWN_DECISION = Rule(
     "unknown_decision",
     "Expected decision {decision} to be in the bundle or deployed, but it is neither.",
-    "Deploy its .dmn file first or together, or correct the id (bound to the deployment it has to be in the bundle).",
+    "Choose a decision that there is, add its .dmn file to the bundle, or deploy that first (bound to the deployment "
+    "it has to be in the bundle).",
 )
 DECISION_TWICE = Rule(
     "decision_twice",

@@ -29,24 +29,25 @@ SUB_PROCESS_START = Rule(
 NOT_EXECUTED = Rule(
     "not_executed",
     "The engine does not execute `{name}` here.",
-    "Remove it, or draw what it means with elements that are executed (docs/bpmn-support.md).",
+    "Remove it, or draw what it means with the shapes of the toolbar (all that is executed: `docs/bpmn-support.md`).",
 )
 DATA_ASSOCIATION = Rule(
     "data_association",
     "No data can move along `{name}`: it leads to a data store or to nothing, or has several sources.",
-    "Connect data objects, properties, inputs and outputs, or use input and output mappings.",
+    "Connect it to data of this process, or use the input and output mappings of the activity.",
     clause="10.4.2",
 )
 CORRELATION = Rule(
     "correlation",
     "The engine does not find receivers by `{name}`.",
-    "Write the key on the message (zeebe:subscription), as an expression that sender and receiver can work out.",
+    "Say on the message what it is about, as an expression that sender and receiver can work out (in the file: "
+    "`zeebe:subscription`).",
     clause="8.4.2",
 )
 RESOURCE_ROLE = Rule(
     "resource_role",
     "The engine cannot tell whom this `{name}` means.",
-    "Write assignee or candidate groups in zeebe:assignmentDefinition.",
+    "Choose the role that does it (in the file: `zeebe:assignmentDefinition`).",
     clause="10.3.1",
 )
 LISTENER = Rule(
@@ -63,12 +64,12 @@ FOREIGN_SCRIPT = Rule(
 FOREIGN_EXTENSION = Rule(
     "foreign_extension",
     "`{name}` is an instruction to another engine ({namespace}), which this one does not follow.",
-    "Write it with zeebe: elements (Camunda 8 mode of the modeler), or remove it.",
+    "Set it anew in the fields beside the diagram (in the file: `zeebe:` elements, as for Camunda 8), or remove it.",
 )
 FOREIGN_CODE = Rule(
     "foreign_code",
     "`{name}` calls code of another engine: `{value}`.",
-    "Make it work of a type (zeebe:taskDefinition), which a handler or an external worker does.",
+    "Choose a type of work that a handler or an external worker does (in the file: `zeebe:taskDefinition`).",
 )
 UNKNOWN_EXTENSION = Rule(
     "unknown_extension",
@@ -79,7 +80,8 @@ UNKNOWN_EXTENSION = Rule(
 EMBEDDED_FORM = Rule(
     "embedded_form",
     "The form inside the diagram cannot be made a form of the bundle.",
-    "Save the form as a .form file in the bundle and name its id in zeebe:formDefinition.",
+    "Save the form as a .form file in the bundle and choose it as the task's form (in the file: "
+    "`zeebe:formDefinition`).",
 )
 MISPLACED_SETTING = Rule(
     "misplaced_setting",

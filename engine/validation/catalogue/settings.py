@@ -11,7 +11,7 @@ _WARNING: Final = Severity.WARNING
 MESSAGE_MISSING = Rule(
     "message_missing",
     "Expected a message, but the element names none.",
-    "Choose a message in the modeler.",
+    "Choose a message.",
     clause="10.5.5",
 )
 MESSAGE_NAME_MISSING = Rule(
@@ -22,12 +22,12 @@ MESSAGE_NAME_MISSING = Rule(
 CORRELATION_KEY_MISSING = Rule(
     "correlation_key_missing",
     "A running process finds its message by name and correlation key, but {message} has no key.",
-    "Write a subscription correlation key on the message.",
+    "Choose what the message is about: its correlation key (in the file: `zeebe:subscription`).",
 )
 FOUND_BY_NAME = Rule(
     "found_by_name",
     "Message {message} has no correlation key: of several runs, the one that has waited longest takes it.",
-    "Write a subscription correlation key (zeebe:subscription) on the message, if several runs may wait for it.",
+    "If several runs may wait for the message, choose what it is about (in the file: `zeebe:subscription`).",
     _WARNING,
 )
 START_KEY_UNUSED = Rule(
@@ -74,13 +74,13 @@ START_EVENT_VALUE = Rule(
 SIGNAL_MISSING = Rule(
     "signal_missing",
     "Expected a signal with a name, but the element names none.",
-    "Choose a signal in the modeler and name it.",
+    "Choose a signal and name it.",
     clause="10.5.5",
 )
 CODE_MISSING = Rule(
     "code_missing",
     "Expected {event} code, but there is none.",
-    "Choose {event} in the modeler and give it a code.",
+    "Choose {event} and give it a code.",
     clause="10.5.5",
 )
 CODE_NOT_LITERAL = Rule(
@@ -98,7 +98,7 @@ ERROR_UNCAUGHT = Rule(
 TIMER_MISSING = Rule(
     "timer_missing",
     "Expected a date, a duration or a cycle, but the timer has none.",
-    "Write one in the modeler.",
+    "Set one of them (in the file: `timeDate`, `timeDuration` or `timeCycle`).",
     clause="10.5.5",
 )
 TIMER_SYNTAX = Rule(
@@ -124,7 +124,7 @@ TIMER_BEFORE_DUE = Rule(
     "timer_before_due",
     "The timer and the due date of {host} both say `{value}`: on a date without a time the timer fires when the day "
     "begins, but the task is due when it ends.",
-    'Let the timer come with the due date (saanphaen:at="due"), or name the time of day in both.',
+    'Let the timer wait until the task is due (in the file: `saanphaen:at="due"`), or name the time of day in both.',
     _WARNING,
 )
 TIMER_CRON = Rule(
@@ -214,7 +214,7 @@ RESULT_VARIABLE_MISSING = Rule(
 DECISION_MISSING = Rule(
     "decision_missing",
     "Expected the id of a decision (zeebe:calledDecision), but the business rule task has none.",
-    "Write the id of a decision of the .dmn file, or the type of work that a worker does.",
+    "Choose a decision (in the file: its id in the .dmn file), or write the type of work that a worker does.",
 )
 DECISION_AND_WORK = Rule(
     "decision_and_work",
@@ -224,7 +224,7 @@ DECISION_AND_WORK = Rule(
 CALL_MISSING = Rule(
     "call_missing",
     "Expected a called process (zeebe:calledElement), but the call activity names none.",
-    "Write the id of the process.",
+    "Choose the process that runs here (in the file: its id).",
     clause="10.3.6",
 )
 UNKNOWN_BINDING = Rule(
@@ -275,7 +275,7 @@ LOOP_ENDLESS = Rule(
 BEHAVIOR_EVENT_MISSING = Rule(
     "behavior_event_missing",
     "With behavior {behavior} the multi-instance throws an event for its boundary events, but none is named.",
-    "Name the event, or leave the behavior at All.",
+    "Name the event, or throw none (in the file: `behavior` is `All`).",
     clause="10.3.8",
 )
 BEHAVIOR_EVENT = Rule(

@@ -88,7 +88,7 @@ GATEWAY_IDLE = Rule(
 GATEWAY_DIRECTION = Rule(
     "gateway_direction",
     "The gateway says that it is {direction}, but it has {incoming} flows in and {outgoing} out; the flows count.",
-    "Draw the flows as gatewayDirection says, or remove it.",
+    "Draw the flows as the gateway says, or remove what it says (in the file: `gatewayDirection`).",
     _WARNING,
     clause="10.6",
 )

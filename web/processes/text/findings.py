@@ -16,6 +16,7 @@ from flask_babel import lazy_gettext as _l
 from engine import GATE_RULES, Problem, Rule, Severity
 from web.core.double_submit import key_of
 from web.processes.text.diagrams import names_in
+from web.processes.text.parser_reasons import reason_words
 from web.text.ladders import role_words
 from workflows.deploy_rules.gate import DOMAIN_RULES
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
@@ -64,6 +65,15 @@ _WORDS: Final[dict[str, LazyString]] = {
     "input collection": _l("input collection"),
     "output element": _l("output element"),
     "completion condition": _l("completion condition"),
+    "task name": _l("task name"),
+    "condition of the behavior": _l("condition of the behavior"),
+    "active elements": _l("active elements"),
+    "activation condition": _l("activation condition"),
+    "loop condition": _l("loop condition"),
+    "end of the timer": _l("end of the timer"),
+    "result variable": _l("result variable"),
+    "input element": _l("input element"),
+    "output collection": _l("output collection"),
     "cardinality": _l("cardinality"),
     "timer": _l("timer"),
     "signal name": _l("signal name"),
@@ -174,8 +184,17 @@ def _fact(name: str, value: str, names: Mapping[str, str]) -> str:
         return ", ".join(f"“{names[each]}”" if each in names else each for each in known)
     if name in {"role_name", *_FREE_FACTS}:
         return role_words(value) if name == "role_name" else value
+    return _own_words(name, value)
+
+
+def _own_words(name: str, value: str) -> str:
+    """Return a fact that the gate has put into words itself."""
     if value in _WORDS:
         return str(_WORDS[value])
+    if name in {"reason", "encoding"}:
+        return reason_words(value)
+    if name == "place" and value.startswith("rule "):
+        return str(_("rule %(number)s", number=value.removeprefix("rule ")))
     if name in _SHAPES:
         words = _CAPITAL.sub(lambda capital: f" {capital[0].lower()}", value)
         return str(_(words[:1].upper() + words[1:]))
@@ -198,7 +217,7 @@ def _told(problem: Problem, names: Mapping[str, str]) -> ToldProblem:
         file=problem.file,
         element_id=problem.element_id or "",
         place=names.get(problem.element_id or "", ""),
-        line=problem.line,
+        line=None if "at_line" in problem.facts else problem.line,  # else it would be told twice
         message=_QUOTED.sub(r"“\1”", message),
         remedy=_QUOTED.sub(r"“\1”", remedy),
         facts=problem.facts,

@@ -87,7 +87,10 @@ def submit_form(
         add_error(
             bound,
             "unit",
-            _("There is no such role in this unit. Choose another unit, or leave it to the plan or matter."),
+            _(
+                "There is no such role in this unit. Choose another unit, or leave it empty for the unit whose plan or "
+                "matter it is."
+            ),
         )
     return bound
 

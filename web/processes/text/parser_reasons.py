@@ -1,0 +1,88 @@
+"""Why a parser could not read an expression or a file, in the language of the page."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import Final
+
+from flask_babel import gettext as _
+
+REASONS: Final = (
+    # FEEL
+    "{reason} (at position {position})",
+    "Expected at most {limit} characters, but there are {size}",
+    "Expected at most {limit} levels of nesting",
+    "Expected less nesting",
+    "Expected a number of at most {limit} digits, but it is longer",
+    "Expected a character, but {found} is none",
+    "Expected a pair of surrogates, but there is only half of one",
+    "Expected the string to end with a quotation mark, but it has no end",
+    "Expected the comment to end with */, but it has no end",
+    "Expected the name to end with a back-tick, but it has no end",
+    "Expected FEEL, but {found} is none of its signs",
+    "Expected {expected}, but the expression ends",
+    "Expected {expected}, but got {found}",
+    "a value",
+    "a name",
+    "a type",
+    "a name and {sign}",
+    "a number up to {limit}",
+    "a date, time or duration after '@'",
+    'a date, time or duration between quotation marks after "@"',
+    "an operator or the end",
+    "the end of the type",
+    "the name of a parameter",
+    "arguments that are all named, or none",
+    "']', ')' or '[' at the end of the range",
+    "at most {limit} operators of different kinds in a row",
+    "at most {limit} steps of a path",
+    # XML: ours, and those of libxml2 that a slip of the hand or a file cut short brings
+    "bytes that are not {encoding}",
+    "its XML declaration is none",
+    "Document is empty",
+    "Start tag expected, '<' not found",
+    "Premature end of data in tag {tag} line {line}",
+    "Couldn't find end of Start Tag {tag} line {line}",
+    "Opening and ending tag mismatch: {tag} line {line} and {found}",
+    "Extra content at the end of the document",
+    "StartTag: invalid element name",
+    "expected '>'",
+    "Attribute {name} redefined",
+    "attributes construct error",
+    "Specification mandates value for attribute {name}",
+    "AttValue: {sign} expected",
+    "Unescaped '<' not allowed in attributes values",
+    "Entity '{name}' not defined",
+    "xmlParseEntityRef: no name",
+    "EntityRef: expecting ';'",
+    "Namespace prefix {prefix} for {name} on {tag} is not defined",
+    "Namespace prefix {prefix} on {tag} is not defined",
+    "Comment not terminated",
+    # JSON
+    "{reason}: line {line} column {column} (char {position})",
+    "Expecting value",
+    "Expecting {sign} delimiter",
+    "Expecting property name enclosed in double quotes",
+    "Unterminated string starting at",
+    "Extra data",
+)
+"""What parsers say, letter for letter, with what differs in braces; the first that fits counts."""
+
+_SAID_BY_THE_PARSER: Final = frozenset({"reason", "expected"})  # all other facts are the file's own, or numbers
+_FACT: Final = re.compile(r"\\\{(\w+)\\\}")  # in an escaped text
+
+
+def reason_words(said: str) -> str:
+    """Return a parser's reason as the page says it; one that is not known here, as it is."""
+    for reason in REASONS:
+        if found := _pattern(reason).fullmatch(said):
+            facts = found.groupdict()
+            facts.update({name: reason_words(facts[name]) for name in _SAID_BY_THE_PARSER & facts.keys()})
+            return str(_(reason)).format(**facts)
+    return said
+
+
+@cache
+def _pattern(reason: str) -> re.Pattern[str]:
+    return re.compile(_FACT.sub(r"(?P<\1>.+?)", re.escape(reason)), re.DOTALL)
