@@ -28,6 +28,7 @@ from workflows.files.store import DirectoryStore
 EXTENSION = "saanphaen"
 _HANDED_ON = "saanphaen_reading"
 _AT_HAND = "saanphaen_readings_open"
+_TRIES = "only_tries"
 _SAVED = "saanphaen_saved"
 _APPLICATION = current_app._get_current_object  # type: ignore[attr-defined]  # noqa: SLF001
 Result = TypeVar("Result")
@@ -111,6 +112,10 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
     """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving."""
     actor = actor or current_user.actor
     _close_handed_on()
+    if only_tries():
+        with composition().engine.trying(actor) as trial:
+            yield trial
+        return
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:
         try:
             yield uow
@@ -118,6 +123,21 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
             note_instances(uow.locked)
     if actor != SYSTEM:
         setattr(g, _SAVED, True)
+
+
+@contextmanager
+def only_trying() -> Iterator[None]:
+    """Let nothing stay of the transactions that this request opens meanwhile."""
+    setattr(g, _TRIES, True)
+    try:
+        yield
+    finally:
+        g.pop(_TRIES)
+
+
+def only_tries() -> bool:
+    """Tell whether that is so just now."""
+    return _TRIES in g
 
 
 def has_saved() -> bool:

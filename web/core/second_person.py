@@ -17,7 +17,7 @@ from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
 from engine import Actor, ConcurrentUpdate, UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, transact, trying
+from web.core.composition import Reading, composition, directory, only_tries, reading, transact, trying
 from web.core.ending_orders import orders_ended_by
 from web.core.inner_requests import inner_request
 from web.core.route_guards import opens
@@ -35,7 +35,9 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "retry_incident": _l("Try failed work again"),
     "cancel": _l("End a plan for good"),
     "appoint": _l("Appoint or extend a term, outside one's own office or as an administrator"),
-    "dismiss": _l("An administrator ends another's position, or closes the account of its holder"),
+    "dismiss": _l(
+        "End or shorten a term outside one's own office or as an administrator, or close the account of a holder"
+    ),
     "account_access": _l("Open a way into an account that is in use"),
     "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
     "reminders": _l("Take reminders away"),
@@ -52,7 +54,9 @@ OF_ACCOUNTS: Final = "users."
 
 _APPROVES: Final = "approves_act"
 _OF_HEADS: Final = frozenset({"account_access"})  # for two also where the head of an office does it
-_OUTSIDE: Final = frozenset({"appoint", "acting_order"})  # of heads in other offices, once two administrators are there
+_OUTSIDE: Final = frozenset(
+    {"appoint", "acting_order", "dismiss"}
+)  # of heads in other offices, with two administrators
 
 
 class Way(StrEnum):
@@ -69,6 +73,10 @@ class WaitsForAnother(Exception):
     def __init__(self, asked: ActAsked, back: str) -> None:
         super().__init__(asked.id)
         self.asked, self.back = asked, back
+
+
+class StillFits(Exception):
+    """Expected only a trial of what was asked for, and it went well: the rest of its view is not run."""
 
 
 def way_of(read: Reading, act: str) -> Way:
@@ -96,7 +104,7 @@ def acts_alone(read: Reading) -> bool:
 def done_alone(*acts: str, outside: bool = False) -> bool:
     """Tell a template whether the signed-in person would do one of these acts alone, for whichever reason.
 
-    With `outside` its form appoints, or lets somebody act, where a head does not do so alone.
+    With `outside` its form staffs, or lets somebody act, where a head does not do so alone.
     """
     of_heads = _OF_HEADS | _OUTSIDE if outside else _OF_HEADS
     mine = acts if opens("operations.answer_act") else of_heads.intersection(acts)
@@ -146,6 +154,9 @@ def transact_for_two(
         WaitsForAnother: Somebody has been asked; the answer to the request leads to that.
     """
     asked: ActAsked | None = g.get(_APPROVES)
+    if asked is not None and only_tries():
+        transact(do)
+        raise StillFits
     if asked is not None:
 
         def approved(uow: UnitOfWork) -> Result:

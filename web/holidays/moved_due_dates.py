@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from time import monotonic
 
 from flask import request
+from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, UnitOfWork
@@ -17,7 +18,7 @@ from web.core.second_person import transact_for_two
 from web.text.areas import area_name
 from web.text.formatting import short_date
 from workflows.calendar import Change
-from workflows.calendar.queries import get_holiday, holidays_of, revisions
+from workflows.calendar.queries import get_holiday, holidays_of, hours_of, revisions
 from workflows.effects import Effect, Effects, Fate
 from workflows.install import recounting
 from workflows.organization.areas import areas_of
@@ -82,7 +83,9 @@ def carry_out(change: Change, *, note: str, looked: bool = True) -> int | None:
 
     with reading() as read:
         areas, days = _reach(read, change)
-        provinces = {province_of(area) for area in areas} | _provinces_off(read, change)
+        provinces = (
+            {province_of(area) for area in areas} | _provinces_off(read, change) | _provinces_with_hours(read, change)
+        )
     wide = len(provinces) > 1 or None in provinces
     said = [*days, ", ".join(area_name(area) for area in sorted(areas)), note]
     try:
@@ -105,7 +108,11 @@ def _reach(read: Reading, change: Change) -> tuple[set[str], list[str]]:
     if change.announced_until is not None or change.withdraw_hours:
         areas.add(NATION)
     added = [f"+ {short_date(one.date)} {one.name}" for one in change.add]
-    return areas, [*added, *(f"− {short_date(one.date)} {one.name}" for one in gone)]
+    hours = [
+        f"{_('Working hours')}: {one.opens:%H:%M}–{one.closes:%H:%M} · {_('From')} {short_date(one.valid_from)}"
+        for one in change.hours
+    ]
+    return areas, [*added, *hours, *(f"− {short_date(one.date)} {one.name}" for one in gone)]
 
 
 def _provinces_off(read: Reading, change: Change) -> set[str | None]:
@@ -113,6 +120,11 @@ def _provinces_off(read: Reading, change: Change) -> set[str | None]:
     days = {one.date for one in change.add} | {get_holiday(read.session, number).date for number in change.withdraw}
     held = holidays_of(read.session, min(days), max(days)) if days else ()
     return {province_of(one.area) for one in held if one.date in days} - {None}
+
+
+def _provinces_with_hours(read: Reading, change: Change) -> set[str | None]:
+    """Return the same of working hours: the provinces in which there are own ones already."""
+    return {province_of(one.area) for one in hours_of(read.session)} - {None} if change.hours else set()
 
 
 def move_on() -> None:

@@ -15,7 +15,7 @@ from web.core.composition import directory, reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import opens, oversees, requires_role
 from web.core.second_person import ACTS, OF_ACCOUNTS
-from web.operations.lapsed import do_or_hear_why
+from web.operations.lapsed import do_or_hear_why, why_outdated
 from web.operations.views import blueprint
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
@@ -96,7 +96,7 @@ def _approve(asked: ActAsked) -> str | Response:
     """
     number = asked.id
     page = url_for("operations.asked_act", number=number)
-    if asked.sent.endpoint.startswith(OF_ACCOUNTS) and not current_user.confirmed:
+    if _needs_proof(asked):
         flash(_("Nothing is done yet. Prove who you are, then approve it once more."), "due")
         return redirect(url_for("own_password.confirm", next=page), code=303)
     answer, why = do_or_hear_why(asked)
@@ -112,17 +112,25 @@ def _approve(asked: ActAsked) -> str | Response:
     return redirect(page, code=303)
 
 
+def _needs_proof(asked: ActAsked) -> bool:
+    return asked.sent.endpoint.startswith(OF_ACCOUNTS) and not current_user.confirmed
+
+
 def _show(number: int, *, note: str = "", problem: str = "") -> str:
     with reading() as read:
         asked = act_asked(read.session, number)
+    may_answer = opens("operations.answer_act")
+    outdated = why_outdated(asked) if asked.is_waiting and may_answer and not _needs_proof(asked) else ""
+    with reading() as read:
         return render_template(
             "operations/asked_act.html",
-            may_answer=opens("operations.answer_act"),
+            may_answer=may_answer,
+            outdated=outdated,
             asked=asked,
             title=ACTS[asked.act],
             names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or ""}),
             may_approve=may_approve_repair(read, asked.asked_by),
             is_own=asked.asked_by == current_user.person_id,
-            note=note,
+            note=note or ("" if problem else outdated),
             problem=problem,
         )

@@ -6,18 +6,20 @@ from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from typing import Final
 
-from flask import Flask, before_render_template, g, message_flashed
+from flask import Flask, before_render_template, g, message_flashed, session
 from flask.typing import ResponseReturnValue
 from werkzeug.exceptions import HTTPException
 
-from engine import EngineError
+from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
+from web.core.composition import only_trying
 from web.core.refusal_words import refusal_of
-from web.core.second_person import do_as_sent
+from web.core.second_person import StillFits, do_as_sent
 from web.task_forms import BoundForm
 from workflows.errors import DomainError
 from workflows.repairs import ActAsked
 
 _HEARD: Final = "objections_heard"
+_MESSAGES: Final = "_flashes"  # where Flask keeps them
 
 
 def do_or_hear_why(asked: ActAsked) -> tuple[ResponseReturnValue | None, str]:
@@ -27,11 +29,27 @@ def do_or_hear_why(asked: ActAsked) -> tuple[ResponseReturnValue | None, str]:
     try:
         answer = do_as_sent(asked)
     except (DomainError, EngineError, HTTPException) as refused:
+        if isinstance(refused, ConcurrentUpdate | DatabaseUnavailable):
+            raise  # that says nothing against the act
         status = refused.code if isinstance(refused, HTTPException) else None
         return None, refusal_of(refused, status or HTTPStatus.CONFLICT).words
     finally:
         g.pop(_HEARD)
     return answer, " ".join(dict.fromkeys(heard)) or refusal_of(Exception(), HTTPStatus.CONFLICT).words
+
+
+def why_outdated(asked: ActAsked) -> str:
+    """Return why an act would be refused if it were approved now, by a trial of it; empty where it still fits."""
+    messages = session.pop(_MESSAGES, None)
+    try:
+        with only_trying():
+            return do_or_hear_why(asked)[1]
+    except (StillFits, ConcurrentUpdate):
+        return ""
+    finally:
+        session.pop(_MESSAGES, None)  # those of the trial
+        if messages:
+            session[_MESSAGES] = messages
 
 
 @message_flashed.connect

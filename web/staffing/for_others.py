@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
@@ -26,11 +25,10 @@ from workflows.organization.models import ActingOrder, Holding, Position, Unit, 
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
 from workflows.organization.staff_lists.proposal import Proposal
+from workflows.organization.staff_lists.register import KnownTerm
+from workflows.organization.staff_lists.term import Change
 from workflows.organization.titles import acting_title, unit_name
 from workflows.plans.values import as_day
-
-ACTS: Final = {"appoint": "appoint", "end": "dismiss", "order": "acting_order"}
-"""As which act of the table (workflows/organization/second_person.py) those on the page of a position count."""
 
 
 def for_others() -> bool:
@@ -38,20 +36,35 @@ def for_others() -> bool:
     return administers(current_user.actor.groups)
 
 
-def outside(*positions: str) -> bool:
-    """Tell whether it is for two that the signed-in person appoints to these positions."""
-    return appoints_outside(current_user.actor.groups, positions)
+def acts_of(
+    *,
+    begins: Collection[str] | None = None,
+    orders: Collection[str] | None = None,
+    ends: Collection[str] | None = None,
+    gaining: Collection[object] = (),
+) -> list[str]:
+    """Return as which acts some staffing by the signed-in person is for two; none where it is their own matter.
+
+    Args:
+        begins: The positions in which somebody gets time, if the act is of that kind.
+        orders: Those in which it lets somebody act.
+        ends: Those in which somebody loses time: to remove who would sign changes who may, too.
+        gaining: Who gets the time or the order; whoever only acts in their position gives themselves none alone.
+    """
+    groups, capacity = current_user.actor.groups, current_user.capacity
+    own_gain = capacity is not None and bool(capacity.acting) and current_user.person_id in gaining
+    found = {
+        "appoint": begins is not None and (own_gain or appoints_outside(groups, begins)),
+        "acting_order": orders is not None and (own_gain or orders_outside(groups, orders)),
+        "dismiss": ends is not None and appoints_outside(groups, ends),
+    }
+    return [act for act, is_for_two in found.items() if is_for_two]
 
 
-def for_oneself(*people: object) -> bool:
-    """Tell whether the signed-in person is one of these and only acts in their position: their own gain is for two."""
-    capacity = current_user.capacity
-    return capacity is not None and bool(capacity.acting) and current_user.person_id in people
-
-
-def not_superior(*positions: str) -> bool:
-    """Tell whether it is for two that the signed-in person lets somebody act in these positions."""
-    return orders_outside(current_user.actor.groups, positions)
+def acts_of_arrival(read: Reading, positions: Collection[str], values: Mapping[str, object]) -> list[str]:
+    """Return the same of a form by which somebody comes to positions, and may give up others for them."""
+    left = [one.position for one in given_up(read, values, begins(values["start"]))]
+    return acts_of(begins=positions, ends=left or None, gaining=[values.get("person") or values.get("same")])
 
 
 def placed_outside(read: Reading, people: Collection[str]) -> set[str]:
@@ -60,7 +73,7 @@ def placed_outside(read: Reading, people: Collection[str]) -> set[str]:
         return set()
     lasts = or_(Holding.valid_to.is_(None), (Holding.valid_to > read.now) & (Holding.valid_to > Holding.valid_from))
     held = read.session.execute(select(Holding.person_id, Holding.position).where(Holding.person_id.in_(people), lasts))
-    return {person for person, position in held if outside(position)} - {author().id}
+    return {person for person, position in held if acts_of(begins=[position])} - {author().id}
 
 
 def named_by_two(read: Reading, people: Collection[str]) -> set[str]:
@@ -69,7 +82,7 @@ def named_by_two(read: Reading, people: Collection[str]) -> set[str]:
     for table in (Holding, ActingOrder) if people else ():
         theirs = select(table.person_id, table.position).where(table.person_id.in_(people))
         held += [(person, at) for person, at in read.session.execute(theirs.where(overlaps(table, read.now, None)))]
-    return {person for person, position in held if outside(position) or not_superior(position)} - {author().id}
+    return {person for person, position in held if acts_of(begins=[position], orders=[position])} - {author().id}
 
 
 def said_of_names(read: Reading, names: Mapping[str, str]) -> list[str]:
@@ -77,12 +90,21 @@ def said_of_names(read: Reading, names: Mapping[str, str]) -> list[str]:
     return [f"{_('Name')}: {with_positions(read, one)} → {names[one]}" for one in sorted(named_by_two(read, names))]
 
 
-def list_is_outside(read: Reading, found: Proposal) -> bool:
-    """Tell whether a list of staff is for two by what it lets begin or go on, or by new addresses and names."""
+def acts_of_list(read: Reading, found: Proposal) -> list[str]:
+    """Return as which acts a list of staff is for two: by what it lets begin, go on or end, by addresses and names."""
     written = [term for term in found.terms if term.written_from(read.now)]
     known = [term.who.person.id for term in written if term.who.person]
-    begins = outside(*(term.position for term in written)) or for_oneself(*known)
-    return begins or bool(placed_outside(read, _readdressed(found)) or named_by_two(read, _renamed(found)))
+    ends = [one.position for one in _ended(found)]
+    acts = acts_of(begins=[term.position for term in written], ends=ends or None, gaining=known)
+    is_other = placed_outside(read, _readdressed(found)) or named_by_two(read, _renamed(found))
+    return ["appoint", *acts] if is_other else acts
+
+
+def _ended(found: Proposal) -> list[KnownTerm]:
+    """Return the terms that a list ends or shortens without a successor."""
+    shortened = [term.known for term in found.terms if Change.ENDS in term.changes]
+    gone = [one for one in found.gone if one.id in found.ending]
+    return [one for one in (*gone, *shortened, *(term.gives_up for term in found.terms)) if one is not None]
 
 
 def _renamed(found: Proposal) -> dict[str, str]:
@@ -134,9 +156,11 @@ def said_of_term(read: Reading, row: Holding | ActingOrder, becomes: str) -> lis
 
 
 def said_of_closing(read: Reading, office: Unit, bound: BoundForm) -> list[str]:
-    """Return in words whose positions end with an office; nothing where a head closes it, or nobody is there."""
+    """Return in words whose positions end with an office; nothing where its own head closes it, or it is empty."""
     positions = read.session.scalars(select(Position.code).where(Position.unit == office.code)).all()
-    count = count_members(read.session, positions, read.now) if for_others() and office.closed_at is None else 0
+    count = (
+        count_members(read.session, positions, read.now) if acts_of(ends=positions) and office.closed_at is None else 0
+    )
     if not count:
         return []
     names = [one.name for one in members_of(read.session, positions, read.now, limit=AT_ONCE)]
@@ -167,7 +191,9 @@ def said_of_list(read: Reading, province: str, found: Proposal) -> tuple[str, li
     acts, addresses = said_of_addresses(read, _readdressed(found))
     said = _("List of staff of %(province)s: %(count)s lines", province=area_name(province), count=len(found.lines))
     names = said_of_names(read, _renamed(found))
-    return as_one(read, ["appoint", *acts] if list_is_outside(read, found) else acts, [said, *addresses, *names])
+    ended = directory().names_of(read.session, {one.person for one in _ended(found)}).values()
+    ends = [f"{_('Positions end or are shortened')}: {', '.join(sorted(ended))}"] if ended else []
+    return as_one(read, [*acts_of_list(read, found), *acts], [said, *ends, *addresses, *names])
 
 
 def as_one(read: Reading, acts: Sequence[str], said: list[str]) -> tuple[str, list[str]]:

@@ -20,7 +20,7 @@ from web.core.request_limits import takes_files
 from web.core.route_guards import may_open, signed_in
 from web.core.second_person import author, meanwhile, transact_for_two
 from web.staffing.allowed import POLICY, staffs_province
-from web.staffing.for_others import list_is_outside, said_of_list
+from web.staffing.for_others import acts_of_list, said_of_list
 from web.staffing.import_page import choice_in_form, remark_words, review
 from web.staffing.import_store import (
     KEPT_FOR,
@@ -256,7 +256,7 @@ def _page(read: Reading, kept: KeptList) -> str:
         province_name=name,
         elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
         shown=review(found, choice, show=request.args.get("show", ""), page=request.args.get("page", 1, type=int)),
-        outside=list_is_outside(read, found),
+        acts=" ".join(acts_of_list(read, found)),
         states=STATES,
         notices=notices_of(content_of(kept).findings),
         remarks=[

@@ -16,7 +16,7 @@ from web.core.page_forms import add_error, choice_field, choices, folded, page_f
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY
-from web.staffing.for_others import for_oneself, outside, said_of
+from web.staffing.for_others import acts_of, acts_of_arrival, as_one, said_of
 from web.staffing.forms import refusal
 from web.staffing.offices import headed
 from web.staffing.periods import begins, ends, first_day_field, last_day_field
@@ -77,9 +77,8 @@ def add_member(unit: str) -> str | tuple[str, int] | Response:
 
     try:
         with reading() as read:
-            said = said_of(read, position, bound)
-        for_two = outside(position) or for_oneself(values.get("person") or values.get("same"))
-        arrival, done = transact_for_two("appoint", said, act, when=for_two, back=office)
+            for_two, said = as_one(read, acts_of_arrival(read, [position], values), said_of(read, position, bound))
+        arrival, done = transact_for_two(for_two, said, act, when=bool(said), back=office)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PositionTaken):
@@ -117,4 +116,6 @@ def _form(read: Reading, positions: Sequence[str]) -> TaskForm:
 
 def _page(home: Unit, positions: Sequence[str], bound: BoundForm) -> str:
     name = unit_name(home, language=language())
-    return render_template("staffing/new_member.html", home=home, name=name, form=bound, outside=outside(*positions))
+    return render_template(
+        "staffing/new_member.html", home=home, name=name, form=bound, outside=bool(acts_of(begins=positions))
+    )

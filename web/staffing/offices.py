@@ -17,7 +17,7 @@ from web.core.page_forms import add_error, choice_field, choices, page_form, rea
 from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
-from web.core.second_person import Way, kept_as_alone, meanwhile, transact_for_two, way_of
+from web.core.second_person import Way, author, kept_as_alone, meanwhile, transact_for_two, way_of
 from web.staffing.allowed import POLICY
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.for_others import said_of_closing
@@ -160,7 +160,7 @@ def refusal(refused: DomainError) -> str:
 
 
 def _carry_out(uow: UnitOfWork, unit: str, act: str, bound: BoundForm) -> str:
-    if not POLICY.heads(uow.session, unit, current_user.actor, uow.now):
+    if not POLICY.heads(uow.session, unit, author(), uow.now):
         abort(403)
     if act == "districts":
         added = len(add_districts(uow.session, unit))

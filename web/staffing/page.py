@@ -10,7 +10,7 @@ from flask_login import current_user
 from web.core.composition import Reading, directory
 from web.staffing.allowed import POLICY, may_staff
 from web.staffing.by_others import done_by_others
-from web.staffing.for_others import not_superior, outside
+from web.staffing.for_others import acts_of
 from web.staffing.forms import position_forms
 from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.terms import as_terms
@@ -43,7 +43,7 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
         done=done,
         done_part=done_part,
         may_appoint=may_appoint,
-        outside={"appoint": outside(position), "order": not_superior(position)},
+        outside={"appoint": bool(acts_of(begins=[position])), "order": bool(acts_of(orders=[position]))},
         may_order=may_staff(read, position, delegating=True),
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,

@@ -222,7 +222,7 @@ def _leaves_tonight(read: Reading, found: Person) -> bool:
 def _may_leave(read: Reading, found: Person) -> bool:
     """Tell whether the signed-in person may let somebody leave: who holds nothing any more leaves by what they held."""
     held = {one.position for one in _held(read, found.id)}
-    may = POLICY.staffing(read.session, current_user.actor, read.now)
+    may = POLICY.staffing(read.session, author(), read.now)
     if held:
         return all(map(may, held))
     past = {one.position for one in terms_of(read.session, found.id)[0]}

@@ -10,12 +10,10 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.second_person import author, with_positions
 from web.staffing.for_others import (
+    acts_of,
     as_one,
-    for_oneself,
     for_others,
     named_by_two,
-    not_superior,
-    outside,
     said_days,
     said_given_up,
     said_of,
@@ -52,10 +50,9 @@ def said_of_change(read: Reading, person: Person, act: str, bound: BoundForm) ->
         position = str(values["position"])
         left = read.session.get_one(Holding, int(str(values["holding"])))
         said = [*said_of(read, position, bound, person=person.id), *said_given_up(read, [left])]
-        return "appoint", said if outside(position) or for_oneself(person.id) else []
+        return as_one(read, acts_of(begins=[position], ends=[left.position], gaining=[person.id]), said)
     leaves = f"{_('Leaves the service')}: {with_positions(read, person.id)}"
-    is_for_two = for_others() and person.id != author().id
-    return "dismiss", [leaves, *said_days(values), *said_reason(values)] if is_for_two else []
+    return as_one(read, _acts_of_leaving(read, person), [leaves, *said_days(values), *said_reason(values)])
 
 
 def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | None) -> tuple[str, list[str]]:
@@ -76,8 +73,8 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
     first, last = bangkok_date(holding.valid_from), last_day(holding.valid_to) or dt.date.max
     before = gives_way_to(read.session, holding) if start > first else None  # whoever was there stays longer
     gain = [row.person_id for row in (holding if start < first or end > last else None, before) if row is not None]
-    acts = ["appoint"] if gain and (outside(holding.position) or for_oneself(*gain)) else []
-    acts += ["dismiss"] if (start > first or end < last) and for_others() else []
+    here = [holding.position]
+    acts = acts_of(begins=here if gain else None, ends=here if start > first or end < last else None, gaining=gain)
     anew = [_("From then on:"), *said_days(bound.values), *said_reason(bound.values)]
     return as_one(read, acts, [*said_of_term(read, holding, _("Other days in a position")), *anew])
 
@@ -88,17 +85,22 @@ def hints_of(read: Reading, person: Person, chosen: Holding | None, staffed: Col
         "correct": ["account_access", *(["appoint"] if named_by_two(read, [person.id]) else [])],
         "move": ["appoint"] if for_others() or any(province_of(home_of(one)) for one in staffed) else [],
         RETURN: _acts_of_return(read, person),
-        "undo_leave": ["appoint"] if not for_others() and outside(*_present(read, person)) else [],
+        "leave": _acts_of_leaving(read, person),
     }
     if chosen is not None:
-        acts[CORRECT] = ["appoint", "dismiss"] if outside(chosen.position) else []
+        acts[CORRECT] = acts_of(begins=[chosen.position], ends=[chosen.position])
         acts |= {act: _acts_of_undoing(read, chosen, act) for act in (GO_ON, CALL_OFF)}
     return {form: " ".join(names) for form, names in acts.items()}
 
 
-def _present(read: Reading, person: Person) -> list[str]:
-    """Return the positions that would end if somebody left now."""
-    return [one.position for one in terms_of(read.session, person.id)[0] if not one.valid_to or one.valid_to > read.now]
+def _acts_of_leaving(read: Reading, person: Person) -> list[str]:
+    """Return as which acts it is for two that the signed-in person lets somebody leave; nobody asks for themselves."""
+    held = [
+        one.position
+        for one in terms_of(read.session, person.id)[0]
+        if not one.valid_to or one.valid_to > max(read.now, one.valid_from)
+    ]
+    return acts_of(ends=held) if person.id != author().id else []
 
 
 def _acts_of_return(read: Reading, person: Person) -> list[str]:
@@ -108,8 +110,7 @@ def _acts_of_return(read: Reading, person: Person) -> list[str]:
     rows = ended_by_leave(read.session, person)
     orders = [row.position for row in rows if isinstance(row, ActingOrder)]
     held = [row.position for row in rows if isinstance(row, Holding)]
-    acts = ["appoint"] if outside(*held) or for_oneself(person.id) else []
-    return [*acts, "acting_order"] if orders and not_superior(*orders) else acts
+    return acts_of(begins=held, orders=orders or None, gaining=[person.id])
 
 
 def _acts_of_undoing(read: Reading, holding: Holding, act: str) -> list[str]:
@@ -118,9 +119,8 @@ def _acts_of_undoing(read: Reading, holding: Holding, act: str) -> list[str]:
         going_on, ending = [holding], moved_to(read.session, holding)
     else:
         going_on, ending = [*moved_from(read.session, holding)], [holding]
-    is_for_two = outside(*(row.position for row in going_on)) or for_oneself(holding.person_id)
-    acts = ["appoint"] if going_on and is_for_two else []
-    return [*acts, "dismiss"] if ending and for_others() else acts
+    begins, ends = ([row.position for row in rows] or None for rows in (going_on, ending))
+    return acts_of(begins=begins, ends=ends, gaining=[holding.person_id])
 
 
 def _said_going_on(read: Reading, rows: Sequence[Holding | ActingOrder]) -> list[str]:

@@ -2,27 +2,62 @@
 
 from __future__ import annotations
 
+from typing import Final
+
 from flask import abort, flash, redirect, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import reading_at_hand, transact
+from web.core.composition import Reading, reading_at_hand, transact
 from web.core.preferences import own_page
 from web.core.route_guards import opens, signed_in
 from web.core.sent_forms import sent_from
-from web.staffing.views import blueprint
-from workflows.repairs import ActAsked, RequestAnswered, RequestNotFound, RequestState, act_asked, acts_asked, close_act
+from web.staffing.views import LONGEST_ID, blueprint
+from workflows.organization.models import ActingOrder, Holding
+from workflows.repairs import (
+    ActAsked,
+    RequestAnswered,
+    RequestNotFound,
+    RequestState,
+    Sent,
+    act_asked,
+    acts_asked,
+    close_act,
+)
+
+_NAMING: Final = ("v:person", "v:same", "v:position")
+_TERMS: Final = ("which", "after", "v:holding")
 
 
 @blueprint.app_template_global()
-def own_requests() -> list[ActAsked]:
-    """Return what the signed-in person waits for; nothing for those who read that among the approvals."""
+def own_requests(about: str = "") -> list[ActAsked]:
+    """Return what the signed-in person waits for, of one person or position where that is named.
+
+    Nothing for those who read it among the approvals.
+    """
     if opens("operations.asked_acts"):
         return []
     with reading_at_hand() as read:
-        return acts_asked(read.session, waiting=True, of=current_user.person_id)
+        waiting = acts_asked(read.session, waiting=True, of=current_user.person_id)
+        return [one for one in waiting if not about or about in _named(read, one.sent)]
+
+
+def _named(read: Reading, sent: Sent) -> set[str]:
+    """Return the people and positions that the address and the form of a request name, also by their terms."""
+    typed = {name: str(values[0]) for name, values in sent.form.items() if values}
+    found = {*map(str, sent.arguments.values()), *(typed.get(name, "") for name in _NAMING)}
+    for name in _TERMS:
+        kind, _colon, number = typed.get(name, "").rpartition(":")
+        if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID:
+            term = (
+                read.session.get(ActingOrder, int(number))
+                if kind == "order"
+                else read.session.get(Holding, int(number))
+            )
+            found |= {term.person_id, term.position} if term is not None else set()
+    return found
 
 
 @blueprint.post("/offices/requests/<int:number>/withdrawn")

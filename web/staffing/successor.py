@@ -18,7 +18,7 @@ from web.core.page_forms import add_error, choices, page_form, schema, text_fiel
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position
-from web.staffing.for_others import for_oneself, outside, said_of, said_of_term
+from web.staffing.for_others import acts_of, acts_of_arrival, as_one, said_of, said_of_term
 from web.staffing.forms import refusal
 from web.staffing.periods import begins, first_day_field
 from web.staffing.person_field import Arrival, arrive, submit_who, tell_what_stays, who_fields, whoever
@@ -97,8 +97,8 @@ def follow(position: str) -> str | tuple[str, int] | Response:
                 if after
                 else []
             )
-        for_two = outside(position, *others) or for_oneself(values.get("person") or values.get("same"))
-        start, arrival, vacant = transact_for_two("appoint", said, act, when=for_two, back=page)
+            for_two, said = as_one(read, acts_of_arrival(read, [position, *others], values), said)
+        start, arrival, vacant = transact_for_two(for_two, said, act, when=bool(said), back=page)
     except DomainError as refused:
         key, words = refusal(refused)
         if isinstance(refused, PeriodRefused):
@@ -195,5 +195,5 @@ def _page(read: Reading, position: str, leaving: Holding | None, bound: BoundFor
         titles=directory().group_titles(read.session, [order.position for order in orders]),
         form=bound,
         led=led,
-        outside=outside(position, *(one.position for one in _beside(read, leaving))),
+        outside=bool(acts_of(begins=[position, *(one.position for one in _beside(read, leaving))])),
     )

@@ -21,16 +21,7 @@ from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
-from web.staffing.for_others import (
-    ACTS,
-    for_oneself,
-    for_others,
-    not_superior,
-    outside,
-    said_of,
-    said_of_term,
-    said_reason,
-)
+from web.staffing.for_others import acts_of, as_one, said_of, said_of_term, said_reason
 from web.staffing.forms import position_forms, refusal
 from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
@@ -116,10 +107,8 @@ def change(position: str) -> str | tuple[str, int] | Response:
             return position_page(read, position, {act: bound}), 422
     try:
         with reading() as read:
-            said = _said_of_end(read, position, bound) if act == "end" else said_of(read, position, bound)
-        for_two = {"appoint": outside(position), "order": not_superior(position)}.get(act, for_others() and bool(said))
-        for_two = for_two or for_oneself(bound.values.get("person"))
-        done = transact_for_two(ACTS[act], said, lambda uow: _carry_out(uow, position, act, bound), when=for_two)
+            for_two, said = _said_of_change(read, position, act, bound)
+        done = transact_for_two(for_two, said, lambda uow: _carry_out(uow, position, act, bound), when=bool(said))
     except DomainError as refused:
         add_error(bound, *refusal(refused))
         with reading() as read:
@@ -149,7 +138,7 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
         name = directory().names_of(uow.session, [person])[person]
         return str(_("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(start)))
     row = _term_to_end(uow, position)
-    if isinstance(row, Holding) and not POLICY.may_staff(uow.session, position, who, uow.now):
+    if isinstance(row, Holding) and not POLICY.may_staff(uow.session, position, author(), uow.now):
         abort(403)
     end = max(row.valid_from, uow.now)
     reason = str(values["reason"])
@@ -171,12 +160,18 @@ def _term_to_end(read: Reading, position: str) -> Holding | ActingOrder:
     return row if row is not None and row.position == position else abort(404)
 
 
-def _said_of_end(read: Reading, position: str, bound: BoundForm) -> list[str]:
-    """Return in words what ends; nothing where people give up what is their own, or it is over."""
+def _said_of_change(read: Reading, position: str, act: str, bound: BoundForm) -> tuple[str, list[str]]:
+    """Return as which act it is for two, and its words; none where people give up their own, or it is over."""
+    if act != "end":
+        who = [bound.values.get("person")]
+        acts = acts_of(begins=[position], gaining=who) if act == "appoint" else acts_of(orders=[position], gaining=who)
+        return as_one(read, acts, said_of(read, position, bound))
     row = _term_to_end(read, position)
-    if row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
-        return []
-    return [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]
+    is_own_order = isinstance(row, ActingOrder) and not acts_of(orders=[position])  # who writes one alone, ends it so
+    if is_own_order or row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
+        return "", []
+    said = [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]
+    return as_one(read, acts_of(ends=[position]), said)
 
 
 def begun_words(read: Reading, person: str, position: str, start: dt.datetime) -> str:

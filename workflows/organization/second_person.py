@@ -19,7 +19,7 @@ FOR_TWO: Final = {
     "retry_incident": False,  # it does nothing but what the plan does anyway
     "cancel": True,
     "appoint": True,  # administrators, and anybody to a position outside one's own office
-    "dismiss": True,  # the end of such a position or order; closing the account of whoever holds one
+    "dismiss": True,  # the end of such a position or order, or fewer days; closing the account of whoever holds one
     "account_access": True,  # a way into an account that is in use: a slip, another address, no second step, reopening
     "acting_order": True,  # by somebody who is neither its holder nor their superior
     "reminders": True,  # taken out of a ladder

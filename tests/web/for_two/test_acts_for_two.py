@@ -206,7 +206,9 @@ def test_a_head_appoints_alone_in_the_own_unit_and_with_an_administrator_outside
         asker, approver = (read.session.get_one(Person, one).name for one in ("demo-th52-governor", SECOND))
     assert re.search(f"{re.escape(asker)}.{{1,60}}{re.escape(approver)}", words(governor.get(page).text))
     governor.post(page, {"act": "end", "which": f"holding:{held(two, PLANNER)[AGENCY]}", "v:reason": "ย้าย"})
-    assert AGENCY not in held(two, PLANNER), "an end waits for nobody"
+    assert AGENCY in held(two, PLANNER), "an end there waits, too"
+    second.post(f"/approvals/{waiting(two)[0]}/approved")
+    assert AGENCY not in held(two, PLANNER)
 
 
 def test_every_form_of_a_head_that_appoints_outside_waits_and_does_no_more_than_the_head_may(

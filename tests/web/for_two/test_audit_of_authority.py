@@ -122,9 +122,9 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
     expected = [
         (f"สมมติ {june}", "somchai"),
         (f"{june} → {september}", both),
-        (f"{september} → {april}", f"น. · {then}"),
+        (f"{september} → {april}", both, "ดำเนินการหรือขอในฐานะ: หัวหน้าสำนักงานจังหวัดลำปาง"),
         (f"{april} → {september}", both),
-        (f"{september} → ไม่เคยมีผล", f"น. · {then}"),
+        (f"{september} → ไม่เคยมีผล", both),
     ]
     for line, parts in zip(lines, expected, strict=True):
         assert all(part in line for part in parts), line
@@ -139,10 +139,11 @@ def test_each_change_of_a_term_is_a_line_and_the_entry_stays_as_it_was(two: Prod
     ] == [
         ("", "", "06-30", SYSTEM.id, ""),
         ("other_days", "06-30", "09-30", HEAD, SECOND),
-        ("left_service", "09-30", "04-30", HEAD, ""),
+        ("left_service", "09-30", "04-30", HEAD, SECOND),
         ("end_taken_back", "04-30", "09-30", HEAD, SECOND),
-        ("called_off", "09-30", "03-01", HEAD, ""),
+        ("called_off", "09-30", "03-01", HEAD, SECOND),
     ]
+    assert {one["changed_as"] for one in rows if one["change"]} == {"province_office_head@TH-52"}
 
     with two.engine.unit_of_work() as uow:  # as an earlier release has kept it
         uow.session.execute(delete(Correction).where(Correction.what.startswith(FOR_AUDITORS)))

@@ -6,6 +6,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_staff_list_pages import GOOD, fields, people, send, workbook
 from workflows.clocks import read_ladders
+from workflows.repairs import acts_asked
 
 
 def test_one_approval_covers_a_whole_list(two: Product, first: Browser, second: Browser) -> None:
@@ -31,6 +32,12 @@ def test_a_list_of_a_head_waits_once_it_appoints_outside_the_own_unit(two: Produ
     second.post("/approvals/1/approved")
 
     assert people(two) == before + 2, "the deputy governor is not the head's to appoint, whoever approves"
+
+    address = send(head, workbook((*agency, None, None, "30/9/2569")), address="/people/import/TH-52").location
+    head.post(address, {**fields(head.get(address).text), "act": "take"})
+    with two.engine.reading() as read:
+        (asked,) = acts_asked(read.session, waiting=True)
+    assert (asked.act, asked.says.split("\n")[1]) == ("dismiss", "พ้นจากตำแหน่งหรือลดเวลาดำรงตำแหน่ง: นายก้อง สมมติ")
 
 
 def test_reminders_stay_until_the_second_administrator_lets_them_go(

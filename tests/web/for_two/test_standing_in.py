@@ -171,6 +171,9 @@ def test_a_head_sees_what_she_waits_for_and_takes_it_back(two, second) -> None:
     assert "พ้นจากตำแหน่งเดิม: กลุ่มงานยุทธศาสตร์" in words(second.get("/approvals/1").text)
     for address in ("/offices/TH-52", f"/people/{planner}", f"/positions/{officer.position}"):
         assert withdraw in head.get(address).text, address
+    for address in (f"/people/{officer.person_id}", "/positions/province_committee@TH-52"):
+        assert "/withdrawn" not in (page := head.get(address)).text, "it is not about them"
+        assert page.status_code == 200
     governor = two.browser(GOVERNOR)
     assert withdraw not in governor.get("/offices/TH-52").text
     assert governor.post(withdraw).status_code == 404
@@ -183,16 +186,18 @@ def test_who_is_said_to_have_left_hears_of_it_and_of_its_undoing(two, second) ->
     person, head = an_officer(two).person_id, two.browser(HEAD)
     with two.engine.unit_of_work() as uow:
         uow.session.get_one(Person, person).email = "officer@example.go.th"
-    assert "หากจะยกเลิกภายหลัง ต้องให้ผู้ดูแลระบบอนุมัติ" in head.get(f"/people/{person}").text
+    assert "มีผลเมื่อผู้ดูแลระบบอนุมัติแล้ว" in head.get(f"/people/{person}").text
     form = {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY - DAY)}
     (sure,) = html.fromstring(head.post(f"/people/{person}", form).text).xpath('//input[starts-with(@id, "sure-")]')
-    before = len(kept(two, select(Delivery.id)))
-
+    mails = select(Delivery.id).where(Delivery.person_id == person)
     assert head.post(f"/people/{person}", form | {sure.name: sure.get("value")}).status_code == 303
+    assert kept(two, mails) == []
 
-    assert len(kept(two, select(Delivery.id))) == before + 1, "he cannot sign in, so a mail goes out"
-    head.post(f"/people/{person}", {"act": "return"})
     second.post("/approvals/1/approved")
+
+    assert len(kept(two, mails)) == 1, "he cannot sign in, so a mail goes out"
+    head.post(f"/people/{person}", {"act": "return"})
+    second.post("/approvals/2/approved")
     told = words(two.browser(person).get("/notifications").text)
     assert f"{name(two, HEAD)} บันทึกว่าท่านพ้นจากราชการ" in told
     assert f"{name(two, HEAD)} ยกเลิกการบันทึกว่าท่านพ้นจากราชการ" in told
@@ -209,7 +214,12 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
     address = f"/people/{officer.person_id}"
     (form,) = html.fromstring(head.get(f"{address}?term={officer.id}").text).xpath('//form[input[@value="term"]]')
     head.post(address, dict(form.form_values()) | day("end", TODAY + 30 * DAY))
+    assert "/approvals/1/approved" in second.get("/approvals/1").text
+    assert kept(two, select(Holding.valid_to).filter_by(id=officer.id)) == [ends(TODAY + 5 * DAY)], "it was only tried"
     last_day(2)
+    before = html.fromstring(second.get("/approvals/1").text)
+    assert before.xpath('//main//form/@action[starts-with(., "/approvals")]') == ["/approvals/1/refused"]
+    assert "13 มีนาคม 2569" in before.xpath("string(//*[@data-outdated])")
     second.post("/approvals/1/approved")
 
     shown = words(second.get("/approvals/1").text)

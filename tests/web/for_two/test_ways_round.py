@@ -11,8 +11,10 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.for_two.conftest import SECOND
 from tests.web.for_two.test_acts_for_two import AGENCY, ALONE, PLANNER, TODAY, day, day_off, days_off, held, waiting
+from tests.web.test_holiday_pages import hours, seen
 from tests.web.test_plan_pages import words
 from workflows.calendar import day_of, moment_of
+from workflows.calendar.queries import hours_of
 from workflows.clocks.ladder import Rung
 from workflows.clocks.ladder_register import assign_ladder, save_ladder
 from workflows.clocks.ladders import Use, read_ladders
@@ -44,9 +46,9 @@ def asked_as(product: Product) -> list[str]:
         return [one.act for one in acts_asked(read.session, waiting=True)]
 
 
-def approve(product: Product, second: Browser) -> str:
-    """Approve the one appointment that waits; returns what the approver has read."""
-    assert asked_as(product) == ["appoint"]
+def approve(product: Product, second: Browser, act: str = "appoint") -> str:
+    """Approve the one act that waits; returns what the approver has read."""
+    assert asked_as(product) == [act]
     (number,) = waiting(product)
     read = words(second.get(f"/approvals/{number}").text)
     second.post(f"/approvals/{number}/approved")
@@ -57,14 +59,15 @@ def term(holding: int, first: dt.date, last: dt.date) -> dict[str, str]:
     return {"act": "term", "which": str(holding), **day("start", first), **day("end", last)}
 
 
-def test_a_head_shortens_a_term_outside_alone_and_lengthens_it_with_an_administrator(
-    two: Product, second: Browser
-) -> None:
+def test_a_head_shortens_and_lengthens_a_term_outside_with_an_administrator(two: Product, second: Browser) -> None:
     governor, (page, holding), (own_page, own) = two.browser(GOVERNOR), placed(two), placed(two, INSIDE)
 
     governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY + DAY))
+    governor.post(own_page, term(own, FIRST_DAY - DAY, LAST_DAY - DAY))
+    assert (days(two, own), waiting(two)) == ((FIRST_DAY - DAY, LAST_DAY - DAY), [])
     governor.post(page, term(holding, FIRST_DAY + DAY, LAST_DAY - DAY))
-    assert (days(two, own), waiting(two)) == ((FIRST_DAY - DAY, LAST_DAY + DAY), [])
+    assert days(two, holding) == (FIRST_DAY, LAST_DAY)
+    approve(two, second, "dismiss")
     before = FIRST_DAY + DAY, LAST_DAY - DAY
     for longer in ((FIRST_DAY, LAST_DAY - DAY), (FIRST_DAY, LAST_DAY)):
         governor.post(page, term(holding, *longer))
@@ -81,7 +84,7 @@ def test_a_head_shortens_a_term_outside_alone_and_lengthens_it_with_an_administr
     assert days(two, holding) == (FIRST_DAY, LAST_DAY + 8 * DAY)
 
 
-def test_an_end_a_leaving_and_a_move_are_taken_back_outside_by_two(two: Product, second: Browser) -> None:
+def test_an_end_a_leaving_and_a_move_are_made_and_taken_back_outside_by_two(two: Product, second: Browser) -> None:
     governor, (page, holding) = two.browser(GOVERNOR), placed(two)
     why, agency = {"v:reason": "ย้าย"}, words(two.browser(GOVERNOR).get(f"/positions/{AGENCY}").text.split("<h1>")[1])
     ways = [
@@ -91,11 +94,20 @@ def test_an_end_a_leaving_and_a_move_are_taken_back_outside_by_two(two: Product,
     ]
     for address, ends, back in ways:
         assert governor.post(address, ends | why).status_code == 303
+        assert days(two, holding) == (FIRST_DAY, LAST_DAY), back
+        approve(two, second, "dismiss")
+        two.clock.advance(seconds=1)
         governor.post(page, {"act": back, "which": str(held(two, page.split("/")[-1]).get(INSIDE, holding))})
 
         assert days(two, holding)[1] <= TODAY + DAY, back
         assert agency.split()[0] in approve(two, second), "whoever approves reads which position goes on"
         assert days(two, holding) == (FIRST_DAY, LAST_DAY)
+
+    comes = {"v:person": page.split("/")[-1], "v:present": "leaves", **day("start", TODAY + DAY), **why}
+    governor.post("/offices/TH-52/people/new", comes | {"v:position": INSIDE})
+    governor.post(f"/positions/{INSIDE}/successor", comes)
+    governor.post(f"/offices/{AGENCY.partition('@')[2]}", {"act": "close", **why})
+    assert (asked_as(two), days(two, holding)) == (["dismiss"] * 3, (FIRST_DAY, LAST_DAY))
 
 
 def test_the_place_of_a_holder_outside_is_not_given_away_by_another_address(two: Product, second: Browser) -> None:
@@ -144,10 +156,11 @@ def test_an_order_in_another_office_is_written_alone_only_by_its_superior(two: P
     assert acting() == {PLANNER, person}
 
 
-def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two: Product) -> None:
+def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two: Product, second: Browser) -> None:
     governor, head, terms = two.browser(GOVERNOR), two.browser(HEAD), [placed(two), placed(two, INSIDE)]
     for position, (_page, holding) in zip((AGENCY, INSIDE), terms, strict=True):
         governor.post(f"/positions/{position}", {"act": "end", "which": f"holding:{holding}", "v:reason": "ย้าย"})
+    approve(two, second, "dismiss")
 
     def hints() -> list[int]:
         pages = [governor.get(f"{page}?term={holding}") for page, holding in terms]
@@ -159,7 +172,9 @@ def test_the_forms_of_a_head_say_alone_only_where_a_second_person_is_missing(two
     with two.engine.unit_of_work() as uow:
         for holding in uow.session.scalars(select(Holding).where(Holding.person_id == SECOND)):
             holding.valid_to = uow.now
-    assert hints() == [2, 0, 1, 2], "days and end outside; nothing inside; appointing; and the head's order"
+    assert hints() == [3, 0, 2, 3], (
+        "days, end and leaving outside; nothing inside; appointing, ending; the head's order"
+    )
     governor.post(terms[0][0], {"act": "go_on", "which": str(terms[0][1])})
     assert days(two, terms[0][1]) == (FIRST_DAY, LAST_DAY)
     with two.engine.reading() as read:
@@ -174,6 +189,15 @@ def test_a_day_off_is_not_given_to_one_province_after_the_other(two: Product, fi
     assert days_off(two) == {"TH-52"}
     second.post(f"{asked}/approved")
     assert days_off(two) == {"TH-51", "TH-52"}
+
+    for area in ("TH-52", "TH-52", "TH-51"):
+        typed = hours(two, area)
+        first.post(
+            "/holidays/hours", typed | {"act": "confirm", "seen": seen(first.post("/holidays/hours", typed).text)}
+        )
+    with two.engine.reading() as read:
+        assert {one.area for one in hours_of(read.session)} - {"TH"} == {"TH-52"}, "nor are working hours"
+    assert "เวลาราชการ: 08:00–15:30" in approve(two, second, "days_off")
 
 
 def test_reminders_do_not_go_by_fewer_repetitions_nor_behind_another_ladder(two: Product, first: Browser) -> None:
