@@ -167,9 +167,11 @@ def test_the_events_of_a_saturday_leave_on_monday_each_once_by_every_channel(pos
         HEAD: ("“ลงนามแล้ว”", "“ส่งกลับแก้ไข”", "ขาดตัวชี้วัด"),
     }
     for (office, channel), (text,) in post.texts.items():
-        is_cut = channel is Channel.PUSH and office in {PLANNERS, HEAD}  # a notice has room for two events
-        wanted = said[office][: 2 if is_cut else None]
-        assert ([text.count(part) for part in wanted], text.endswith("…")) == ([1] * len(wanted), is_cut), text
+        shown = 2 if (channel, office) == (Channel.PUSH, PLANNERS) else None  # a notice has little room
+        wanted, ends = said[office][:shown], text.endswith("\nและอีก 1 เรื่อง เปิดเพื่อดูทั้งหมด")
+        assert ([text.count(part) for part in wanted], ends, "…" in text) == ([1] * len(wanted), bool(shown), False), (
+            text
+        )
 
 
 def test_a_return_keeps_its_reason_among_other_new_tasks(story: Bodies) -> None:

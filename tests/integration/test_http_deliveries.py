@@ -181,6 +181,7 @@ def test_web_push_is_encrypted_for_the_browser_and_signed(sqlite_url: str, other
     _gone, request, long = other.requests()
     assert len(long.body) <= 4_096, "more is taken by no push service"
     assert browser.read(long.body)["title"].endswith("ก…")
+    assert browser.read(long.body)["body"] == "เปิดเพื่ออ่านทั้งหมด"
     headers = {name.lower(): value for name, value in request.headers.items()}
     notice = browser.read(request.body)
     assert notice["title"].startswith("“ยกร่างแผน” เกินกำหนด 1 วันทำการ")

@@ -19,6 +19,7 @@ from engine import Clock, SystemClock
 from web.core.config.settings import Settings
 from web.core.encryption import SealBroken, sealer_of
 from web.notifications.http_delivery import LONGEST, Asker, expect_taken, tell_each
+from web.notifications.mail_items import cut_to
 from web.notifications.mail_rendering import Letter
 from web.notifications.new_task_texts import reason_of
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
@@ -146,7 +147,6 @@ def as_data(letter: Letter) -> dict[str, Any]:
 
 def short_text(letter: Letter, longest: int) -> str:
     """Return a letter in few lines: what there is, why, and where it leads."""
-    end = f"\n{letter.url}" if letter.url else ""
-    text = "\n".join([letter.subject, *letter.details])
-    room = longest - len(end)
-    return (text if len(text) <= room else f"{text[: room - 1]}…") + end
+    subject = cut_to(letter.subject, longest // 2)
+    details = letter.details(longest - len(f"{subject}\n\n{letter.url}"))
+    return "\n".join(filter(None, [subject, details, letter.url]))

@@ -34,6 +34,7 @@ class Line:
     note: str = ""
     about: str = ""
     url: str = ""
+    count: int = 1  # of the items for which it stands
 
 
 def lines_of(items: Sequence[Item]) -> list[Line]:
@@ -43,11 +44,11 @@ def lines_of(items: Sequence[Item]) -> list[Line]:
         same.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
     groups = list(same.values())
     lines = [
-        Line(with_number(group[0].said.text, len(group)), group[0].said.note, group[0].said.about, group[0].url)
-        for group in groups[:LONGEST_LIST]
+        Line(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
+        for first, count in ((group[0], len(group)) for group in groups[:LONGEST_LIST])
     ]
     if left := sum(len(group) for group in groups[LONGEST_LIST:]):
-        lines.append(Line(ngettext("and %(num)d more thing", "and %(num)d more things", left)))
+        lines.append(Line(ngettext("and %(num)d more thing", "and %(num)d more things", left), count=left))
     return lines
 
 
@@ -55,3 +56,8 @@ def write_plain(lines: Sequence[Line]) -> Iterator[str]:
     """Yield the lines of a list for letters without markup."""
     for line in lines:
         yield "\n  ".join(filter(None, (f"• {line.text}", line.note, line.about, line.url)))
+
+
+def cut_to(text: str, room: int) -> str:
+    """Return a text in so many letters; that it goes on can be seen."""
+    return text if len(text) <= room else f"{text[: room - 1]}…"

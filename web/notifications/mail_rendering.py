@@ -17,7 +17,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.identity import SignedIn
 from web.core.panels import Subject
 from web.notifications.deputy_texts import IN_ONES_NAME, with_names
-from web.notifications.mail_items import Item, Line, lines_of, write_plain
+from web.notifications.mail_items import Item, Line, cut_to, lines_of, write_plain
 from web.notifications.new_task_texts import name_new_tasks, reason_of
 from web.notifications.sentences import OWNER, WITH_A_REASON, act_of, due_of, say
 from web.notifications.template_language import DIGEST, MESSAGE, NEW_TASKS, Part, Text, fill, parts_of, text_of
@@ -41,14 +41,24 @@ class Letter:
     items: Sequence[Item]
     version: str  # of the text
     lines: Sequence[Line] = ()  # the items as a list; none where the letter is about one thing
+    and_more: str = "+{count}"  # these two in its reader's language, for what has no room
+    read_on: str = ""
 
-    @property
-    def details(self) -> list[str]:
-        """What a channel without room for the body says below the subject: the list, or the rest of the one thing."""
+    def details(self, room: int) -> str:
+        """Return what stands below the subject in a channel with so many letters; it ends with what is left out."""
         if self.lines:
-            return list(write_plain([replace(line, url="") for line in self.lines]))
-        parts = (part for item in self.items for part in (item.said.note, item.said.text))
-        return [part.removeprefix(self.subject).strip() for part in parts if part not in self.subject]
+            told = list(write_plain([replace(line, url="") for line in self.lines]))
+        else:
+            parts = (part for item in self.items for part in (item.said.note, item.said.text))
+            told = [part.removeprefix(self.subject).strip() for part in parts if part not in self.subject]
+        if len(text := "\n".join(told)) <= room:
+            return text
+        end = self.read_on
+        for shown in range(len(self.lines) - 1, 0, -1):
+            end = self.and_more.format(count=sum(line.count for line in self.lines[shown:]))
+            if len(text := "\n".join(told[:shown])) + len(end) < room:
+                break
+        return f"{cut_to(text, room - len(end) - 1)}\n{end}"
 
 
 def write_letter(read: Reading, parcel: Parcel) -> Letter:
@@ -100,6 +110,8 @@ def fill_in(read: Reading, parcel: Parcel, text: Text) -> Letter:
         items=items,
         lines=lines,
         version=text.version,
+        and_more=_("and {count} more; open to see all"),
+        read_on=_("Open to read all of it"),
     )
 
 

@@ -16,11 +16,13 @@ from engine import Clock, SystemClock
 from web.core.config.settings import Settings
 from web.core.encryption import SealBroken, sealer_of
 from web.notifications.http_delivery import LONGEST, Asker, expect_taken, tell_each
+from web.notifications.mail_items import cut_to
 from web.notifications.mail_rendering import Letter
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
 from workflows.notifications import Channel
 
-LONGEST_TEXT: Final = 300
+LONGEST_TEXT: Final = 500
+_LONGEST_TITLE: Final = 300  # both fit into the four kilobytes that a push service takes
 Sign = Callable[[dict[str, object]], dict[str, str]]
 _LIVES: Final = 24 * 60 * 60  # seconds that a push service keeps it for a browser that is off
 
@@ -65,7 +67,8 @@ class Push:
     def _tell(self, ask: Asker, sign: Sign, letter: Letter, target: Target) -> None:
         from pywebpush import WebPusher, WebPushException
 
-        title, body = _short(letter.subject), _short("\n".join(letter.details))
+        title = cut_to(letter.subject, _LONGEST_TITLE)
+        body = letter.details(LONGEST_TEXT) or ("" if title == letter.subject else letter.read_on)
         notice = {"title": title, "body": body, "url": letter.url, "tag": letter.parcel.key.hex}
         try:
             keys = json.loads(self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.PUSH]))
@@ -95,11 +98,6 @@ class Push:
         if answer.status in _REASONS:
             raise Refused(_REASONS[answer.status])
         expect_taken(answer, target)
-
-
-def _short(text: str) -> str:
-    """Cut a text so that two of them fit into the four kilobytes that a push service takes."""
-    return text if len(text) <= LONGEST_TEXT else f"{text[: LONGEST_TEXT - 1]}…"
 
 
 def signer(key: Path) -> Sign:
