@@ -182,11 +182,11 @@ def test_a_stale_token_brings_the_form_back_only_where_a_page_of_ours_has_sent_i
     assert ("ไม่มีแบบฟอร์มนั้นแล้ว" in told, "ส่งอีกครั้ง" in told) == (True, False)
 
 
-def test_a_form_that_is_too_large_to_be_read_comes_back_with_its_draft(
+def test_a_form_that_is_too_large_to_be_read_comes_back_with_what_fits(
     office: Office, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     task, browser = office.taken(), office.browser("somchai")
-    page, action, much = f"/tasks/{task.id}", f"/tasks/{task.id}/complete", {"v:title": "x" * 3_000}
+    page, action, much = f"/tasks/{task.id}", f"/tasks/{task.id}/complete", {"v:title": "x" * 3_000_000}
     browser.post(f"{page}/draft", {"v:title": "ร่างที่บันทึกไว้"})
     for limit in ("LONG_FORM", "ORDINARY"):
         monkeypatch.setattr(request_limits, limit, 2_000)
@@ -198,5 +198,9 @@ def test_a_form_that_is_too_large_to_be_read_comes_back_with_its_draft(
         assert "ข้อความยาวเกิน" in form.text_content()
         ended = office.app.test_client().post(action, data=much, headers=ours)
         assert (ended.status_code, "data-unread" in ended.text) == (401, True), "the session is the cause, not the size"
+    for typed in ({"v:title": "ที่พิมพ์", "much": much["v:title"]}, {"much": much["v:title"], "v:title": "ที่พิมพ์"}):
+        answer = browser.post(action, typed, headers=ours)
+        (form,) = html.fromstring(answer.text).xpath("//form[.//*[@data-lacks-text]]")
+        assert (answer.status_code, form.fields["v:title"]) == (413, "ที่พิมพ์")
     foreign = browser.post(action, much, headers={"Referer": "http://elsewhere.example/"})
     assert (foreign.status_code, action in foreign.text) == (413, False)

@@ -29,8 +29,8 @@ from engine import (
     StateUnreadable,
 )
 from web.core.composition import has_saved
-from web.core.config.settings import MOST_DISCARDED
 from web.core.form_tokens import is_stale
+from web.core.oversized import Remains, read_remains
 from web.core.sent_forms import find_sent_form, is_unread, leave_unread, page_of_forms
 from web.text.formatting import file_size
 from web.text.typed_text import TooMuchText
@@ -266,7 +266,7 @@ def _on_http(error: HTTPException) -> Response:
         answer.headers[PROBLEM] = "session"
         return answer
     if error.code == HTTPStatus.REQUEST_ENTITY_TOO_LARGE:
-        _discard_the_rest()
+        leave_unread(read_remains() if _is_over_the_limit() else Remains())
         return _page_of_form(error, error.code) or error_page(error.code, too_large())
     if error.code in _REFUSED | _DENIED and request.endpoint is not None and (page := _page_of_form(error, error.code)):
         return page
@@ -289,15 +289,6 @@ def too_large_files(limit: int) -> ErrorText:
 
 def _is_over_the_limit() -> bool:
     return request.max_content_length is not None and (request.content_length or 0) > request.max_content_length
-
-
-def _discard_the_rest() -> None:
-    """Take what is left of a request: a browser that is still sending would show a broken line instead of the page."""
-    leave_unread()
-    left = min(request.content_length or 0, MOST_DISCARDED) if _is_over_the_limit() else 0
-    stream = request.environ["wsgi.input"]
-    while left > 0 and (chunk := stream.read(min(left, 1024 * 1024))):
-        left -= len(chunk)
 
 
 def _on_accident(error: Exception) -> Response:

@@ -12,7 +12,8 @@ from flask_wtf.csrf import validate_csrf
 from werkzeug.exceptions import HTTPException
 from wtforms import ValidationError
 
-from web.core.form_tokens import is_stale
+from web.core.form_tokens import is_from_here, is_stale
+from web.core.oversized import Remains
 from web.core.preferences import local_address
 from web.text.formatting import month_names
 from workflows.thai import tidy
@@ -54,6 +55,7 @@ class SentForm:
 
     entries: Sequence[tuple[str, str]]
     files: Mapping[str, Sequence[str]]
+    lacks_text: bool = False  # it was too large to be read whole
 
     @property
     def texts(self) -> list[str]:
@@ -103,12 +105,12 @@ def sent_from() -> str:
 
 def is_unread() -> bool:
     """Tell whether the form of this request is too large to be read."""
-    return bool(g.get("form_is_unread"))
+    return g.get("unread_form") is not None
 
 
-def leave_unread() -> None:
+def leave_unread(remains: Remains) -> None:
     """Note that the form of this request was turned away for its size, unless it was read before."""
-    g.form_is_unread = "form" not in request.__dict__
+    g.unread_form = None if "form" in request.__dict__ else remains
 
 
 def bring_back(sent: SentForm) -> None:
@@ -151,13 +153,23 @@ def find_sent_form() -> SentForm | None:
     """
     if request.method != "POST" or request.headers.get("HX-Request") or request.blueprint in _NOT_KEPT:
         return None
-    if is_unread() or not (is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
+    if is_unread():
+        return _of_remains(g.unread_form)
+    if not (is_stale() or _has_token()) or not _PASSWORDS.isdisjoint(request.form):
         return None
     files = {name: [file.filename for file in sent if file.filename] for name, sent in request.files.lists()}
     return SentForm(
         [(name, value) for name, value in request.form.items(multi=True) if name not in CARRIED],
         {name: names for name, names in files.items() if names},
     )
+
+
+def _of_remains(remains: Remains) -> SentForm | None:
+    """Return what was read of a form that is too large; like one with a stale token, only if a page of ours sent it."""
+    if not is_from_here() or any(name in _PASSWORDS for name, _value in remains.entries):
+        return None
+    entries = [(name, value.replace("\0", "")) for name, value in remains.entries if name not in CARRIED]
+    return SentForm(entries, remains.files, remains.lacks_text)
 
 
 def _has_token() -> bool:

@@ -51,12 +51,12 @@ def refilled(
     form = _form_of(forms, entries)
     controls = _controls(form) if form is not None else {}
     left = {name: said for name, said in entries.items() if not _put(controls.get(name, ()), said, refusal)}
-    if entries and not refusal.is_outdated:
+    if entries and not (refusal.is_outdated or sent.lacks_text):
         _untick(controls, entries)
     field = _marked(controls, refusal)
     files = [_UNWRITABLE.sub("", with_plain_lines(name)) for names in sent.files.values() for name in names]
     words = refusal.words if forms else refusal.without_form or refusal.words
-    summary = _part("summary", words, field, list(_told(root, controls, entries, left)), files, way_on)
+    summary = _part("summary", words, field, list(_told(root, controls, entries, left)), files, way_on, sent.lacks_text)
     if is_stale():  # drafts.js saves what could not be saved
         summary.set("data-stale", "")
     if is_unread():  # unsent.js puts back what the browser has kept

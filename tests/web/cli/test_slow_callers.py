@@ -159,6 +159,23 @@ def test_only_who_has_signed_in_may_bring_much(site: Site) -> None:
         assert [told(other, ORDINARY), told(other, ORDINARY + 1)] == [b"100", b"413"]
 
 
+def test_what_is_typed_before_and_after_too_large_a_file_comes_back(site: Site) -> None:
+    [planner] = site.signed_in(PLANNERS[0])
+    [(name, signed)] = planner.cookies.items()
+    part = '--b\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
+    before = part("first", "") + "ข้อความก่อนไฟล์\r\n" + part("file", '; filename="ใหญ่.pdf"')
+    after = "\r\n" + part("last", "") + "ข้อความหลังไฟล์\r\n--b--\r\n"
+    body = before.encode() + b"0" * Settings().upload_limit + after.encode()
+    head = f"POST /tasks/1/complete HTTP/1.1\r\nHost: x\r\nReferer: http://x/tasks\r\nCookie: {name}={signed}\r\n"
+    head += f"Content-Type: multipart/form-data; boundary=b\r\nContent-Length: {len(body)}\r\n\r\n"
+
+    found = answer(site, head.encode() + body).decode()
+
+    assert found.startswith("HTTP/1.1 413")
+    assert ("ข้อความก่อนไฟล์\n\nข้อความหลังไฟล์" in found, "ใหญ่.pdf" in found) == (True, True)
+    assert "data-lacks-text" not in found
+
+
 def test_the_headers_of_a_proxy_reach_the_pages(site: Site) -> None:
     asked = b" HTTP/1.1\r\nHost: x\r\nConnection: close\r\n"
 

@@ -44,6 +44,17 @@ server {{
         proxy_next_upstream error timeout;
         proxy_read_timeout 120s;
     }}
+    # what is larger reaches no page
+    error_page 413 @large;
+    location @large {{
+        default_type "text/html; charset=utf-8";
+        return 413 '<!doctype html><html lang="th"><meta name="viewport" content="width=device-width">
+<title>ไฟล์ที่ส่งใหญ่เกินกำหนด</title>
+<body style="font:1.2rem/1.6 sans-serif;max-width:32rem;margin:4rem auto;padding:0 1rem">
+<h1 style="font-size:1.6rem">ไฟล์ที่ส่งใหญ่เกินกำหนด</h1>
+<p>ระบบยังไม่ได้บันทึกสิ่งที่ส่งครั้งนี้ โปรดกดปุ่มย้อนกลับของเบราว์เซอร์ โดยปกติข้อความที่พิมพ์ไว้จะยังอยู่</p>
+<p>จากนั้นโปรดตรวจข้อความ เลือกไฟล์ที่เล็กลง แล้วส่งอีกครั้ง</p></body></html>';
+    }}
     # while no page answers, such as in the minute after a crash
     error_page 502 504 @away;
     location @away {{

@@ -11,10 +11,13 @@ from typing import Any, Final
 import structlog
 from typing_extensions import override
 from waitress.parser import HTTPRequestParser
+from waitress.receiver import FixedStreamReceiver
 from waitress.task import ErrorTask
 from waitress.utilities import Error
 
+from web.core.config.settings import MOST_DISCARDED
 from web.core.logs import log
+from web.core.oversized import END, Ends
 from web.core.request_limits import ORDINARY
 from web.core.security_headers import headers_of
 
@@ -31,6 +34,7 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
     path = ""  # waitress asks for it also where there is none
     error: Error | None
     completed: bool
+    expect_continue: bool
 
     def __init__(self, most_taken: Callable[[str], int], adjustments: Any) -> None:
         super().__init__(adjustments)
@@ -71,8 +75,13 @@ class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
         elif self.chunked or self.content_length > ORDINARY:
             self._most = self._most_taken(self.headers.get("COOKIE", ""))
             if self.content_length > self._most:  # the page sees the length, and says in its words that it is too much
-                self.body_rcv = None
+                self.body_rcv = self._keep_ends() if self._most > ORDINARY and not self.expect_continue else None
                 self.headers["CONNECTION"] = "close"
+
+    def _keep_ends(self) -> FixedStreamReceiver:
+        """Listen to who has signed in and is sending anyway: the page gives back what they have typed."""
+        self._most = self.content_length if self.content_length <= MOST_DISCARDED else END
+        return FixedStreamReceiver(self._most, Ends())
 
     def _refuse(self, status: HTTPStatus, kind: str) -> None:
         self.error, self.completed = _Fault(status, kind), True
