@@ -207,6 +207,7 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
     told = html.fromstring(secretary.get(f"/tasks/{following.id}").text).xpath("string(//*[@data-withdrawn])")
     step = product.engine.task(task).name
     assert told.endswith(f" {product.holder(PLANNER).name} ดึงงาน “{step}” กลับ เหตุผล: “ปิดเร็วไป”")
+    assert html.fromstring(planner.get(f"/tasks/{following.id}").text).xpath("string(//*[@data-withdrawn])") == told
 
     assert "give_opinion" in before
     assert product.open(key) == before

@@ -229,9 +229,11 @@ def test_a_withdrawn_task_says_what_has_ended_it(bodies: Bodies) -> None:
 
     assert closing.name in text_of(bodies.page(owed).text, "//*[@data-withdrawn]")
     assert not text_of(bodies.page(left).text, "//*[@data-withdrawn]")
-    with bodies.engine.unit_of_work() as uow:
+    admin = bodies.product.holder("system_admin@TH")
+    with bodies.engine.unit_of_work(admin.actor) as uow:
         (cycle,) = uow.instances.find(process_id="planning-cycle", limit=1)
         uow.instances.cancel(cycle.id, reason="เปิดรอบผิดปี")
     bodies.engine.run_due()
     for task in (left, desk):
-        assert "เปิดรอบผิดปี" in text_of(bodies.page(task).text, "//*[@data-withdrawn]")
+        told = text_of(bodies.page(task).text, "//*[@data-withdrawn]")
+        assert ("เปิดรอบผิดปี" in told, admin.name in told) == (True, True), told

@@ -30,7 +30,7 @@ from web.core.page_forms import (
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.skipped_tasks import skipped_tasks
-from web.core.visibility import opens_task, visible_task
+from web.core.visibility import opens_task, readable_task
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema
 from web.text.formatting import long_date
@@ -116,7 +116,7 @@ def _task(read: Reading, task_id: str) -> tuple[Task, bool]:
     except NotAuthorized:
         if may_read_clocks(current_user.actor.groups):
             return found, False  # orders on due dates are read by auditors, whosever work they are about
-        return visible_task(read, current_user, task_id), False
+        return readable_task(read, current_user, task_id), False
     return found, True
 
 

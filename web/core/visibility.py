@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from dataclasses import replace
 
 from flask_login import current_user
+from sqlalchemy import select
 
-from engine import PART_LIMIT, InboxFilter, Task, TaskList, TaskNotFound, Withheld
+from engine import PART_LIMIT, HistoryFilter, InboxFilter, Task, TaskList, TaskNotFound, Withheld
 from web.core.composition import Reading
 from web.core.identity import Capacity, SignedIn
 from workflows.organization.geography import province_of
@@ -84,10 +86,45 @@ def visible_task(read: Reading, user: SignedIn, task_id: str) -> Task:
     raise TaskNotFound
 
 
+def readable_task(read: Reading, user: SignedIn, task_id: str) -> Task:
+    """Return a task that this person may see, or that they waited for until it ended.
+
+    Raises:
+        TaskNotFound: There is none, or it belongs to others; both are told alike.
+    """
+    try:
+        return visible_task(read, user, task_id)
+    except TaskNotFound:
+        task = read.tasks.get(task_id)
+        if not _waited_for(read, user, task):
+            raise
+        return task
+
+
+def _waited_for(read: Reading, user: SignedIn, task: Task) -> bool:
+    """Tell whether a task that has ended stood among what a person waits for, and its plan is still theirs to see.
+
+    The history is asked: a step that was taken back is no longer among those done, and withdraws what followed it.
+    """
+    key, withheld = task.business_key, withheld_from(user)
+    if task.ended_at is None or not key or user.capacity is None:
+        return False
+    if withheld is not None:
+        (keys,) = withheld.keys.subquery().c
+        if read.session.scalar(select(keys).where(keys == key).limit(1), dict(withheld.values)):
+            return False
+    until = task.ended_at + dt.timedelta(microseconds=1)
+    own = HistoryFilter(kinds=("task_completed",), actor=user.person_id, until=until, business_keys={key: ""})
+    if read.history.search(own, limit=1):
+        return True
+    handed = read.history.search(replace(own, kinds=("task_assigned",)))
+    return any(line.details.get("task") == task.id for line in handed)
+
+
 def opens_task(read: Reading, user: SignedIn, task_id: str) -> bool:
     """Tell whether the page of a task opens for somebody: many see a due date and not the work."""
     try:
-        visible_task(read, user, task_id)
+        readable_task(read, user, task_id)
     except TaskNotFound:
         return False
     return True

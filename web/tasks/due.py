@@ -7,7 +7,7 @@ from flask_login import current_user
 from web.clocks.due_sums import find_sum, render_sum
 from web.core.composition import reading
 from web.core.route_guards import signed_in
-from web.core.visibility import visible_task
+from web.core.visibility import readable_task
 from web.tasks.views import blueprint
 
 
@@ -16,4 +16,4 @@ from web.tasks.views import blueprint
 def due_sum(task_id: str) -> str:
     """Tell how the due date of a task came about."""
     with reading() as read:
-        return render_sum(read, find_sum(read, visible_task(read, current_user, task_id).id))
+        return render_sum(read, find_sum(read, readable_task(read, current_user, task_id).id))

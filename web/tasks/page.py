@@ -45,6 +45,8 @@ from workflows.clocks.queries import when_they_came
 from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import unit_of
+from workflows.plans.documents import find_document
+from workflows.plans.reach import Reader, reader_of
 from workflows.plans.showing import Shown, offered_of, shown_by, write_shown
 
 log = structlog.get_logger("web.tasks")
@@ -90,7 +92,7 @@ class TaskPageView:
     conflict: str = ""
     in_the_way: Sequence[str] = ()  # why the task was not finished
     kept: list[tuple[str, str]] = field(default_factory=list)
-    answers: Answers | None = None  # with what it was finished, for whoever does such work
+    answers: Answers | None = None  # with what it was finished, for whoever does such work, and the plan's unit
     recorded: RecordedInTask | None = None  # what a body has decided in it
     withdrawn: str = ""  # why it is no longer needed
     matter: str = ""  # its number
@@ -202,7 +204,7 @@ def build_page(
         newer=newer,
         lacking=lacking_of(read, task, form) if is_mine else None,
         can_take_back=_can_take_back(read, user, task),
-        answers=_answers(read, task) if not recorded and (does_it or task.completed_by == user.person_id) else None,
+        answers=_answers(read, task) if not recorded and (does_it or _reads_answers(read, user, task)) else None,
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
         withdrawn=why_withdrawn(read, task),
@@ -215,6 +217,14 @@ def _note_rows(read: Reading, task: Task, form: BoundForm) -> None:
     notes = composition().panels.row_notes(read, task) if rows else {}
     for row in rows:
         row.note = notes.get(str(row.base["plan_key"]), "")
+
+
+def _reads_answers(read: Reading, user: SignedIn, task: Task) -> bool:
+    """Tell whether somebody gave the answers of a task, or is of the plan's unit, from which nothing is kept."""
+    if task.completed_by in {None, user.person_id}:
+        return task.completed_by is not None
+    document = find_document(read.session, task.business_key or "")
+    return document is not None and reader_of(user.actor.capacity, document) is Reader.OWN
 
 
 def _answers(read: Reading, task: Task) -> Answers | None:

@@ -21,7 +21,7 @@ from web.core.approvals import waiting_acts, waiting_proposals, waiting_repairs
 from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
 from web.core.double_submit import was_done
 from web.core.route_guards import opens, signed_in
-from web.core.visibility import visible_task
+from web.core.visibility import readable_task, visible_task
 from web.tasks import drafts
 from web.tasks.holders import holders_of
 from web.tasks.inbox import Wish, read_inbox
@@ -123,7 +123,7 @@ def inbox() -> str:
 def show(task_id: str) -> str:
     """Show one task, as a page or as the right side of the inbox."""
     with reading() as read:
-        task = visible_task(read, present_user(), task_id)
+        task = readable_task(read, present_user(), task_id)
         page = build_page(read, present_user(), task, back=back_asked(request.args), chosen=_chosen(request.args))
         return _render(read, page)
 
@@ -160,7 +160,7 @@ def release(task_id: str) -> AnyResponse:
 def diagram(task_id: str) -> Response:
     """Answer the diagram of the task's process version."""
     with reading() as read:
-        task = visible_task(read, current_user, task_id)
+        task = readable_task(read, current_user, task_id)
         answer = make_response(with_present_names(read.deployments.drawing(task.definition_id), present_names()))
     answer.mimetype = "application/xml"
     return answer
@@ -168,7 +168,7 @@ def diagram(task_id: str) -> Response:
 
 def _pane(read: Reading, task_id: str, wish: Wish) -> TaskPageView | None:
     try:
-        task = visible_task(read, current_user, task_id)
+        task = readable_task(read, current_user, task_id)
     except TaskNotFound:
         return None
     return build_page(read, current_user, task, back={"pane": "1", **wish.query()})

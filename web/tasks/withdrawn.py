@@ -38,7 +38,7 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     if back := _taken_back_elsewhere(read, task, reason):
         return f"{back} {given}".strip()
     if given:
-        return str(given)
+        return f"{_withdrawn_by(read, own)} {given}".strip()
     if after is not None and after.kind == _RUN_ENDED and after.at == task.ended_at:
         told = _ended(read, task)
     elif all_in := _all_in(read, task, before, after):
@@ -46,6 +46,10 @@ def why_withdrawn(read: Reading, task: Task) -> str:
     else:
         told = _caused(read, task, before) if before is not None and before.at == task.ended_at else ""
     return told or _("The process has gone on without it.")
+
+
+def _withdrawn_by(read: Reading, line: HistoryEntry | None) -> str:
+    return str(_("%(name)s has withdrawn it.", name=_who(read, line))) if line and line.actor != SYSTEM.id else ""
 
 
 def _taken_back(read: Reading, task: Task, line: HistoryEntry) -> str:
@@ -68,7 +72,7 @@ def _taken_back_elsewhere(read: Reading, task: Task, reason: object) -> str:
 def _ended(read: Reading, task: Task) -> str:
     """Tell why the outermost run was ended: those that it has called end with it, and know no reason."""
     for line in read.history.latest(read.instances.get(task.instance_id).root_id, limit=1, kinds=(_RUN_ENDED,)):
-        ended = _("The whole process was ended.")
+        ended = f"{_withdrawn_by(read, line)} {_('The whole process was ended.')}".strip()
         return f"{ended} “{reason}”" if (reason := line.details.get("reason")) else ended
     return ""
 
