@@ -1,26 +1,33 @@
-"""Beside the tasks that begin and close a province's collection of data: who is asked, and who has not sent."""
+"""Beside the tasks that begin and close a province's collection of data: who is asked, until when, who has not sent."""
 
 from __future__ import annotations
 
 from typing import Final
 
+from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
 from flask_login import current_user
 
 from engine import Task
-from web.core.composition import Reading
+from web.core.composition import Reading, directory
 from web.core.panels import Panel
+from workflows.calendar import day_of, read_calendar
+from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 from workflows.organization.name_order import name_order
+from workflows.plans.cycles import due_row
 from workflows.plans.documents import find_document
 from workflows.plans.known_parties import KnownParties
+from workflows.plans.models import Cycle
 from workflows.plans.queries.registers import owed_to
 from workflows.plans.reach import Reader, reader_of
 
 _ASSIGNING: Final = ("provincial-plan", "work_plan")
 _CLOSING: Final = ("provincial-plan", "close_collection")
+_STEP: Final = "data_returns"
+_SETS_DATES: Final = "nesdc@TH"
 _POLICY: Final = Authority(Directory())
 
 
@@ -43,6 +50,31 @@ def asked_panel(read: Reading, task: Task) -> Panel | None:
         return Panel("asked", title, "plans/_panel_asked.html", context, first=True)
     title = ngettext("%(num)d office will be asked for data", "%(num)d offices will be asked for data", len(names))
     return Panel("asked", title, "plans/_panel_asked.html", context)
+
+
+def passed_date_panel(read: Reading, task: Task) -> Panel | None:
+    """Say who can give the offices another date, where theirs has passed before they are asked."""
+    if (task.process_id, task.element_id) not in {_ASSIGNING, _CLOSING} or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None:
+        return None
+    cycle, is_asked = read.session.get_one(Cycle, document.cycle_id), (task.process_id, task.element_id) == _CLOSING
+    row = due_row(read.session, cycle, _STEP, document.unit)
+    if row is None:
+        return None
+    due = read_calendar(read.session, areas_of(read.session, document.unit)).due_moment(day_of(row.due))
+    due_now = task.due_at if is_asked else due
+    if due_now is None or due_now >= (task.created_at if is_asked else read.now):
+        return None
+    context = {
+        "due": due_now,
+        "is_asked": is_asked,
+        "who": directory().group_title(read.session, _SETS_DATES),
+        "address": url_for("cycles.reissue", code=cycle.code, step=_STEP, unit=document.unit, _external=True),
+    }
+    title = str(_("The date for the offices' data has passed"))
+    return Panel("passed-date", title, "plans/_panel_passed_date.html", context, first=True)
 
 
 def owing_panel(read: Reading, task: Task) -> Panel | None:

@@ -15,7 +15,7 @@ from web.core.composition import Reading, composition
 from web.core.panels import Panel, Panels, Subject
 from web.core.preferences import here
 from web.core.visibility import sight
-from web.plans.asked_offices import asked_panel, owing_panel
+from web.plans.asked_offices import asked_panel, owing_panel, passed_date_panel
 from web.plans.dossiers import deciding_body
 from web.plans.edition_panel import Decided, decided_in
 from web.plans.late_inputs import taken_in_panel
@@ -63,6 +63,7 @@ def register(panels: Panels) -> None:
     panels.add_panel(invitation_panel, order=6)
     panels.add_panel(accepted_panel, order=6)
     panels.add_panel(late_inputs_panel, order=6)
+    panels.add_panel(passed_date_panel, order=6)
     panels.add_panel(asked_panel, order=7)
     panels.add_panel(owing_panel, order=7)
     panels.add_panel(inputs_panel, order=8)
