@@ -44,13 +44,14 @@ def keys(page: Page, *pressed: str) -> None:
 
 def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Product, desk: Page) -> None:
     key, page, complaints = to_the_meeting(product), desk, Complaints(desk)
-    came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 1))
+    came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 2))
     with served(product.app) as address:
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         take(product, page, address, key, "hold_meeting")
 
         came.first.locator(":checked").focus()
-        paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"]]))
+        paste(page, from_excel([[INVITED[4], "ไม่มา"], [INVITED[2], "ผู้แทน"], ["นายจร มาเอง", "มา"]]))
+        expect(page.locator("[name='v:uninvited:n0:name']")).to_have_value("นายจร มาเอง")
         expect(came.nth(4).locator(":checked")).to_have_value("absent")
         keys(page, "ArrowDown", "ArrowRight")
         expect(came.nth(1).locator(":checked")).to_have_value("represented")
@@ -80,7 +81,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         summary.focus()
         press_paste(page, from_excel([["เรื่อง", "มติ"], ["แหล่งน้ำ", "เห็นพ้อง\nให้เร่งรัด"]]))
         expect(summary).to_have_value("เรื่อง\tมติ\nแหล่งน้ำ\tเห็นพ้อง ให้เร่งรัด")
-        assert page.locator("[data-entry-table]").nth(1).bounding_box()["height"] < 13 * 60, "one line for a row"
+        assert page.locator("[data-entry-table]").nth(2).bounding_box()["height"] < 13 * 60, "one line for a row"
         assert flaws(page) == []
         for width in (360, 1280):
             page.set_viewport_size({"width": width, "height": 800})

@@ -15,9 +15,10 @@ from tests.support.web import Browser
 from tests.web.test_acts_that_others_feel import begin, filled, to_the_minutes
 from tests.web.test_shown_editions import A_PDF, GOVERNOR, LAMPHUN, PLANNER, to_the_draft, upload
 from web.backups.stores import named_files
+from workflows.calendar import day_of
 from workflows.organization.offices import add_office
 from workflows.organization.roles import UnitKind
-from workflows.plans import return_files
+from workflows.plans import commands, return_files
 from workflows.plans.files import unused_of
 from workflows.plans.models import FileRead, Opinion, ReturnFile
 
@@ -80,6 +81,10 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     ):
         assert words(reader.get(place).text, f'//a[contains(@href, "{key}/data/")]') == ["ลำไย.pdf"]
     assert "ผลผลิตลำไย" in words(agency.get(f"/tasks/{own.id}").text, "//dd")
+    ended = planner.get(f"/tasks/{own.id}").text
+    assert "ผลผลิตลำไย" in words(ended, "//dd"), "who has waited for it reads how it ended"
+    assert product.holder(own.candidate_groups[0]).name in words(ended, "//div[@class='panel']/p")[0]
+    assert [reader.get(f"/tasks/{own.id}").status_code for reader in (other, at(product, GOVERNOR))] == [404, 404]
     with planner.get(address) as answer:
         assert answer.data == A_PDF
     assert other.get(address).status_code == 404
@@ -113,15 +118,22 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
     assert proposed(form) == "minutes"
     for pasted in ({"v:attendance:pasted": "เทศบาล\tมา\nนายจร มาเอง\tมา"}, {"v:opinions:pasted": "ความเห็น\nขอถนน"}, {}):
         form = planner.post(f"/tasks/{task}/complete", filled(form) | pasted).text
-        assert "“นายจร มาเอง มา”" in words(form, "//*[@data-filled or @data-pasted-before]//li")[0]
+        assert "“ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”" in words(form, "//*[@data-filled or @data-pasted-before]//li")[0]
     form = planner.post(f"/tasks/{task}/complete", filled(form) | {"v:attendance:pasted": "มา\nมา"}).text
-    assert "นายจร" not in form
+    assert (form.count("นายจร"), filled(form)["v:uninvited:n0:name"]) == (1, "นายจร มาเอง")
     minutes = {name: value for name, value in filled(form).items() if not name.startswith("v:opinions")}
-    minutes |= {"v:summary": "สรุป", "v:attendance:s1:status": "absent"}
+    minutes |= {"v:summary": "สรุป", "v:attendance:s1:status": "absent", "v:uninvited:row": ["n0", "n1", "n2"]}
+    minutes |= {"v:uninvited:n1:name": "ชมรมผู้สูงอายุ", "v:uninvited:n1:sector": "civil"}
     assert planner.post(f"/tasks/{task}/complete", minutes).status_code == 303
     assert not {"hold_meeting", "answer", "amend_draft"} & set(product.open(key))
     done = planner.get(f"/tasks/{task}").text
     assert words(done, '//section[starts-with(@aria-labelledby, "answers")]//td[3]') == ["มา", "ไม่มา"]
+    printed = planner.get(f"/plans/{key}?tab=all").text
+    assert words(printed, "//li[contains(span, 'ไม่ได้รับเชิญ')]") == [
+        "ชมรมผู้สูงอายุ ภาคประชาสังคม · มา · ไม่ได้รับเชิญ",
+        "นายจร มาเอง ไม่ระบุภาคส่วน · มา · ไม่ได้รับเชิญ",
+    ]
+    assert words(printed, "//tr[th='ไม่ระบุภาคส่วน']/td") == ["0", "1 (ไม่ได้รับเชิญ 1)"]
 
     for shown in (page, done, planner.get(f"/plans/{key}?tab=history").text):
         hashes = html.fromstring(shown).xpath('//*[@class="hash"]')
@@ -129,6 +141,49 @@ def test_the_signer_sees_letter_and_invited_and_minutes_without_opinions_leave_n
             "หลักฐาน",
             "หลักฐานของทั้งฉบับ",
         }
+
+
+@pytest.mark.repeats_sql
+def test_an_ended_task_opens_for_who_waited_and_answers_for_the_plans_unit(product: Product) -> None:
+    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    first, second, third, *_rest = product.engine.tasks(business_key=key, element_id="return_data")
+    for task in (first, second):
+        product.clock.advance(minutes=1)
+        product.engine.complete(task.id, {"summary": "ลับเฉพาะจังหวัด"}, product.holder(task.candidate_groups[0]).actor)
+    waited = at(product, first.candidate_groups[0]).get(f"/tasks/{second.id}")
+    assert (waited.status_code, "ลับเฉพาะจังหวัด" in waited.text) == (200, False)
+    assert at(product, second.candidate_groups[0]).get(f"/tasks/{first.id}").status_code == 404, "it never waited"
+
+    product.act(key, "close_collection")
+    (told,) = words(at(product, PLANNER).get(f"/tasks/{third.id}").text, "//*[@data-withdrawn]")
+    assert all(said in told for said in ("2 มี", product.holder(PLANNER).name, "ปิดรับข้อมูล")), told
+
+
+@pytest.mark.repeats_sql
+def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Product) -> None:
+    cycle = product.open_cycle([LAMPHUN])
+    key = f"{cycle}/{LAMPHUN}"
+    planner, task = begin(product, key, "work_plan", PLANNER)
+    assert "data-passed-date" not in planner.get(f"/tasks/{task}").text
+    product.clock.advance(days=200)
+    planner = at(product, PLANNER)
+
+    page = html.fromstring(planner.get(f"/tasks/{task}").text)
+    (address,) = page.xpath("//*[@data-passed-date]//input/@value")
+    assert "(สศช.)" in page.xpath("string(//*[@data-passed-date])")
+    form = html.fromstring(at(product, "nesdc@TH").get(address).text).get_element_by_id("reissue")
+    assert (form.fields["v:step"], form.fields["v:unit"]) == ("data_returns", LAMPHUN)
+
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    closing = f"/tasks/{product.task(key, 'close_collection').id}"
+    assert "data-passed-date" in planner.get(closing).text
+    with product.engine.unit_of_work(product.holder("nesdc@TH").actor) as uow:
+        commands.reissue_due(
+            uow, cycle, step="data_returns", due=product.day(7), reason="เริ่มช้า", order_ref="ว 9", unit=LAMPHUN
+        )
+    assert day_of(product.task(key, "return_data").due_at) == product.day(7)
+    assert "data-passed-date" not in planner.get(closing).text
 
 
 def proposed(page: str) -> str:

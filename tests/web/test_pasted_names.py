@@ -32,11 +32,27 @@ def stranger(number: int, text: str) -> str:
     return f"Line {number}: “{text}” was not found among “ผู้รับเชิญ”. {where}"
 
 
-def test_somebody_who_came_uninvited_is_told_as_such() -> None:
+def test_somebody_who_came_uninvited_gets_a_row_as_such() -> None:
     bound = minutes("attendance", 'สสจ.ลำพูน\tมา\nอบจ.ลำพูน\tไม่มา\nนางบัว คำดี\t"\nนายจร มาเอง\tมา\nรวม\t4 คน')
 
     assert table(bound, "attendance") == [["attended"], ["absent"], ["absent"]]
-    assert remarks(bound) == [stranger(4, "นายจร มาเอง มา"), "“รวม 4 คน” is a total and was left out."]
+    assert table(bound, "uninvited") == [["นายจร มาเอง", ""]]
+    assert remarks(bound) == [
+        "Not found in this list, and so in “ผู้มาประชุมที่ไม่ได้รับเชิญ”: “นายจร มาเอง”. Take out whoever has a row here.",
+        "“รวม 4 คน” is a total and was left out.",
+    ]
+
+
+def test_extra_names_of_a_sign_in_list_are_added_once_and_taken_back_with_it() -> None:
+    lines = ["ที่\tชื่อ - สกุล\tหน่วยงาน\tภาคส่วน\tโทรศัพท์\tลายมือชื่อ", "1\tนายสมาน สุขดี\tสสจ.ลำพูน\t\t053-1\tสมาน"]
+    lines += ["2\tนายจร มาเอง\tชมรมลำไย\tเอกชน\t081-2\tจร", *["3\tนางมา ดูงาน\t\t\t\t"] * 2]
+    bound = minutes("attendance", "\n".join(lines))
+
+    assert table(bound, "uninvited") == [["นายจร มาเอง · ชมรมลำไย", "business"], ["นางมา ดูงาน", ""]]
+    (way,) = (control.filled.way_back for control in bound.controls if control.filled)
+    now = {"v:uninvited:row": ["n0", "n1"], "v:uninvited:n0:name": ["นายจร"], "v:uninvited:n1:name": ["นางมา"]}
+    back = shipped("record").submit({"meeting": {"date": TODAY}}, {**now, "v:attendance:unpaste": [way]})
+    assert table(back, "uninvited") == [["", ""]]
 
 
 @pytest.mark.parametrize(

@@ -11,6 +11,7 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
+from web.task_forms.other_names import others_of, put_others
 from web.task_forms.repeated_lines import repeated_among, told_repeated
 from web.task_forms.schema import Field, FieldType, Option
 from web.task_forms.table_pasting import put_cells, takes_cells
@@ -55,12 +56,13 @@ def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, 
             continue
         is_asked = bool(now.pop(f"{name}:{FILL}", ()))
         text = "".join(now.pop(f"{name}:{PASTED}", ()))
-        if go_back(name, "".join(now.pop(f"{name}:{UNPASTE}", ())), now):
+        lists = [name, *([others.field.name] if (others := others_of(node.field, tree)) else [])]
+        if go_back(lists, "".join(now.pop(f"{name}:{UNPASTE}", ())), now):
             filled[node.id] = Filled(_("The paste is taken back."), ())
         elif text.strip():
             before = dict(now)
             filled[node.id] = replace(
-                _fill(node, read_lines(text), now, options, tree), way_back=way_back(name, before, now)
+                _fill(node, read_lines(text), now, options, tree), way_back=way_back(lists, before, now)
             )
         elif is_asked:
             filled[node.id] = Filled(_("Paste the lines first, then put them into the rows."), ())
@@ -72,11 +74,13 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
     before = dict(now)
     if takes_cells(node.field):
         beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
-        put = put_cells(node, lines, now, partial(_written, options=options, month_first=month_first), beside)
+        written = partial(_written, options=options, month_first=month_first)
+        put, others = put_cells(node, lines, now, written, beside), others_of(node.field, tree)
+        has_others = others is not None and put_others(node, others, put, now, written)
         told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
         if node.field.fixed_rows and not put.count:
             _restore(node.field, before, now)
-        if put.strangers and not put.count:
+        if (put.strangers or has_others) and not put.count:
             return Filled(_("No pasted line names a row of this list."), told)
         return Filled(_message(put.count, len(put.left), put.repeated), told)
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]

@@ -112,6 +112,7 @@ class _Reader:
             reason_key=_text(own, "reason") or ("comment" if is_outcome else ""),
             source=_text(own, "source"),
             fixed_rows=own.get("fixedRows") is True,
+            others=_text(own, "others"),
             ordered=own.get("ordered") is True,
             keep=tuple(str(name) for name in keep) if isinstance(keep := own.get("keep"), list) else (),
             pasted=own.get("paste", own.get("table") is True and own.get("several")) is True,

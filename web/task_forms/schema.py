@@ -95,6 +95,7 @@ class Field:
     reason_key: str = ""  # of an outcome, or a choice in a row: the field that holds the reason
     source: str = ""  # FEEL for what is filled in at first; of a list: its rows
     fixed_rows: bool = False  # of a list: rows come from the source only
+    others: str = ""  # of a table with fixed rows: the key of the table that takes pasted names which are none of them
     ordered: bool = False  # of a list: its rows can change places
     keep: tuple[str, ...] = ()  # of a list: keys of the source's rows handed back without being shown
     pasted: bool = False  # of a list: lines of a table can be pasted into it

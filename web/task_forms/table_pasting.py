@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
 from flask_babel import gettext as _
@@ -12,7 +12,7 @@ from web.task_forms.headings import columns_of, is_heading
 from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
 from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
-from web.task_forms.tree import MAX_ROWS, Node
+from web.task_forms.tree import MAX_ROWS, Node, typed_rows
 from workflows.lists.pasted import Line, row_holding, row_named
 
 AT: Final = "pasted-at"
@@ -32,6 +32,7 @@ class Put:
     left: list[Line] = field(default_factory=list)
     strangers: list[Line] = field(default_factory=list)  # were read, and name nobody of a list with fixed rows
     remarks: list[str] = field(default_factory=list)
+    columns: Sequence[Field | None] = ()  # of a list with fixed rows, by the headings that were pasted
 
 
 def takes_cells(entry: Field) -> bool:
@@ -59,7 +60,7 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written, b
         put = _choose(node, lines, now, written, first=row)
     else:
         known = known_beside(_asked(node.field), beside)
-        put = _add(node, [line for line in lines if line.text], now, written, start=(row, column), known=known)
+        put = add_rows(node, [line for line in lines if line.text], now, written, start=(row, column), known=known)
     put.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in titles]
     put.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
     return put
@@ -102,10 +103,10 @@ def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, 
         named = _with_parts(named, rest, names)
     is_proposed = all(row.base.get(asked.key) for row in node.children)
     if is_proposed and not any(said) and _only_names(node, zip(headings, columns, strict=True), rest, named, names):
-        return _tick_off(node, zip(lines, named, strict=True), names, now, written)
+        return replace(_tick_off(node, zip(lines, named, strict=True), names, now, written), columns=columns)
     beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
     in_order = all(row is None for row in named) and all(map(_counts, beside))
-    put, taken = Put(), set[int]()
+    put, taken = Put(columns=columns), set[int]()
     for index, line in enumerate(lines):
         row = first + line.number - 1 if in_order else named[index]
         if not line.text:
@@ -217,7 +218,7 @@ def _add_text(entry: Field, text: str, now: Typed) -> None:
     now[entry.name] = [there if text in there else f"{there}\n{text}".strip()]
 
 
-def _add(
+def add_rows(
     node: Node, lines: Sequence[Line], now: Typed, written: Written, *, start: tuple[int, int], known: Sequence[Known]
 ) -> Put:
     """Give each line the next row in which its cells are free, else a new one: nothing typed is written over."""
@@ -229,7 +230,7 @@ def _add(
         columns = columns_of(headings, _asked(parent))
     else:
         columns = _in_order(lines, _asked(parent), written, first=start[1])
-    rows = [row.row for row in node.children]
+    rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))  # another paste's too
     free = [row for row in rows[start[0] :] if _is_free(parent, row, columns, now)]
     number = max((int(row[1:]) for row in rows if row.startswith("n")), default=-1)
     names, filled = Names(parent, rows, now), list[str]()

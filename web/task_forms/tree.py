@@ -91,7 +91,7 @@ class Tree:
         base = {f"s{row.get('row_place', place)}": row for place, row in enumerate(self._base_rows(parent))}
         ids = list(base)
         if self._typed is not None and (not parent.fixed_rows or self._answered):
-            ids = [row for row in self._typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MOST_READ]
+            ids = typed_rows(parent, self._typed)
         if not ids and not parent.fixed_rows:
             ids = ["n0"]
         return tuple(self._row(parent, row, base.get(row, {})) for row in dict.fromkeys(ids))
@@ -130,6 +130,11 @@ class Tree:
         if value is None and entry.source:
             value = self._evaluate(entry.source.removeprefix("="), {**self._variables, **scope})
         return entry.default if value is None else value
+
+
+def typed_rows(parent: Field, typed: Raw) -> list[str]:
+    """Return the rows that were sent of a list."""
+    return [row for row in typed.get(f"{parent.name}:row", ()) if _ROW.fullmatch(row)][:_MOST_READ]
 
 
 def _in_scope(

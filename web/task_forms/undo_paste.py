@@ -12,8 +12,13 @@ UNPASTE: Final = "unpaste"
 """Part of the name of the button that does it; its value says what the paste has changed."""
 
 
-def way_back(name: str, before: Raw, after: Raw) -> str:
-    """Return what the button of the list `name` sends; nothing where the paste has changed nothing."""
+def way_back(names: Sequence[str], before: Raw, after: Raw) -> str:
+    """Return what the button sends of the lists into which a paste may go; nothing where it has changed nothing."""
+    ways = [_way(name, before, after) for name in names]
+    return json.dumps({**ways[0], "others": ways[1:]}) if any(any(way.values()) for way in ways) else ""
+
+
+def _way(name: str, before: Raw, after: Raw) -> dict[str, object]:
     rows = f"{name}:row"
     added = set(after.get(rows, ())) - set(before.get(rows, ()))
     left_out = {"", *added}
@@ -22,22 +27,30 @@ def way_back(name: str, before: Raw, after: Raw) -> str:
         for cell in after
         if _row_of(name, cell) not in left_out and "".join(after[cell]) != "".join(before.get(cell, ()))
     }
-    return json.dumps({"added": sorted(added), "stood": stood}) if added or stood else ""
+    return {"added": sorted(added), "stood": stood}
 
 
-def go_back(name: str, sent: str, now: dict[str, Sequence[str]]) -> bool:
+def go_back(names: Sequence[str], sent: str, now: dict[str, Sequence[str]]) -> bool:
     """Take a paste out of what is typed; what was typed elsewhere since stays. False where `sent` is no way back."""
     try:
-        way = json.loads(sent)
-        added, stood = {str(row) for row in way["added"]}, {cell: str(text) for cell, text in way["stood"].items()}
+        first = json.loads(sent)
+        ways = [
+            ({str(row) for row in way["added"]}, {cell: str(text) for cell, text in way["stood"].items()})
+            for way in (first, *first.get("others", ()))
+        ]
     except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
         return False
+    for name, (added, stood) in zip(names, ways, strict=False):
+        _take_out(name, added, stood, now)
+    return True
+
+
+def _take_out(name: str, added: set[str], stood: dict[str, str], now: dict[str, Sequence[str]]) -> None:
     for cell in [cell for cell in now if _row_of(name, cell) in added]:
         del now[cell]
     if added:
         now[f"{name}:row"] = [row for row in now.get(f"{name}:row", ()) if row not in added]
     now.update({cell: [text] for cell, text in stood.items() if _row_of(name, cell)})
-    return True
 
 
 def _row_of(name: str, cell: str) -> str:

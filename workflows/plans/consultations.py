@@ -160,6 +160,16 @@ def keep_minutes(session: Session, consultation: Consultation, minutes: object, 
                 presence=code(Presence, row.get("status")),
             )
         )
+    session.add_all(
+        Attendance(
+            consultation_id=consultation.id,
+            sector=code(Sector, row["sector"]) if text(row, "sector") else "",  # few sign-in lists say it
+            name=text(row, "name"),
+            presence=Presence.ATTENDED,
+        )
+        for row in rows(values.get("uninvited"))
+        if text(row, "name")
+    )
     keep_opinions(session, consultation, values.get("opinions"), channel=MEETING, now=now)
 
 

@@ -40,11 +40,12 @@ class OpinionView:
 
 @dataclass(frozen=True, slots=True)
 class SectorCount:
-    """How many of a sector were invited, and how many came."""
+    """How many of a sector were invited, and how many came: `uninvited` of these without an invitation."""
 
-    sector: str
+    sector: str  # empty for those of whom it is not known
     invited: int
     came: int
+    uninvited: int = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,6 +56,7 @@ class PartyView:
     name: str
     came_as: str
     presence: str
+    is_invited: bool = True
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,6 +103,7 @@ def _consultation(
     ).all()
     invited = Counter(one.sector for one in asked)
     came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
+    uninvited = Counter(one.sector for one in noted if one.invitation_id is None)
     opinions = session.scalars(select(Opinion).where(Opinion.consultation_id == row.id).order_by(Opinion.id))
     return ConsultationView(
         id=row.id,
@@ -118,7 +121,9 @@ def _consultation(
         notice=notice,
         left_out=left_out,
         sectors=tuple(
-            SectorCount(sector, invited[sector], came[sector]) for sector in Sector if invited[sector] or came[sector]
+            SectorCount(sector, invited[sector], came[sector], uninvited[sector])
+            for sector in (*Sector, "")
+            if invited[sector] or came[sector]
         ),
         parties=_parties(asked, noted),
         opinions=tuple(
@@ -139,6 +144,7 @@ def _parties(asked: Sequence[Invitation], noted: Sequence[Attendance]) -> tuple[
         there = by_invitation.get(invitation.id)
         other = there.name if there is not None and there.name != invitation.name else ""
         found.append(PartyView(invitation.sector, invitation.name, other, there.presence if there else ""))
-    found += [PartyView(one.sector, one.name, "", one.presence) for one in noted if one.invitation_id is None]
+    others = (one for one in noted if one.invitation_id is None)
+    found += [PartyView(one.sector, one.name, "", one.presence, is_invited=False) for one in others]
     order = {str(sector): place for place, sector in enumerate(Sector)}
     return tuple(sorted(found, key=lambda party: (order.get(party.sector, len(order)), name_order(party.name))))
