@@ -8,7 +8,7 @@ from contextlib import contextmanager
 import pytest
 from sqlalchemy import select
 
-from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from engine import Actor, DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.acceptance.story import LETTER, MEETING, Story
 from tests.acceptance.test_left_out_decisions import ANN
 from workflows.plans.models import Decision, Document
@@ -72,11 +72,11 @@ def test_each_body_has_said_what_is_recorded_at_the_second_try(story: Story, mon
     for unit in units:
         story.do("sign_submission", LETTER, "sign", unit=unit)
     with tried_again(story, monkeypatch, "central_team", "screening"):
-        story.do("screen", {}, "approve", plan=LAMPANG)
-        story.do("screen", {"observations": "เพิ่มข้อมูลฐาน"}, "approve_with_observations", plan=KHON_KAEN)
+        for unit in units:
+            screener, task = Actor(f"screener of {unit}", "central_team@TH"), story.task("screen", plan=unit)
+            story.engine.complete(task.id, {"outcome": "approve"}, screener, outcome="approve")
     assert on_record(story, "central_team") == {
-        LAMPANG: said_by("central_team@TH", "approve"),
-        KHON_KAEN: said_by("central_team@TH", "approve_with_observations"),
+        unit: ("approve", f"screener of {unit}", "central_team@TH") for unit in units
     }
 
     with tried_again(story, monkeypatch, "regional_subcommittee", "regional"):

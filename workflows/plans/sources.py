@@ -101,14 +101,16 @@ def _who_of(context: HandlerContext, unkept: Sequence[Step], document: Document)
     """Return who has done the one of some national tasks that was about a plan; nobody is named who may not have."""
     home = select(CycleUnit.region).where(CycleUnit.cycle_id == document.cycle_id, CycleUnit.unit == document.unit)
     seats, outcome = {NATION, context.session.scalar(home)}, text(mapping(context.variables.get("decision")), "outcome")
-    people = {
-        Actor(step.actor, step.capacity or "")
+    fitting = [
+        step
         for step in unkept
         if step.actor
         and step.groups.rpartition("@")[2] in seats
         and (not outcome or step.outcome in (None, outcome))
         and (step.done_at is None or document.submitted_at is None or step.done_at >= document.submitted_at)
-    }
+    ]
+    named = [step for step in fitting if document.title in step.name]  # a task for one plan is called after it
+    people = {Actor(step.actor or "", step.capacity or "") for step in named or fitting}
     return people.pop() if len(people) == 1 else context.actor
 
 
