@@ -46,7 +46,12 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
 def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | None, now: dt.datetime) -> None:
     """Tell at once who is away, or holds the position, that the term of who stands in has moved the end of that."""
     until = row.valid_to.isoformat() if row.valid_to is not None else None
-    facts = {"as": "concerned", "from": row.valid_from.isoformat(), "until": until, "lost": cut is not None}
+    facts: dict[str, object] = {
+        "as": "concerned",
+        "from": row.valid_from.isoformat(),
+        "until": until,
+        "lost": cut is not None,
+    }
     if isinstance(row, Absence):
         people, facts = {row.person_id}, facts | {"person": row.substitute_id, "absence": row.id}
     elif row.absence_id is None:

@@ -8,7 +8,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Sequence
 from itertools import groupby
-from typing import TypeAlias
+from typing import Final, TypeAlias
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -22,6 +22,9 @@ from workflows.organization.models import Absence, ActingOrder, Holding, Period,
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_positions, holders_at
 from workflows.organization.term_changes import How, changing
+
+TERM_ENDS: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
+"""Why something ends with a holding for whose end nobody has given a reason."""
 
 Resting: TypeAlias = ActingOrder | Absence
 """What lasts no longer than the holdings that allow it."""
@@ -90,7 +93,7 @@ def ending_with(session: Session, holding: Holding, end: dt.datetime, successor:
 
 def end_with(row: Resting, holding: Holding, end: dt.datetime, now: dt.datetime) -> None:
     """Let an order or an absence end because a holding does."""
-    bring_to_end(row, max(end, row.valid_from), holding.end_reason or "–", SYSTEM, noted=now, cause=holding)
+    bring_to_end(row, max(end, row.valid_from), holding.end_reason or TERM_ENDS, SYSTEM, noted=now, cause=holding)
 
 
 def let_go(session: Session, holding: Holding, successor: str | None, now: dt.datetime) -> None:
@@ -128,7 +131,7 @@ def _grounds(
 
 
 def _lapses(
-    session: Session, holding: Holding, row: Period, end: dt.datetime, *, able: set[str], is_last: bool
+    session: Session, holding: Holding, row: Resting, end: dt.datetime, *, able: set[str], is_last: bool
 ) -> bool:
     """Tell whether a holding was the last from which somebody may act as an order or absence says.
 
@@ -136,6 +139,8 @@ def _lapses(
     """
     if end <= holding.valid_from and row.valid_from < end:
         return False  # it began without this holding, which never did
+    if row.recorded_at > end and row.valid_from >= end:
+        return False  # it was entered when this holding was over
     goes_on = not able.isdisjoint(_held(session, holding.person_id, max(end, row.valid_from)))
     return not goes_on and (holding.position in able or is_last)
 
@@ -157,7 +162,7 @@ def _replace_substitute(
     orders = session.scalars(
         select(ActingOrder).where(ActingOrder.absence_id == absence.id).order_by(ActingOrder.position, ActingOrder.id)
     ).all()
-    with changing(absence, How.SUBSTITUTE, reason=left.end_reason or "–", actor=SYSTEM, now=now, cause=left):
+    with changing(absence, How.SUBSTITUTE, reason=left.end_reason or TERM_ENDS, actor=SYSTEM, now=now, cause=left):
         absence.substitute_id = successor
     for position, of_position in groupby(orders, key=lambda order: order.position):
         last = list(of_position)[-1]

@@ -108,6 +108,8 @@ def test_a_successor_stands_in_where_the_leaver_did(staffed_engine: ProcessEngin
         )  # fmt: skip
         heir = register_person(uow.session, "นายใหม่ มาดี").id
         succeed(uow.session, STRATEGY, heir, start=OCTOBER, after=held, reason="ย้าย", actor=CLERK, now=uow.now)
+    with staffed_engine.reading() as read:
+        assert capacities_of(read.session, person, OCTOBER) == [], "whether a worker runs or not"
 
     doers = []
     for moment in (OCTOBER - DAY, OCTOBER, OCTOBER + DAY * 9):

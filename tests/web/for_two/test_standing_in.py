@@ -34,7 +34,7 @@ from workflows.organization.reversals import correct_holding
 from workflows.repairs.models import ActRequest
 
 DEPUTIES, PLANNERS, DAY = "deputy_governor@TH-52", "province_strategy@TH-52", dt.timedelta(days=1)
-UNCOVERED = "ไม่มีผู้ทำงานแทนท่านตั้งแต่วันที่"
+UNCOVERED = "ไม่มีผู้ปฏิบัติหน้าที่แทนท่านตั้งแต่วันที่"
 
 
 def absence(days: int) -> dict[str, str]:
@@ -140,7 +140,7 @@ def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
     assert f"{UNCOVERED} 5 เมษายน 2569" in words(governor.get("/notifications").text)
     shorten(two, DEPUTY, DEPUTIES, None)
     assert (gaps(), acts_for_governor(two, ends(TODAY + 28 * DAY))) == ([], [DEPUTY])
-    assert "ทำงานแทนท่านได้ตามเดิม: 31 มี.ค. 69 – 9 เม.ย. 69" in words(governor.get("/notifications").text)
+    assert "ปฏิบัติหน้าที่แทนท่านได้ตามเดิม: 31 มี.ค. 69 – 9 เม.ย. 69" in words(governor.get("/notifications").text)
 
     shorten(two, DEPUTY, DEPUTIES, 24)
     rest = planned | day("start", TODAY + 25 * DAY) | {"v:substitute": HEAD}
