@@ -5,7 +5,7 @@ from __future__ import annotations
 import html
 
 from tests.support.product import Product
-from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft
+from tests.web.test_shown_editions import PLANNER, mark_of, to_the_draft, upload
 
 DRAFT_FORMS = "ask:provincial-plan/draft:forms"
 MISSING = "<span>ยังขาด: แบบ"
@@ -46,11 +46,19 @@ def test_planner_and_committee_are_told_what_the_signature_will_ask_for(product:
         browser.post(f"/tasks/{task.id}/claim")
         return browser.get(f"/tasks/{task.id}").text
 
-    assert told in page_of("draft")
+    # The report of the survey is kept with the plan as a whole: it opens no edition.
+    told += " ซึ่งต้องมีเมื่อลงนามส่งแผน หากเพิ่ม แบบ จ.1 และแบบ จ.1-1 หลังคณะกรรมการมีมติแล้ว"
+    told += " จะเป็นฉบับใหม่ที่ต้องเสนอคณะกรรมการให้มีมติอีกครั้ง"
+    assert f"{told} จึงควรเพิ่มไฟล์ก่อนส่ง" in page_of("draft")
     product.act(key, "draft", {"edition": 1})  # it goes on without
     meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": []}
     product.act(key, "plan_meeting", meeting)
     product.act(key, "sign_invitation", {}, "sign")
     product.clock.advance(days=10)
     product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
-    assert told in page_of("committee_resolution")
+    assert f"{told} จึงควรส่งกลับแก้ไข" in page_of("committee_resolution")
+    product.act(key, "committee_resolution", {"meeting_no": "2/2569", "meeting_date": product.day(0)}, "approve")
+    assert "ให้มีมติใหม่ก่อนเสนอลงนามอีกครั้ง" in page_of("sign_submission")
+    product.act(key, "sign_submission", {"comment": "ขาดแบบ จ.1"}, "return")
+    upload(product, key, "ร่างแก้ไข.pdf")
+    assert f"{told} จึงควรเพิ่มไฟล์ก่อนส่ง" in page_of("amend")

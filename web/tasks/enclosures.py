@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -16,8 +16,9 @@ from web.text import labels
 from workflows.errors import DomainError
 from workflows.plans.documents import files_of, find_document, find_edition, last_edition
 from workflows.plans.doubles import named_twice, rival_books
-from workflows.plans.enclosures import MEETING, SENDING_STEPS, Demand, SendingStep, missing_ahead, missing_at
+from workflows.plans.enclosures import COMMITTEE, MEETING, SENDING_STEPS, Demand, SendingStep, missing_ahead, missing_at
 from workflows.plans.models import Document, Edition
+from workflows.plans.package import ALSO_OF_THE_PLAN
 from workflows.plans.sendings import reason_asked, stays_in_consultation
 from workflows.plans.states import EditionState, FileRole
 
@@ -49,8 +50,7 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:
     """Return which files are missing, and what to do: whoever signs adds none."""
-    facts = {"names": ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in missing)}
-    facts["field"] = reason_field(form)
+    facts = {"names": _names(missing), "field": reason_field(form)}
     writes = edition_choice(form) is not None
     if Demand.REQUIRED in missing.values():
         told = _("Still missing: %(names)s. Add the files, then send.", **facts)
@@ -136,18 +136,30 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
             asked = reason_asked(read.session, document, edition)
         lines += [told_reason(asked, form) if asked else _newer(read, document, edition), _doubles(read, edition)]
-        lines.append(
-            _ahead([role for role in missing_ahead(read.session, step, document, edition) if role not in missing])
-        )
+        ahead = missing_ahead(read.session, step, document, edition)
+        lines.append(_ahead(step, [role for role in ahead if role not in missing]))
     return " ".join(filter(None, lines)), asked is not None or Demand.REASON in missing.values()
 
 
-def _ahead(roles: Sequence[FileRole]) -> str:
-    names = ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in roles)
-    told = _(
-        "Not with this edition yet: %(names)s. It can go on, but they are asked for when it is signed.", names=names
-    )
-    return str(told) if roles else ""
+def _ahead(step: SendingStep, roles: Sequence[FileRole]) -> str:
+    """Return what the signature will ask for, and what it costs to add late what only an edition can hold."""
+    if not roles:
+        return ""
+    told = [_("Not with this edition yet: %(names)s. They are asked for when the plan is signed.", names=_names(roles))]
+    if bound := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
+        cost = _(
+            "Adding %(names)s after the committee has resolved opens a new edition, which needs a new resolution.",
+            names=_names(bound),
+        )
+        if step.element_id == COMMITTEE:
+            told += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
+        else:
+            told += [cost, _("To avoid that, add the files before you send.")]
+    return " ".join(told)
+
+
+def _names(roles: Iterable[FileRole]) -> str:
+    return ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in roles)
 
 
 def _newer(read: Reading, document: Document, edition: Edition) -> str:
