@@ -192,10 +192,10 @@ def test_who_may_not_do_the_task_is_not_led_to_it(drafting: Product) -> None:
 @pytest.mark.parametrize(
     ("stage", "whom"),
     [
-        (ReviewStage.ARRIVED, "รอทีมบูรณาการกลาง ในขั้นตอน “ผลการกลั่นกรอง”"),
-        (ReviewStage.SCREENED, "รอฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือ ในขั้นตอน “ผลพิจารณาระดับภาค”"),
-        (ReviewStage.REGIONAL, "รอฝ่ายเลขานุการ ก.น.บ. ในขั้นตอน “มติ ก.น.บ.”"),
-        (ReviewStage.POLICY, "รอสำนักเลขาธิการคณะรัฐมนตรี ในขั้นตอน “มติคณะรัฐมนตรี”"),
+        (ReviewStage.ARRIVED, "รอทีมบูรณาการกลาง ในขั้นตอน “ทีมบูรณาการกลางกลั่นกรอง”"),
+        (ReviewStage.SCREENED, "รอฝ่ายเลขานุการ อ.ก.น.บ. ภาคเหนือ ในขั้นตอน “อ.ก.น.บ. ภาคพิจารณา”"),
+        (ReviewStage.REGIONAL, "รอฝ่ายเลขานุการ ก.น.บ. ในขั้นตอน “ก.น.บ. พิจารณา”"),
+        (ReviewStage.POLICY, "รอสำนักเลขาธิการคณะรัฐมนตรี ในขั้นตอน “คณะรัฐมนตรีพิจารณา”"),
     ],
 )
 def test_a_plan_in_the_national_review_names_the_body(drafting: Product, stage: ReviewStage, whom: str) -> None:
@@ -258,7 +258,7 @@ def test_a_cluster_names_the_provinces_whose_input_is_missing(drafting: Product)
     page = words(as_(drafting, "demo-nu1-office").get(f"{NU1}?tab=data").text)
 
     assert "ยังขาดข้อมูล 1 จังหวัด: ลำพูน" in page
-    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ในขั้นตอน “ข้อมูลจากจังหวัด”" in page
+    assert "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำพูน ในขั้นตอน “ส่งข้อมูลให้กลุ่มจังหวัด (วันปิดรับ)”" in page
     assert "เส้นทางท่องเที่ยว" in page
 
 

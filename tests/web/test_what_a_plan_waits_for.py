@@ -30,7 +30,7 @@ def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: B
         page = text_of(desk.get(f"/plans/{bodies.key('TH-52')}").text, "//main")
         return [page, text_of(desk.get("/plans").text, "//li[contains(a, 'ลำปาง')]")]
 
-    assert [("“ปิดรับแผนชุดนี้”" in one, "“ผลพิจารณาระดับภาค”" in one) for one in said()] == [(True, False)] * 2
+    assert [("“ปิดรับแผนชุดนี้”" in one, "“อ.ก.น.บ. ภาคพิจารณา”" in one) for one in said()] == [(True, False)] * 2
     assert "สศช." in said()[1]
     with bodies.engine.unit_of_work(SYSTEM) as uow:
         late = select(Document.unit).where(is_overdue(uow.now), Document.unit == "TH-52")
@@ -38,7 +38,7 @@ def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: B
         uow.session.execute(update(Step).where(Step.element_id == "close_intake").values(due=uow.now - dt.timedelta(1)))
         assert uow.session.scalar(late) == "TH-52"
     bodies.do("close_intake", {}, "close")
-    assert [("“ปิดรับแผนชุดนี้”" in one, "“ผลพิจารณาระดับภาค”" in one) for one in said()] == [(False, True)] * 2
+    assert [("“ปิดรับแผนชุดนี้”" in one, "“อ.ก.น.บ. ภาคพิจารณา”" in one) for one in said()] == [(False, True)] * 2
 
 
 def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_form(bodies: Bodies) -> None:

@@ -195,7 +195,7 @@ def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -
     listed = bodies.browser(NESDC).get("/plans").text
     assert "ผ่านการพิจารณาแล้ว รอหนังสือแจ้งมติ" in text_of(listed, "//li[contains(a, 'เชียงใหม่')]")
     assert "ผ่านการพิจารณาแล้ว" not in text_of(listed, "//li[contains(a, 'ลำปาง')]")
-    assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ[^“]*“หนังสือแจ้งมติ”", plan)
+    assert re.search(r"คณะรัฐมนตรีมีมติ “อนุมัติ[^”]*” แล้ว รอ[^“]*“แจ้งมติเป็นหนังสือเวียน”", plan)
     circular = bodies.task("circulate")
     listed = text_of(bodies.page(circular).text, "//*[@data-circular]")
     assert all(said in listed for said in ("เชียงใหม่", "อนุมัติ", "เร่งเบิกจ่าย"))

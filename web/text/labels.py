@@ -153,15 +153,6 @@ PLAN_STANDINGS: dict[str, LazyString] = PLAN_STATES | {
     "refused": _l("not approved, back with its unit"),
     "deferred": _l("postponed to the next meeting"),
 }
-OWED_STEPS: dict[str, LazyString] = {
-    "central_screening": _l("screening"),
-    "regional_review": _l("review of the region"),
-    "policy_committee": _l("resolution of ก.น.บ."),
-    "cabinet": _l("resolution of cabinet"),
-    "notification": _l("circular of the resolution"),
-    "cluster_inputs": _l("input of the provinces"),
-}
-"""What a plan waits for by tasks that are not its own, by the step of the calendar."""
 CYCLE_STATES: dict[str, LazyString] = {
     "preparing": _l("being prepared"),
     "issued": _l("under way"),
@@ -290,8 +281,8 @@ def word_of(body: str, outcome: str, word: str) -> str:
 
 
 def pending_words(pending: Pending) -> str:
-    """Return what a plan waits for."""
-    return pending.name or label(OWED_STEPS, pending.step)
+    """Return what a plan waits for; a step of others is called as in the calendar of the cycle."""
+    return pending.name or CALENDAR_NAMES.get(pending.step, pending.step)
 
 
 def history_words(kind: str, actor: str, kinds: dict[str, LazyString] = HISTORY_KINDS, *, reason: object = "") -> str:
