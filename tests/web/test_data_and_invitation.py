@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 from lxml import html
 from sqlalchemy import select
+from werkzeug.datastructures import MultiDict
 
 from tests.support.product import Product
 from tests.support.web import Browser
@@ -186,6 +187,66 @@ def test_who_asks_for_data_after_its_date_is_told_who_gives_another(product: Pro
     assert "data-passed-date" not in planner.get(closing).text
 
 
+@pytest.mark.repeats_sql
+def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_what_was_sent(product: Product) -> None:
+    key = to_the_draft(product)  # on 2 March
+    product.act(key, "draft", {"edition": 1})
+    planner, task = begin(product, key, "plan_meeting", PLANNER)
+    meeting = {"v:meeting_date:day": "6", "v:meeting_date:month": "3", "v:meeting_date:year": "2569"}
+    meeting |= {
+        "v:meeting_time:time": "๙.๓๐ น.",
+        "v:place": "หอประชุม",
+        "v:channel": "hybrid",
+        "v:contact": "โทร. 0 5351",
+    }
+
+    def send(browser: Browser, task: str, typed: dict[str, str]) -> str:
+        """Send a form, say that it is right, and return what was asked about it."""
+        (form,) = html.fromstring(browser.get(f"/tasks/{task}").text).xpath('//form[starts-with(@id, "task-form-")]')
+        sent = MultiDict([one for one in form.form_values() if one[0] not in {*typed, "csrf_token"}]).to_dict(
+            flat=False
+        )
+        asked = browser.post(f"/tasks/{task}/complete", sent | typed).text
+        sure = {"sure": html.fromstring(asked).xpath("//input[@name='sure']/@value")}
+        assert browser.post(f"/tasks/{task}/complete", sent | typed | sure).status_code == 303
+        return " ".join(words(asked, "//*[contains(@class, 'field-question')]"))
+
+    assert "ยังไม่มีผู้รับเชิญจาก" in send(planner, task, meeting)
+    product.clock.advance(days=2)
+    governor, task = begin(product, key, "sign_invitation", GOVERNOR)
+    assert "6 มีนาคม 2569 เวลา 09:30 น. ณ หอประชุม จำนวน" in words(governor.get(f"/tasks/{task}").text, "//main")[0]
+    dated = {"v:document_date:day": "27", "v:document_date:month": "2", "v:document_date:year": "2569"}
+    assert "27 กุมภาพันธ์ 2569 อยู่ก่อนวันที่นำไฟล์ของแผนฉบับนี้เข้าระบบ" in send(governor, task, dated | {"v:outcome": "sign"})
+
+    planner, when = at(product, PLANNER), "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09:30 น."
+    (letter,) = words(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
+    assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่27 กุมภาพันธ์ 2569")
+    assert "ด้วยจังหวัดลำพูนได้จัดทำ" in letter
+    assert f"{when} ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter
+    assert letter.endswith("สำนักงานจังหวัดลำพูนโทร. 0 5351")
+    giver, task = begin(product, key, "give_opinion", product.task(key, "give_opinion").candidate_groups[0])
+    assert "เวลา 09:30 น. ณ หอประชุม · ติดต่อ โทร. 0 5351" in words(giver.get(f"/tasks/{task}").text, "//main")[0]
+    minutes = f"/tasks/{product.task(key, 'hold_meeting').id}"
+    assert words(planner.get(minutes).text, "//*[@data-written]") == []
+    product.act(
+        key, "give_opinion", {"opinions": [{"on_what": "-", "text": "ขอฝาย"}, {"on_what": "ถนน", "text": "ขอไฟ"}]}
+    )
+
+    page = planner.get(minutes).text
+    assert words(page, "//*[@data-written]/details[not(@open)]/summary") == ["ความเห็นที่ส่งผ่านระบบแล้ว (2)"]
+    first, second = words(page, "//*[@data-written]//li")
+    assert (first.endswith("ขอฝาย"), "เรื่อง" in first, second.endswith("เรื่อง ถนนขอไฟ")) == (True, False, True)
+    product.clock.advance(days=2)
+    product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
+    for reader, place in ((PLANNER, f"/plans/{key}?tab=consultations"), ("auditor@TH", f"/audit/plans/{key}")):
+        shown = at(product, reader).get(place)
+        (told,) = words(shown.text, "//main")
+        assert words(shown.text, "//*[@data-dated]")[0].startswith("27 กุมภาพันธ์ 2569 (ระยะแจ้งล่วงหน้านับจาก")
+        for said in (when, "แจ้งเชิญในระบบเมื่อ 4 มีนาคม 2569", "แจ้งล่วงหน้าเพียง 2 วัน จากที่กำหนด 3 วัน"):
+            assert said in told
+        assert "เรื่อง -" not in told
+
+
 def proposed(page: str) -> str:
     return str(html.fromstring(page).xpath("string(//select[@id='upload-role']/option[@selected]/@value)"))
 
@@ -208,6 +269,9 @@ def test_who_has_not_sent_is_named_and_an_upload_proposes_what_its_step_is_about
     assert (
         sorted(words(planner.get(f"/tasks/{task}").text, "//*[contains(@aria-labelledby, 'owing')]//li")) == owing != []
     )
+    assert words(planner.get(f"/plans/{key}").text, "//a[contains(@href, 'tab=data')]/*[@class='count']") == [
+        f"ส่งแล้ว 1/{len(owing) + 1}"
+    ]
     product.act(key, "close_collection", {})
     assert (offices("ยังไม่ส่ง"), offices("ไม่ได้ส่ง")) == ([], owing)
 

@@ -95,7 +95,7 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bod
     assert story.send(story.task("sign_submission", LAMPANG), SIGN).status_code == 303
     assert report('//*[@id="unresolved"]').startswith("ฉบับที่ส่งคือฉบับที่ 2 แต่")
     consulted = report('//*[@aria-labelledby="consultations-title"]')
-    assert "เชิญเมื่อ 2 มีนาคม 2569 ให้ประชุมวันที่ 9 มีนาคม 2569" in consulted
+    assert "แจ้งเชิญในระบบเมื่อ 2 มีนาคม 2569 ให้ประชุมวันที่ 9 มีนาคม 2569" in consulted
     story.do("screen", {}, "return", plan=LAMPANG, comment="แก้สาระสำคัญ")
     story.pass_days(1)
     story.do("correct", {"edition": story.upload(LAMPANG), "substance_changed": True}, unit=LAMPANG)

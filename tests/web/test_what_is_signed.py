@@ -219,11 +219,15 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     typed: dict[str, list[str]] = {}
     for name, value in form.form_values():
         typed.setdefault(name, []).append(value)
-    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed | {"v:edition": ["2"]})
+    typed["v:edition"] = ["2"]
+    fewer = {
+        name: ["local"] if name.endswith(":sector") and said == ["civil"] else said for name, said in typed.items()
+    }
+    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", fewer)
     asked = words(answer, "//*[contains(@class, 'field-question')]")
-    assert "ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ รายชื่อนี้" in asked
-    sure = html.fromstring(answer.text).xpath("//input[@name='sure']/@value")
-    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed | {"v:edition": ["2"], "sure": sure})
+    assert "ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ, ภาคประชาสังคม รายชื่อนี้" in asked
+    typed |= {name: [value] for name, value in fields_of(answer).items() if name.startswith("draft_")}
+    answer = story.browser(PLANNER).post(f"/tasks/{again.id}/complete", typed)  # these gaps were put forward before
     assert answer.status_code == 303, refusal(answer)
 
     assert "สอง.pdf" in decided(story.page(story.task("sign_invitation", LAMPANG)))
@@ -331,7 +335,7 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
     report = story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}")
     for page in (signer, screener, auditor, report):
         told = words(page, "//main")
-        assert "เชิญเมื่อ 4 มีนาคม 2569 ให้ประชุมวันที่ 6 มีนาคม 2569" in told
+        assert "แจ้งเชิญในระบบเมื่อ 4 มีนาคม 2569 ให้ประชุมวันที่ 6 มีนาคม 2569" in told
         assert "แจ้งล่วงหน้าเพียง 1 วัน จากที่กำหนด 3 วัน" in told
 
 

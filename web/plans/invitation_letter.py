@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
-from itertools import dropwhile
 from typing import Final
 
 from flask import render_template, request, url_for
@@ -13,7 +11,7 @@ from flask_login import current_user
 from sqlalchemy import select
 
 from engine import NotAuthorized, Task, TaskState
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, directory, reading, reading_at_hand
 from web.core.panels import Panel
 from web.core.route_guards import signed_in
 from web.core.signers import Signature, signature_of
@@ -21,21 +19,21 @@ from web.core.skipped_tasks import skipped_tasks
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
-from web.text.formatting import bangkok_date
+from workflows.organization.titles import unit_name
+from workflows.organization.units import unit_names
 from workflows.plans.concerning import editions_before
 from workflows.plans.cycles import plan_key
-from workflows.plans.documents import find_document
-from workflows.plans.enclosures import INVITING, MEETING
+from workflows.plans.documents import drafters_of, find_document
+from workflows.plans.enclosures import INVITING, MEETING, MINUTES
 from workflows.plans.models import Step
-from workflows.plans.queries.letters import invitation_signed_in
+from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
+from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.reach import Reader, reader_of
-from workflows.plans.states import Outcome, Sector
-from workflows.plans.values import day, mapping, number, rows, text
+from workflows.plans.states import Level, Outcome, Sector
+from workflows.plans.values import day, mapping, number, rows, text, time_of_day
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
-_MINUTES: Final = (MEETING.process_id, "hold_meeting")
 _WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
-_LATEST: Final = 1_000  # finished steps of a round, among which the planning of its meeting is sought
 
 
 @blueprint.get("/<cycle>/<unit>/invitation")
@@ -51,16 +49,26 @@ def invitation(cycle: str, unit: str) -> str:
         return render_template("plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel)
 
 
+@blueprint.app_template_global()
+def invitation_of(round_: ConsultationView) -> Called | None:
+    """Return what the letter of a round says, for the pages that tell of it; None until it has gone out."""
+    if round_.instance_id is None or round_.meeting_date is None:
+        return None
+    with reading_at_hand() as read:
+        return called_in(read, round_.instance_id)
+
+
 def letter_panel(read: Reading, task: Task) -> Panel | None:
     """The invitation that is to be signed, above the form; afterwards as it lay there."""
     is_asked = (task.process_id, task.element_id) == _SIGNING
     document = find_document(read.session, task.business_key or "") if is_asked else None
     if document is None:
         return None
-    planned = _planned(read, task)
+    called = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
+    planned = called.planned
     meeting, edition = mapping(task.variables.get("meeting")), number(task.variables, "edition")
     if task.ended_at is not None:  # the meeting may have been planned anew since
-        meeting = {**planned, "date": planned.get("meeting_date")} if planned else {}
+        meeting = {**planned, "date": planned.get("meeting_date"), "time": called.time} if planned else {}
         edition = editions_before(read.session, task).get(document.plan_key)
     if not meeting:
         return None
@@ -70,16 +78,22 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
     signed = given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
-    signed_on = bangkok_date(task.ended_at) if task.ended_at and signed.get("outcome") == Outcome.SIGN else None
     with force_locale(_WRITTEN_IN):
         signature = _signature(read, task)
+        owner = directory().group_title(read.session, drafters_of(document))
+    unit = unit_names(read.session, [document.unit]).get(document.unit)
     context = {
         "spoken": _WRITTEN_IN,
         "number": text(signed, "document_number"),
-        "dated": day(signed, "document_date") or signed_on,
+        "dated": called.dated if signed else None,
+        "unit": unit_name(unit) if unit is not None else "",
+        "is_province": document.level == Level.PROVINCE,
+        "owner": owner,
+        "contact": text(meeting, "contact"),
         "plan": document.title,
         "edition": edition,
         "date": day(meeting, "date"),
+        "time": time_of_day(meeting, "time"),
         "place": text(meeting, "place"),
         "channel": text(meeting, "channel"),
         "signature": signature,
@@ -92,7 +106,7 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
 
 def posting_panel(read: Reading, task: Task) -> Panel | None:
     """The way to the signed letter, above the minutes that are still to be written: somebody must send it out."""
-    is_asked = (task.process_id, task.element_id) == _MINUTES and task.ended_at is None
+    is_asked = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
     document = find_document(read.session, task.business_key or "") if is_asked else None
     if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
         return None
@@ -114,12 +128,3 @@ def _signature(read: Reading, task: Task) -> Signature:
     if signed is not None and signed.posts:
         return signed
     return Signature("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))
-
-
-def _planned(read: Reading, task: Task) -> Mapping[str, object]:
-    """Return what those who planned the meeting had entered when the task came."""
-    finished = read.history.latest(task.instance_id, limit=_LATEST, kinds=("task_completed",))
-    if task.state is TaskState.COMPLETED:
-        finished = list(dropwhile(lambda entry: entry.details.get("task") != task.id, finished))
-    planned = next((entry.details for entry in finished if entry.element_id == MEETING.element_id), {})
-    return mapping(planned.get("variables"))

@@ -9,6 +9,7 @@ from functools import cache
 
 from flask import render_template
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
@@ -76,7 +77,7 @@ class Tab:
 
     code: str
     name: LazyString
-    count: int | None = None
+    count: int | str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -319,15 +320,14 @@ def tabs_of(page: PlanPage) -> list[Tab]:
     remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
     opinions = sum(len(consultation.opinions) for consultation in page.consultations)
     is_cluster = page.summary.level == Level.CLUSTER
-    owed = [row.province for row in page.inputs if row.received_at is None]
-    if not is_cluster:
-        owed = [row.unit for row in page.owed if row.returned_at is None]
+    came = [row.received_at for row in page.inputs] if is_cluster else [row.returned_at for row in page.owed]
+    sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
     return [
         Tab("documents", _l("Documents"), files),
         Tab("history", _l("History")),
         Tab("observations", _l("Remarks"), remarks),
         Tab("consultations", _l("Consultation"), opinions),
-        Tab("data", _l("Input of the provinces") if is_cluster else _l("Data asked for"), len(owed)),
+        Tab("data", _l("Input of the provinces") if is_cluster else _l("Data asked for"), sent),
         Tab("diagram", _l("Diagram")),
         Tab("dates", _l("Due dates")),
     ]

@@ -29,7 +29,7 @@ from workflows.plans.concerning import editions_before
 from workflows.plans.consultations import TAKEN
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
-from workflows.plans.enclosures import AMENDING, MEETING, SENDING_STEPS, SendingStep
+from workflows.plans.enclosures import AMENDING, MEETING, MINUTES, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.heard_again import left_in_draft
 from workflows.plans.inputs import is_signed
@@ -62,6 +62,7 @@ def register(panels: Panels) -> None:
     panels.add_panel(returned_panel, order=5)
     panels.add_panel(invitation_panel, order=6)
     panels.add_panel(accepted_panel, order=6)
+    panels.add_panel(written_panel, order=6)
     panels.add_panel(late_inputs_panel, order=6)
     panels.add_panel(passed_date_panel, order=6)
     panels.add_panel(asked_panel, order=7)
@@ -190,6 +191,17 @@ def accepted_panel(read: Reading, task: Task) -> Panel | None:
         return None
     title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=len(opinions)))
     return Panel("accepted", title, "plans/_panel_accepted.html", {"view": view, "opinions": opinions}, first=True)
+
+
+def written_panel(read: Reading, task: Task) -> Panel | None:
+    """The opinions that were sent before the meeting, above the form of its minutes: nobody enters them again."""
+    view = _view(read, task) if (task.process_id, task.element_id) == MINUTES and task.ended_at is None else None
+    rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
+    opinions = rounds[-1].opinions if rounds else ()
+    if not opinions:
+        return None
+    title = str(_("Opinions that were already sent online (%(count)s)", count=len(opinions)))
+    return Panel("written", title, "plans/_panel_written.html", {"opinions": opinions}, first=True)
 
 
 def late_inputs_panel(read: Reading, task: Task) -> Panel | None:

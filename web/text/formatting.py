@@ -107,9 +107,9 @@ def _edge(moment: dt.datetime, beyond: dt.timedelta) -> str:
     return short_date(moment - beyond) if moment.astimezone(BANGKOK).time() == dt.time() else date_time(moment)
 
 
-def clock_time(value: dt.datetime) -> str:
+def clock_time(value: dt.datetime | dt.time) -> str:
     """Return "13:30 น."."""
-    text = f"{value.astimezone(BANGKOK):%H:%M}"
+    text = f"{value.astimezone(BANGKOK) if isinstance(value, dt.datetime) else value:%H:%M}"
     return f"{text} น." if language() == "th" else text
 
 

@@ -43,6 +43,7 @@ DECIDING: Final = frozenset({INVITING, COMMITTEE, SIGNING})
 MEETING: Final = SendingStep("consultation", "plan_meeting")
 """It sends an edition on only where it puts another in the place of the one that came to the consultation."""
 AMENDING: Final = SendingStep("consultation", "amend_draft")
+MINUTES: Final = (MEETING.process_id, "hold_meeting")
 
 STEPS: Final = (
     *(

@@ -17,7 +17,7 @@ from workflows.plans.parties import Parties
 from workflows.plans.sendings import has_newer_draft
 from workflows.plans.sources import as_decided, ensure_decided, ensure_once, ensure_said_by, has_invited
 from workflows.plans.states import Body, DocumentState, EditionState, Level, Outcome, Presence, Sector, Subject
-from workflows.plans.values import code, mapping, number, rows, text
+from workflows.plans.values import code, mapping, number, rows, text, unless_dash
 
 Answer = Mapping[str, object] | None
 
@@ -283,8 +283,8 @@ class Handlers:
             "unanswered": [
                 {
                     "id": opinion.id,
-                    "speaker": " · ".join(filter(None, [names[Sector(opinion.sector)], opinion.speaker])),
-                    "on_what": opinion.on_what,
+                    "speaker": " · ".join(filter(None, [names[Sector(opinion.sector)], unless_dash(opinion.speaker)])),
+                    "on_what": unless_dash(opinion.on_what),
                     "text": opinion.text,
                 }
                 for opinion in consultations.opinions_of(context.session, consultation)

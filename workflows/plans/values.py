@@ -15,6 +15,7 @@ from workflows.thai import trimmed
 
 E = TypeVar("E", bound=StrEnum)
 _AROUND = " •-\t"
+_DASHES = " -\N{EN DASH}\N{EM DASH}\N{MINUS SIGN}"
 _NUMBER = re.compile(r"\(?\d{1,2}[.)](?!\d)|ข้อ(?:ที่)? ?\d{1,2}(?![\d]|\.\d)")  # of Thai digits too; 1.5 is none
 _BULLET = re.compile(r"•|-\s")
 _SUB_POINT = re.compile(rf"\(?(?:ข้อ ?)?(\d{{1,2}})\.\d|\(?[ก-ฮa-z][.)]\s|{_BULLET.pattern}")
@@ -32,6 +33,19 @@ def day(values: Mapping[str, object], name: str) -> dt.date | None:
     if value is None or value == "":
         return None
     return as_day(value)
+
+
+def time_of_day(values: Mapping[str, object], name: str) -> dt.time | None:
+    """Return a time of day; None where there is none, or a changed form has asked for something else by this name."""
+    try:
+        return dt.time.fromisoformat(text(values, name))
+    except ValueError:
+        return None
+
+
+def unless_dash(said: str) -> str:
+    """Return a text, but nothing for the dash that people write where they have nothing to say."""
+    return said if said.strip(_DASHES) else ""
 
 
 def as_day(value: object) -> dt.date:

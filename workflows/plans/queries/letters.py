@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Mapping
 from dataclasses import dataclass
+from itertools import dropwhile
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
-from workflows.plans.enclosures import INVITING, SIGNING
+from workflows.plans.enclosures import INVITING, MEETING, SIGNING
 from workflows.plans.models import Consultation, Document, Step
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.states import SIGNERS, Outcome
-from workflows.plans.values import mapping, text
+from workflows.plans.values import as_day, day, mapping, text, time_of_day
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -26,6 +28,30 @@ class HandedIn:
 
     at: dt.datetime
     letter: str
+
+
+@dataclass(frozen=True, slots=True)
+class Called:
+    """What an invitation says beyond its register; `planned` is all that those who planned the meeting entered."""
+
+    planned: Mapping[str, object]
+    time: dt.time | None
+    dated: dt.date | None  # of the letter; None until it is signed
+
+
+def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> Called:
+    """Return the last invitation of a round as the audit trail knows it, or that which the task `until` dealt with."""
+    done = read.history.latest(instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
+    if until is not None:
+        done = list(dropwhile(lambda line: line.details.get("task") != until, done))
+    dated = None
+    for line in done:
+        said = mapping(line.details.get("variables"))
+        if line.element_id == INVITING and said.get("outcome") == Outcome.SIGN:
+            dated = day(said, "document_date") or as_day(line.at)
+        elif line.element_id == MEETING.element_id:
+            return Called(said, time_of_day(said, "meeting_time"), dated)
+    return Called({}, None, dated)
 
 
 def invitation_signed_in(read: UnitOfWork, document: Document, round_: int | None) -> Task | None:

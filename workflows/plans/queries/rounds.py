@@ -21,6 +21,7 @@ from workflows.plans.models import (
 from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.states import Presence, Sector
+from workflows.plans.values import unless_dash
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,6 +66,7 @@ class ConsultationView:
 
     id: int
     round: int
+    instance_id: str | None
     edition: int | None
     amended: int | None
     meeting_date: dt.date | None
@@ -108,6 +110,7 @@ def _consultation(
     return ConsultationView(
         id=row.id,
         round=row.round,
+        instance_id=None if row.process_instance_id is None else str(row.process_instance_id),
         edition=row.edition_number,
         amended=row.amended_number,
         meeting_date=row.meeting_date,
@@ -128,8 +131,8 @@ def _consultation(
         parties=_parties(asked, noted),
         opinions=tuple(
             OpinionView(
-                one.id, one.sector, one.speaker, one.on_what, one.text, one.channel, one.given_at, one.disposition,
-                one.reason,
+                one.id, one.sector, unless_dash(one.speaker), unless_dash(one.on_what), one.text, one.channel,
+                one.given_at, one.disposition, one.reason,
             )
             for one in opinions
         ),
