@@ -5,7 +5,13 @@ export function startBoard() {
   if (!board) return;
 
   const more = document.querySelector("[data-board-more]");
-  const hint = () => more?.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
+  const before = document.querySelector("[data-board-before]");
+  const hint = () => {
+    more.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
+    before.classList.toggle("is-seen", board.scrollLeft < 1);
+    board.style.setProperty("--board-unit", `${board.querySelector(".board-unit").offsetWidth}px`);
+  };
+  document.fonts.ready.then(() => showPresent(board));
   board.addEventListener("scroll", hint, { passive: true });
   new ResizeObserver(hint).observe(board);
 
@@ -26,6 +32,17 @@ export function startBoard() {
     const cell = event.target.closest(".board-row > *");
     if (step && cell && !event.altKey && !event.ctrlKey && !event.metaKey && move(board, cell, step)) event.preventDefault();
   });
+}
+
+// Brings the steps at which units stand into sight, from the edge of a column; where not all fit, the hindmost.
+function showPresent(board) {
+  const columns = [...board.querySelectorAll("[data-now]")].map((cell) => cell.cellIndex);
+  if (!columns.length || board.scrollLeft) return;
+  const heads = [...board.querySelectorAll("thead th")].map((head) => head.getBoundingClientRect());
+  const room = board.clientWidth - heads[0].width;
+  const end = heads[Math.max(...columns)].right;
+  const first = heads.slice(1, Math.min(...columns) + 1).find((head) => end - head.left <= room) ?? heads[Math.min(...columns)];
+  board.scrollLeft = first.left - heads[1].left;
 }
 
 function turn(board, link) {

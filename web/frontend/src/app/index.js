@@ -27,6 +27,7 @@ import { startUnits } from "./units.js";
 import { startTabs } from "./tabs.js";
 import { startUnsent } from "./unsent.js";
 import { startUploads } from "./uploads.js";
+import { startWholeWords } from "./whole-words.js";
 
 document.addEventListener("htmx:configRequest", (event) => {
   event.detail.headers["X-CSRFToken"] = document.querySelector('meta[name="csrf-token"]').content;
@@ -57,6 +58,7 @@ document.addEventListener("htmx:beforeRequest", (event) => {
   failed = null;
 });
 
+startWholeWords();
 startUnsent();
 startLine(); // before all that send forms
 startChosenFiles();
