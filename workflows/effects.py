@@ -25,9 +25,9 @@ from workflows.organization.units import get_unit
 from workflows.plans.cycles import due_row, find_cycle, get_cycle
 from workflows.plans.documents import find_document
 from workflows.plans.inputs import missing_of
-from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, CycleReissue, Document, Observation
-from workflows.plans.set_dates import date_to_be_back
-from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage
+from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, CycleReissue, Document, Observation, Step
+from workflows.plans.set_dates import date_to_be_back, last_return
+from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage, StepState
 from workflows.plans.steps import ANSWERS_REJECTION, CALENDAR_NAMES
 
 if TYPE_CHECKING:
@@ -57,6 +57,14 @@ class Fate(StrEnum):
     AGAIN = "again"  # what had ended is open again
 
 
+class Owed(StrEnum):
+    """What has still to happen to a plan that goes into a further bundle."""
+
+    SENDING = "sending"
+    CORRECTION = "correction"
+    SCREENING = "screening"  # its unit has done its part, and has no date
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Effect:
     """Something of somebody's, and what becomes of it."""
@@ -69,6 +77,7 @@ class Effect:
     subject: str | None = None  # business key
     due: dt.datetime | None = None
     new_due: dt.datetime | None = None
+    owed: Owed | None = None  # what `due` is the date of
     key: str = ""  # tells it from others
 
 
@@ -204,23 +213,36 @@ def _nothing(_uow: UnitOfWork, _event: engine.events.TaskCompleted) -> Iterable[
 
 
 def _left_out_of_bundle(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
-    """Yield the plans that an intake closes without, each with the date on which it is due."""
+    """Yield the plans that an intake closes without, each with what it still needs."""
     cycle = find_cycle(uow.session, event.business_key or "")
     if cycle is None:
         return
     awaited = (ReviewStage.AWAITED, ReviewStage.ARRIVED)
     plans = select(Document).where(Document.cycle_id == cycle.id, Document.review_stage.in_(awaited))
     for plan in uow.session.scalars(plans.order_by(Document.unit)):
-        usual = due_row(uow.session, cycle, "submission", plan.unit)
-        back = date_to_be_back(uow.session, plan.plan_key)
+        owed, due = _owed(uow, cycle, plan)
         yield Effect(
             fate=Fate.LATER,
             name=plan.title,
             unit=plan.unit,
             subject=plan.plan_key,
-            due=end_of(back) if back else usual.due if usual else None,
+            due=due,
+            owed=owed,
             key=plan.plan_key,
         )
+
+
+def _owed(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datetime | None]:
+    """Return what a plan needs to come into a bundle, and by when its unit has to do that."""
+    if plan.review_stage == ReviewStage.ARRIVED or plan.state == DocumentState.SUBMITTED:
+        return Owed.SCREENING, None
+    if back := date_to_be_back(uow.session, plan.plan_key):
+        return Owed.CORRECTION, end_of(back)
+    if last_return(uow.session, plan) is not None:
+        correcting = (Step.document_id == plan.id, Step.element_id == "correct", Step.state == StepState.OPEN)
+        return Owed.CORRECTION, uow.session.scalar(select(Step.due).where(*correcting).limit(1))
+    usual = due_row(uow.session, cycle, "submission", plan.unit)
+    return Owed.SENDING, usual.due if usual else None
 
 
 def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:

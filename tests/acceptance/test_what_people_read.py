@@ -212,7 +212,7 @@ def test_offices_hear_of_tasks_that_were_taken_back(story: Bodies) -> None:
     assert kinds(news(story, FARMS)) == [["new_task"]]
     story.do("close_collection", unit="TH-52", comment="ปิดรับ")
     assert kinds(news(story, FARMS, PLANNERS)) == [["taken_back"], []]
-    assert "ท่านไม่ต้องดำเนินการต่อ" in story.browser(FARMS).get("/notifications").text
+    assert "ไม่ต้องดำเนินการแล้ว ดูสาเหตุ" in story.browser(FARMS).get("/notifications").text
 
 
 def test_where_both_kinds_meet_what_is_late_by_ones_own_fault_is_said_first(story: Bodies) -> None:

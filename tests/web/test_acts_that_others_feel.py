@@ -137,7 +137,7 @@ def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) 
     told = names_in(question.text)
     assert [name for name in told if "ลำพูน" in name]
     assert [name for name in told if "ลำปาง" in name]
-    assert "ครบกำหนด" in told[0]
+    assert told[0].endswith("เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน 11 พ.ค. 69")
     assert product.task(cycle, "close_intake").id == task
 
     left = desk.post(f"/tasks/{task}/complete", {"v:outcome": "close", "effects_leave": "1"})

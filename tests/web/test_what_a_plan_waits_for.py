@@ -8,10 +8,13 @@ import json
 from lxml import html
 from sqlalchemy import select, update
 
-from engine import SYSTEM
+from engine import SYSTEM, Task
+from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
+from workflows.calendar import day_of
+from workflows.notifications import mark_all_read
 from workflows.plans.models import CycleDue, Document, Step
 from workflows.plans.queries.remarks import observations, remarks_in
 from workflows.plans.standing import is_overdue
@@ -19,6 +22,48 @@ from workflows.plans.standing import is_overdue
 __all__ = ["bodies"]
 
 POINTS = ["๑. เพิ่มแบบ จ.1", "๒. ปรับตัวชี้วัด\n๒.๑ ด้านท่องเที่ยว\n๒.๒ ด้านเกษตร", "๓. ทบทวนงบประมาณ"]
+LATER = "//tr[contains(., 'ไปอยู่ในชุดถัดไป')]"
+
+
+def test_the_desk_reads_whose_turn_and_line_it_is_and_that_the_intake_has_closed_by_itself(bodies: Bodies) -> None:
+    bodies.to_review("TH-50")
+    bodies.do("screen", {}, "approve", plan="TH-50")
+    closing = bodies.task("close_intake")
+
+    def later() -> str:
+        return text_of(bodies.send(closing, {"v:outcome": "close"}).text, LATER).split("ไปอยู่ในชุดถัดไป ")[1]
+
+    def history(task: Task) -> list[str]:
+        lines = html.fromstring(bodies.page(task).text).xpath("//ol[@class='timeline']/li/div[1]")
+        return [line.text_content() for line in lines]
+
+    assert later().startswith("เพราะยังไม่ส่งแผน หน่วยงานต้องส่งภายใน ")
+    bodies.to_review("TH-52")
+    assert later() == "เพราะส่งแล้วแต่ยังรอกลั่นกรอง"
+    bodies.do("screen", {}, "return", plan="TH-52", comment="ไม่ครบ")
+    due = bodies.task("correct", "TH-52").due_at
+    assert due is not None
+    assert later().startswith(f"เพราะถูกส่งกลับแก้ไข หน่วยงานต้องส่งภายใน {day_of(due).day} มี.ค. 69")
+    bodies.do("correct", {"edition": bodies.upload("TH-52"), "substance_changed": False}, unit="TH-52")
+    bodies.do("sign_submission", LETTER, "sign", unit="TH-52")
+
+    screening = bodies.task("screen")
+    own = history(screening)
+    assert [line for line in own if "ลำปาง" not in line] == []
+    assert [sum(line.startswith(act) for line in own) for act in ("ได้รับคำตอบ: รับแผน", "เสร็จแล้ว")] == [2, 1]
+    arrivals = [line for line in history(closing) if line.startswith("ได้รับคำตอบ: รับแผน")]
+    assert [("ลำปาง" in line, "เชียงใหม่" in line) for line in arrivals] == [(True, False)] * 2 + [(False, True)]
+    assert "แม้มีข้อสังเกตแล้ว" in text_of(bodies.page(screening).text, "//*[label[contains(., 'เหตุผลหรือความเห็น')]]")
+
+    bodies.clock.advance(minutes=1)
+    bodies.do("screen", {}, "approve", plan="TH-52")
+    with bodies.engine.unit_of_work(SYSTEM) as uow:  # an unread result of the same moment would stand for it
+        mark_all_read(uow.session, bodies.product.holder(NESDC).actor.id, now=uow.now)
+    bodies.engine.run_due()
+    told = text_of(bodies.browser(NESDC).get("/notifications").text, "//main")
+    assert "งาน “ปิดรับแผนชุดนี้” ปิดเองแล้ว เพราะได้รับแผนครบ" in told
+    assert "เรียกคืน" not in told
+    assert [line for line in history(screening) if "ลำปาง" not in line] == []
 
 
 def test_a_screened_plan_waits_for_the_desk_until_the_intake_is_closed(bodies: Bodies) -> None:
@@ -49,7 +94,7 @@ def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_fo
     bodies.do("screen", said, "return", plan="TH-52", comment="ไม่ครบ")
 
     asked = bodies.send(bodies.task("close_intake"), {"v:outcome": "close"})
-    assert "19 มี.ค. 69" in text_of(asked.text, "//tr[contains(., 'ไปอยู่ในชุดถัดไป')]")
+    assert "ส่งกลับแก้ไข หน่วยงานต้องส่งภายใน 19 มี.ค. 69" in text_of(asked.text, LATER)
 
     task = bodies.task("correct", "TH-52")
     bodies.post(task, "/claim", {})

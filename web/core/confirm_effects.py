@@ -22,7 +22,7 @@ from web.core.composition import Reading, directory, reading, transact, trying
 from web.core.sent_forms import SENT_FROM
 from web.text.formatting import clock_time, short_date
 from web.text.template_texts import language
-from workflows.effects import Effect, Effects, Fate, Further, due_before, effects_of, run_on
+from workflows.effects import Effect, Effects, Fate, Further, Owed, due_before, effects_of, run_on
 from workflows.organization.titles import unit_name
 from workflows.organization.units import UnitNames, unit_names
 
@@ -46,6 +46,11 @@ _BECOMES: Final[Mapping[Fate, LazyString]] = {
     Fate.ALONE: _l("has nobody who does it"),
     Fate.RESTS: _l("stands still"),
     Fate.AGAIN: _l("is open again"),
+}
+_OWED: Final[Mapping[Owed, LazyString]] = {
+    Owed.SENDING: _l("%(what)s; it is not sent yet"),
+    Owed.CORRECTION: _l("%(what)s; it was returned to be corrected"),
+    Owed.SCREENING: _l("%(what)s; it is sent, and waits for the screening"),
 }
 _SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
     Fate.OVER: lambda _n: _(
@@ -278,6 +283,9 @@ def _becomes(one: Effect) -> str:
             new = f"{new} {clock_time(one.new_due)}"  # offices close at another hour
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
     words = str(_BECOMES[one.fate])
+    if one.owed is not None:
+        words = str(_OWED[one.owed]) % {"what": words}
+        return str(_("%(what)s; its unit has until %(date)s", what=words, date=due)) if due else words
     return str(_("%(what)s; due %(date)s", what=words, date=due)) if due else words
 
 

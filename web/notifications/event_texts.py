@@ -19,6 +19,8 @@ _LOST: Final[Mapping[str, LazyString]] = {
     Loss.HANDED_ON: _l("%(task)s was handed on to another; you need not go on with it."),
     Loss.RELEASED: _l("%(task)s was given back to its group; take it again if you want to go on with it."),
 }
+_ALL_IN: Final = _l("%(task)s has closed by itself: all plans are in, and those that passed have gone on.")
+_NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
 
 
 def say_answered(facts: Mapping[str, object], unit: str) -> str:
@@ -45,4 +47,6 @@ def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
         task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
     if text(facts, "reason") == WHY_UNITED:
         return str(_("%(task)s has become part of one task for the meeting; all its plans still wait.", task=task))
+    if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # whoever withdraws one task says why
+        return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
     return str(_LOST[text(facts, "how")]) % {"task": task}

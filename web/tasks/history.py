@@ -11,20 +11,24 @@ from typing import Final
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from engine import SYSTEM, HistoryEntry
+from engine import SYSTEM, HistoryEntry, Task
 from web.core.composition import Reading, directory
+from web.core.history_lines import read_lines
 from web.core.skipped_tasks import skipped_lines, skipped_outcome
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
 from workflows.organization.capacities import split_capacity
 from workflows.plans.agendas import UNITED, WHY_UNITED
-from workflows.plans.models import Decision, Document
+from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.movers import REVIEW
 from workflows.plans.states import NATIONAL, Outcome
 from workflows.plans.values import mapping, text
 
 ENTRIES: Final = 300
 IN_VIEW: Final = 15  # lines; earlier ones are folded
+_MESSAGE: Final = "message_received"
+_SCREENING: Final = "screen"
+_NAMED_AT_ONCE: Final = 500
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,6 +50,7 @@ class History:
 
     lines: Sequence[HistoryLine]
     is_cut: bool
+    of_one_plan: bool  # the run is about others too
 
     @property
     def recent(self) -> Sequence[HistoryLine]:
@@ -58,10 +63,17 @@ class History:
         return self.lines[IN_VIEW:]
 
 
-def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> History:
-    """Return the last lines of a run; `names` are those of its steps."""
-    entries = read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
+def read_history(read: Reading, own: Task, names: Mapping[str, str]) -> History:
+    """Return the last lines of a task's run, of a screening those about its plan; `names` are those of the steps."""
+    instance_id, is_review = own.instance_id, own.process_id == REVIEW
+    plan = _screened_in(read, own) if is_review and own.element_id == _SCREENING else ""
+    entries = (
+        _about_plan(read, own, plan)
+        if plan
+        else read.history.latest(instance_id, limit=ENTRIES + 1, kinds=tuple(labels.HISTORY_KINDS))
+    )
     shown = _without_means_of_uniting(entries[:ENTRIES])
+    senders = _senders(read, shown) if is_review else {}
     known = directory().names_then(read.session, sorted({entry.actor for entry in shown}))
     asked = {str(entry.details["task"]) for entry in shown if "task" in entry.details}
     found = read.tasks.named(asked).values()
@@ -81,6 +93,7 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
         said, why = _message(read, entry)
         about = [
             said or of_plans.get(tasks[0], step),
+            senders.get(_key_of(entry), ""),
             _united(read, entry),
             ", ".join(told_positions(positions, titles)),
         ]
@@ -105,7 +118,42 @@ def read_history(read: Reading, instance_id: str, names: Mapping[str, str]) -> H
         lines = sorted(
             [*lines, *_later_versions(read, instance_id, shown[-1].at)], key=lambda one: one.at, reverse=True
         )
-    return History(lines, len(entries) > ENTRIES)
+    return History(lines, len(entries) > ENTRIES, bool(plan))
+
+
+def _screened_in(read: Reading, task: Task) -> str:
+    """Return the key of the plan that a screening names: a finished task has no variables to ask."""
+    plans = select(Document.plan_key, Document.title).join(Cycle, Cycle.id == Document.cycle_id)
+    found = read.session.execute(plans.where(Cycle.code == task.business_key))
+    return next((plan.plan_key for plan in found if task.name.endswith(plan.title)), "")
+
+
+def _key_of(entry: HistoryEntry) -> str:
+    return text(entry.details, "key") if entry.kind == _MESSAGE else ""
+
+
+def _about_plan(read: Reading, own: Task, plan: str) -> list[HistoryEntry]:
+    """Return the arrivals and screenings of one plan, the latest first, however many others came after it."""
+    lines = [
+        one
+        for one in read_lines(read, own.instance_id, tuple(labels.HISTORY_KINDS))
+        if one.element_id == own.element_id or _key_of(one) == plan
+    ]
+    asked = sorted({text(one.details, "task") for one in lines if one.element_id == own.element_id} - {""})
+    tasks = {
+        task.id
+        for start in range(0, len(asked), _NAMED_AT_ONCE)
+        for task in read.tasks.named(asked[start : start + _NAMED_AT_ONCE]).values()
+        if task.name == own.name
+    }
+    return [one for one in reversed(lines) if _key_of(one) == plan or text(one.details, "task") in tasks]
+
+
+def _senders(read: Reading, entries: Sequence[HistoryEntry]) -> dict[str, str]:
+    """Return by their keys the titles of the plans that messages to the national review are about."""
+    keys = sorted({_key_of(entry) for entry in entries} - {""})
+    found = read.session.execute(select(Document.plan_key, Document.title).where(Document.plan_key.in_(keys)))
+    return {plan.plan_key: plan.title for plan in found}
 
 
 def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list[HistoryLine]:
@@ -131,7 +179,7 @@ def _later_versions(read: Reading, instance_id: str, since: dt.datetime) -> list
 
 def _message(read: Reading, entry: HistoryEntry) -> tuple[str, str]:
     """Return who has said what in a message that came, and why; nothing where it is no result and no input."""
-    values = mapping(entry.details.get("variables")) if entry.kind == "message_received" else {}
+    values = mapping(entry.details.get("variables")) if entry.kind == _MESSAGE else {}
     review, sent = mapping(values.get("review")), mapping(values.get("cluster_input"))
     if body := text(review, "body"):
         skipped = skipped_outcome(read, entry)

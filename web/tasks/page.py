@@ -323,7 +323,7 @@ def _own_panels(read: Reading, task: Task) -> list[Panel]:
             "history",
             str(_("What has happened")),
             "tasks/_panel_history.html",
-            {"history": read_history(read, task.instance_id, names)},
+            {"history": read_history(read, task, names)},
             open=True,
         ),
         Panel(

@@ -24,7 +24,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
     MessageKind.OWN_MATTER: _l("A matter that you have started is sent back, or is over"),
-    MessageKind.TAKEN_BACK: _l("A task of yours was taken back"),
+    MessageKind.TAKEN_BACK: _l("A task of yours is no longer needed, or was taken back"),
     MessageKind.ACTED_FOR: _l("An order to act for another that concerns you"),
     MessageKind.WAY_IN: _l("Somebody else has changed your name or your account"),
     MessageKind.INVITATION: _l("An invitation to sign in for the first time"),

@@ -143,7 +143,7 @@ class Batch:
             if event.kind == Happening.LOST and (task := self._tasks.get(str(number))) is not None
         ]
         led_on = {(one.person_id, self._events[int(str(one.facts["task_id"]))][-1].at) for one in coming}
-        return notices_of_losses(self._uow.session, lost, led_on=led_on) if lost else []
+        return notices_of_losses(self._uow, lost, led_on=led_on) if lost else []
 
     def _notices(self, task: Task, people: Mapping[str, str], events: Sequence[Row[Any]]) -> Iterator[Notice]:
         """Yield what people are told of a task: the last that has happened counts."""

@@ -10,7 +10,7 @@ from typing import TYPE_CHECKING, Any, Final
 from sqlalchemy import Row, exists, or_, select
 from sqlalchemy.orm import Session
 
-from engine import TaskState
+from engine import HistoryFilter, TaskState
 from workflows.arrivals.facts import key_of
 from workflows.notifications import MessageKind, Notice
 from workflows.notifications.kinds import Loss
@@ -18,7 +18,7 @@ from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.states import DeliveryState
 
 if TYPE_CHECKING:
-    from engine import Task
+    from engine import Task, UnitOfWork
 
 Lost = tuple[Row[Any], "Task", Mapping[str, str]]
 """What has happened, to which task, and who may take that, each with the group through which."""
@@ -26,20 +26,23 @@ Lost = tuple[Row[Any], "Task", Mapping[str, str]]
 _N: Final = Notification.__table__.c
 _D: Final = Delivery.__table__.c
 _SAY_MORE: Final = (str(MessageKind.PLAN_RESULT), str(MessageKind.LEFT_OUT))
+_INTAKE: Final = ("national-review", "close_intake")
+_ALL_HERE: Final = "all_here"
+_LINES_OF_AN_ACT: Final = 1_000
 
 
 def notices_of_losses(
-    session: Session, lost: Sequence[Lost], *, led_on: Collection[tuple[str, dt.datetime]]
+    uow: UnitOfWork, lost: Sequence[Lost], *, led_on: Collection[tuple[str, dt.datetime]]
 ) -> list[Notice]:
     """Return one message for all that a person has lost by one act.
 
     None goes to who hears of the same act otherwise: by its result, or by a new task (`led_on`, with its moment).
     """
     together: dict[tuple[str, dt.datetime, str], list[Lost]] = {}
-    for person, one in _whose(session, lost):
+    for person, one in _whose(uow.session, lost):
         together.setdefault((person, one[0].at, one[0].actor), []).append(one)
-    hears = {*led_on, *_told_of_results(session, together)}
-    return [_notice(person, some) for (person, at, _actor), some in together.items() if (person, at) not in hears]
+    hears = {*led_on, *_told_of_results(uow.session, together)}
+    return [_notice(uow, person, some) for (person, at, _actor), some in together.items() if (person, at) not in hears]
 
 
 def _whose(session: Session, lost: Sequence[Lost]) -> Iterator[tuple[str, Lost]]:
@@ -77,7 +80,17 @@ def _told_of_results(session: Session, acts: Collection[tuple[str, dt.datetime, 
     return {(person, at) for person, at in session.execute(told)}
 
 
-def _notice(person: str, some: Sequence[Lost]) -> Notice:
+def _all_in(uow: UnitOfWork, task: Task) -> bool:
+    """Tell whether a task is the closing of the national intake, and has ended because no plan was missing."""
+    if (task.process_id, task.element_id) != _INTAKE or task.ended_at is None:
+        return False
+    until = task.ended_at + dt.timedelta(microseconds=1)
+    moment = HistoryFilter(kinds=("message_received",), since=task.ended_at, until=until)
+    lines = uow.history.search(moment, limit=_LINES_OF_AN_ACT)
+    return any((one.instance_id, one.element_id) == (task.instance_id, _ALL_HERE) for one in lines)
+
+
+def _notice(uow: UnitOfWork, person: str, some: Sequence[Lost]) -> Notice:
     event, task, people = some[0]
     said = json.loads(event.detail)
     return Notice(
@@ -93,5 +106,6 @@ def _notice(person: str, some: Sequence[Lost]) -> Notice:
             "count": len(some),
             "how": said["how"],
             "reason": said["reason"],
+            "all_in": len(some) == 1 and _all_in(uow, task),
         },
     )

@@ -47,7 +47,8 @@ class MessageKind(StrEnum):
     `stuck` has the `incident`, its `code`, the `name` of its step and the `business_key` of its run.
 
     `taken_back` is about one or several tasks: `task_id`, `name`, `business_key` and `group` are those of the first,
-    `count` says how many, `how` what has become of them (`Loss`), `reason` why.
+    `count` says how many, `how` what has become of them (`Loss`), `reason` why, where somebody has said so;
+    `all_in` that the national intake has closed by itself.
 
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
     down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end), and whether
