@@ -90,6 +90,9 @@ def test_all_histories_are_searched_by_plan_person_act_and_day(sqlite_url: str, 
     }
     sent = {"register": "audit.files", "v:person": GOVERNOR, "v:person:text": name(product, GOVERNOR), "v:act": ""}
     assert auditor.post("/audit/search", sent).location == f"/audit/files?v%3Aperson={GOVERNOR}#lists"
+    typed = sent | {"v:person": ""}
+    assert auditor.post("/audit/search", typed).location == f"/audit/files?v%3Aperson={GOVERNOR}#lists"
+    assert auditor.post("/audit/search", typed | {"v:person:text": "ไม่มีใครชื่อนี้"}).status_code == 422
     assert auditor.get("/audit?v:act=nothing").status_code == 422
     assert auditor.get("/audit?before=" + "-".join(["9" * 17] * 3)).status_code == 200
 

@@ -158,8 +158,8 @@ def test_an_altered_or_missing_file_is_named_and_not_handed_out(drafting: Produc
 
 
 def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Product, tmp_path: Path) -> None:
-    auditor = drafting.browser(AUDITOR)
-    assert list(drafting.engine.take_anchors(SigningKey.create(tmp_path / "key.pem")))
+    auditor, key = drafting.browser(AUDITOR), SigningKey.create(tmp_path / "key.pem")
+    assert list(drafting.engine.take_anchors(key))
     anchored = drafting.engine.verify_audit().entries
     auditor.post("/audit/check")
     assert "ครอบคลุมทุกรายการที่ตรวจ" in report(drafting)["proof"]
@@ -173,6 +173,16 @@ def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Pro
     for said in (report(drafting)["proof"], words(auditor.get("/audit").text)):
         assert re.search(r"ฉบับล่าสุดจัดทำเมื่อ 11 ", said)
         assert f"มี {newer} รายการที่ยังไม่มีหลักฐาน" in said
+        assert "ฉบับถัดไปถึงกำหนดจัดทำตั้งแต่ 11 มี.ค. 69 10:00" in said
+    assert not html.fromstring(auditor.get("/audit").text).xpath('//*[@id="proof"]/*[contains(@class, "notice-done")]')
+
+    assert list(drafting.engine.take_anchors(key))
+    assert "ฉบับใหม่เมื่อ 12 มี.ค. 69 09:00" in report(drafting)["proof"]
+    drafting.act(LAMPANG, "sign_invitation", LETTER | {"document_date": drafting.day()}, "sign")
+    auditor.post("/audit/check")
+    signed = report(drafting)
+    assert "ฉบับถัดไปมีกำหนดจัดทำ 12 มี.ค. 69 10:00" in signed["proof"]
+    assert "ไฟล์ในชุดเอกสารที่ลงนามครั้งนี้ เล่มแผน.pdf" in signed["consultations"]
 
 
 def test_a_dash_is_neither_a_basis_nor_a_reason(drafting: Product) -> None:

@@ -77,6 +77,7 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     card = html.fromstring(planner.get(f"/plans/{LAMPANG}?tab=documents").text)
     assert card.xpath('normalize-space(//*[@id="edition-1"]/*[@data-went-without])') == f"ส่งโดยไม่มี: {LACKS}"
     assert "ฉบับที่ 1 แต่ ก.บ.จ. ไม่ได้มีมติเห็นชอบ" in audited["decisions"]
+    assert "notice-late" in banner.get_element_by_id("unresolved").classes
     assert f"ประกาศแผน: {BOTH}" in audited["decisions"]
     assert "หลังปิดรับ" not in audited["lateness"]
     assert f"คณะรัฐมนตรี: {BOTH} (ในฐานะผู้ดูแลระบบ) · " in head

@@ -15,6 +15,7 @@ from engine import SYSTEM, HistoryEntry, HistoryFilter, RepairAct
 from web.audit.histories import told
 from web.audit.lines import lines_of
 from web.audit.results import Found
+from web.audit.signatures import signed_at
 from web.audit.unfounded import unfounded_decisions, unsigned_letters
 from web.core.composition import Reading, composition
 from web.core.signers import decision_skipped_by
@@ -25,7 +26,7 @@ from workflows.content.sealing import damage_of_sealed
 from workflows.files.intact import Damage, damage_of
 from workflows.plans.enclosures import SIGNINGS
 from workflows.plans.models import Document, LeftOutStep
-from workflows.plans.papers import DECIDED, SENT
+from workflows.plans.papers import DECIDED, SENT, SUPERSEDED_BY
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import WRITTEN, EditionState, Outcome
@@ -42,6 +43,8 @@ class Letter:
     number: str
     dated: dt.date | None
     at: dt.datetime
+    actor: str
+    capacity: str
 
 
 @dataclass(frozen=True, slots=True)
@@ -58,6 +61,8 @@ class Compared:
     damaged: Mapping[str, str]  # in words, by hash
     repairs: Sequence[Found]
     letters: Sequence[Letter]
+    decided: Sequence[HistoryEntry]  # the lines about its papers
+    done: Sequence[HistoryEntry]  # and about its tasks
 
 
 def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
@@ -79,7 +84,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
     unfounded = list(unfounded_decisions(read.session, document, page, acts, by_hand))
     return Compared(
-        differences=[*wrong.values(), *skips, *_editions(page, decided), *broken],
+        differences=[*wrong.values(), *skips, *_editions(page, decided), *_signed(page, decided), *broken],
         wrong_decisions=wrong.keys(),
         unproved_decisions={one.id for one in page.decisions} - by_id.keys() - wrong.keys(),
         unfounded=[
@@ -92,6 +97,8 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
         damaged=damaged,
         repairs=repairs,
         letters=list(_letters(done)),
+        decided=decided,
+        done=done,
     )
 
 
@@ -124,8 +131,8 @@ def _decisions(
                 yield one.id, _only_printed(said)
             continue
         kept = [line.details.get(name) for name in ("body", "outcome", "edition", "hash")]
-        shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.is_replaced]
-        if [*kept, line.details.get("word", one.word), line.actor, one.id in replaced] != shown:
+        shown = [one.body, one.outcome, one.edition, one.hash, one.word, one.actor, one.capacity, one.is_replaced]
+        if [*kept, line.details.get("word", one.word), line.actor, line.capacity, one.id in replaced] != shown:
             words = _("The report and the history differ in outcome, edition or recorder. "
                       "Report: %(report)s. History: %(history)s.",
                       report=said, history=_decided(read, line))  # fmt: skip
@@ -204,6 +211,16 @@ def _editions(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
                 yield _("Edition %(number)s lists other files than the history does.", number=edition.number)
 
 
+def _signed(page: PlanPage, decided: Sequence[HistoryEntry]) -> Iterator[str]:
+    """Yield the signatures under which other files of the plan as a whole are listed than their lines name."""
+    for line in (one for one in decided if one.details.get("outcome") == Outcome.SIGN):
+        signed, kept = signed_at(page, None, line.at), rows(line.details.get("kept"))
+        there = sorted(file.sha256 for file in (*signed.files, *signed.superseded))
+        gone = {text(file, "sha256") for file in kept if SUPERSEDED_BY in file}  # older lines do not say it
+        if there != sorted(text(file, "sha256") for file in kept) or gone - {one.sha256 for one in signed.superseded}:
+            yield _("The signature of %(when)s lists other files than the history does.", when=date_time(line.at))
+
+
 def _damaged(read: Reading, page: PlanPage, uploaded: Collection[str]) -> Iterator[tuple[str, str]]:
     """Yield what is wrong with uploaded files and with sealed content; that of a draft is not written yet."""
     words = {
@@ -220,4 +237,4 @@ def _letters(done: Sequence[HistoryEntry]) -> Iterator[Letter]:
     for line in done:
         said = mapping(line.details.get("variables"))
         if line.element_id in SIGNINGS and Outcome.RETURN not in (line.details.get("outcome"), said.get("outcome")):
-            yield Letter(text(said, "document_number"), day(said, "document_date"), line.at)
+            yield Letter(text(said, "document_number"), day(said, "document_date"), line.at, line.actor, line.capacity)

@@ -14,13 +14,15 @@ from flask_babel import lazy_gettext as _l
 from engine import HistoryEntry, HistoryFilter
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
+from web.audit.signatures import alarms_of
 from web.core.composition import Reading, composition
 from web.core.run_words import KINDS, TOLD_KINDS, element_names
 from web.processes.runs.history import RunLine, run_history
 from web.processes.text.run_data import words_in
 from web.text import labels
-from workflows.plans.papers import DECIDED, SENT
-from workflows.plans.values import rows, text
+from workflows.plans.papers import AUTHORITY, DECIDED, SENT, SUPERSEDED_BY
+from workflows.plans.values import mapping, rows, text
+from workflows.plans.warrants import read_warrant
 
 _ACTS: Final = [
     kind for kind in dict.fromkeys((SENT, DECIDED, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE
@@ -95,6 +97,7 @@ def _papers(details: Mapping[str, object]) -> Iterator[str]:
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
     yield _edition(details)
+    yield from alarms_of(read_warrant(mapping(details.get(AUTHORITY))))
 
 
 def _edition(details: Mapping[str, object]) -> str:
@@ -107,7 +110,8 @@ def _hashes(details: Mapping[str, object]) -> Iterator[str]:
     for name, whose in (("files", ""), ("kept", _("With the plan as a whole"))):
         for file in rows(details.get(name)):
             said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)
-            yield " · ".join([*filter(None, said), f"SHA-256 {text(file, 'sha256')}"])
+            gone = _("superseded by then") if SUPERSEDED_BY in file else ""
+            yield " · ".join([*filter(None, (*said, gone)), f"SHA-256 {text(file, 'sha256')}"])
 
 
 HISTORIES: Final = Register(

@@ -7,6 +7,7 @@ from typing import Final
 
 from flask import url_for
 from flask_babel import LazyString
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
 
@@ -20,7 +21,7 @@ from web.core.done_by_two import by_command
 from web.core.former_names import NamesThen
 from workflows.notifications.kinds import WayIn
 from workflows.plans.models import Document, FileRead
-from workflows.plans.reading import ReadingWay
+from workflows.plans.reading import ReadingWay, editions_holding
 
 _WAYS: Final[Mapping[str, LazyString]] = {ReadingWay.SHOWN: _l("looked at"), ReadingWay.SAVED: _l("downloaded")}
 ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
@@ -56,6 +57,8 @@ def _readings(read: Reading, asked: Asked, before: str, limit: int) -> list[Foun
     names = directory().names_then(read.session, {one.person_id for one, _key in rows})
     titles = {one: directory().capacity_title(read.session, one) for one in {one.capacity for one, _key in rows}}
     plans = composition().panels.subjects(read, sorted({key for _one, key in rows}))
+    holding = editions_holding(read.session, {one.document_id for one, _key in rows})
+    editions = {file: [_("Edition %(number)s", number=", ".join(map(str, all_)))] for file, all_ in holding.items()}
     return [
         Found(
             place=str(one.id),
@@ -64,6 +67,7 @@ def _readings(read: Reading, asked: Asked, before: str, limit: int) -> list[Foun
             who=" · ".join(filter(None, (names.at(one.person_id, one.at) or one.person_id, titles[one.capacity]))),
             about=plans[key].title,
             url=plans[key].url,
+            facts=editions.get((one.document_id, one.name, one.sha256), ()),
             proof=f"SHA-256 {one.sha256}",
         )
         for one, key in rows

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass
 
 from engine import InstanceNotFound
 from web.audit import verification
+from web.audit.anchors.latest import latest_anchor_at
 from web.core.composition import Reading, composition, directory
 from web.core.former_names import NamesThen
 from web.operations.models import AuditRun
@@ -22,6 +24,9 @@ class Proof:
     export: AuditRun | None
     names: NamesThen
     titles: Mapping[str, str]  # by instance, of those with findings; empty of one that is gone or about nothing
+    anchored_since: dt.datetime | None  # of an anchor that the verification has not seen
+    next_anchor: dt.datetime | None  # when it is due; None before the first
+    now: dt.datetime
 
 
 def proof_of(read: Reading) -> Proof:
@@ -30,6 +35,7 @@ def proof_of(read: Reading) -> Proof:
     result = verification.result_of(check) if check is not None else None
     keys = {finding[0]: _key(read, finding[0]) for finding in (result.findings if result is not None else ())}
     subjects = composition().panels.subjects(read, [key for key in keys.values() if key]) if keys else {}
+    latest, seen = latest_anchor_at(read.session), result.anchored_at if result is not None else None
     return Proof(
         check=check,
         is_running=check is not None and verification.is_running(check, read.now),
@@ -37,6 +43,9 @@ def proof_of(read: Reading) -> Proof:
         export=export,
         names=directory().names_then(read.session, [run.person_id for run in (check, export) if run is not None]),
         titles={run: subjects[key].title if key in subjects else key for run, key in keys.items()},
+        anchored_since=latest if latest is not None and seen is not None and latest > seen else None,
+        next_anchor=latest + composition().settings.audit_interval if latest is not None else None,
+        now=read.now,
     )
 
 

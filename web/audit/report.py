@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Final
 
 from flask import render_template
@@ -12,6 +13,7 @@ from web.audit.centre import missed_intake, still_unsigned, unsigned_submissions
 from web.audit.comparing import compare
 from web.audit.course import course_of
 from web.audit.proof import proof_of
+from web.audit.signatures import people_in, rights_of, shortcut_to, signed_at
 from web.audit.views import blueprint
 from web.core.composition import directory, reading
 from web.core.route_guards import requires_role
@@ -21,6 +23,7 @@ from workflows.organization.authority import AUDITOR
 from workflows.plans.cycles import plan_key
 from workflows.plans.enclosures import INVITING
 from workflows.plans.models import FileRead
+from workflows.plans.reading import editions_holding
 from workflows.plans.states import Outcome
 
 MOST_READERS: Final = 1_000
@@ -41,6 +44,14 @@ def report(cycle: str, unit: str) -> str:
         course = course_of(read, view.page)
         between = {one.actor for turn in course for one in turn.followed if one.actor}
         unsigned = unsigned_submissions(read, view.page)
+        compared, unresolved = compare(read, document, view.page), sent_unresolved(view.page)
+        invitations = [one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN]
+        decisions = [one for one in view.page.decisions if one.outcome != Outcome.SKIPPED and not one.is_receipt]
+        acts = [(one.actor, one.capacity, one.at) for one in decisions]
+        acts += [(one.actor, one.capacity, one.at) for one in compared.letters]
+        acts += [(one.actor or "", one.capacity or "", one.done_at) for one in invitations if one.done_at]
+        rights = rights_of(read, acts, compared.decided)
+        named = {current_user.person_id, *(one.person_id for one in readers), *moved_by, *between, *people_in(rights)}
         return render_template(
             "audit/report.html",
             view=view,
@@ -48,13 +59,16 @@ def report(cycle: str, unit: str) -> str:
             unsigned=unsigned,
             still_unsigned=still_unsigned(view.page, unsigned),
             missed=missed_intake(read, document, view.page),
-            unresolved=sent_unresolved(view.page),
-            invitations=[one for one in view.page.steps if one.element_id == INVITING and one.outcome == Outcome.SIGN],
-            compared=compare(read, document, view.page),
+            unresolved=unresolved,
+            shortcut=shortcut_to(view.page, unresolved, compared.done),
+            invitations=invitations,
+            compared=compared,
+            rights=rights,
+            signed_at=partial(signed_at, view.page),
+            document=document,
+            editions=editions_holding(read.session, [document.id]),
             readers=readers[:MOST_READERS],
             has_more=len(readers) > MOST_READERS,
-            names=directory().names_then(
-                read.session, {current_user.person_id, *(one.person_id for one in readers), *moved_by, *between}
-            ),
+            names=directory().names_then(read.session, named),
             proof=proof_of(read),
         )

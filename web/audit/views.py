@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import astuple
 from itertools import islice
 from typing import Final
@@ -28,7 +28,7 @@ from workflows.organization.authority import AUDITOR
 ON_A_PAGE: Final = 50
 IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
-_TYPED_NAME: Final = "v:person:text"
+_PERSON: Final = "v:person"
 REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
@@ -70,11 +70,10 @@ def search() -> ResponseReturnValue:
 
 def _search(register: Register) -> ResponseReturnValue:
     typed = {name: values for name, values in request.values.to_dict(flat=False).items() if name.startswith("v:")}
-    kept = [(name, value) for name, values in typed.items() for value in values if value and name != _TYPED_NAME]
-    searched = f"{url_for(register.endpoint)}?{urlencode(kept)}"
     before = request.args.get("before", "")
     with reading() as read:
         form, asked = search_form(read, typed, register.acts(), of_plans=register.of_plans)
+        searched = f"{url_for(register.endpoint)}?{_query(typed, asked)}"
         if request.method == "POST" and not form.errors:
             return redirect(f"{searched}#lists", code=303)
         if "sheet" in request.args and not form.errors:
@@ -98,6 +97,12 @@ def _search(register: Register) -> ResponseReturnValue:
             next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
         )
     return page, 422 if form.errors else 200
+
+
+def _query(typed: Mapping[str, list[str]], asked: Asked) -> str:
+    """Return a search as a part of an address: the person by id, whether chosen or found by the name that was typed."""
+    kept = {name: values for name, values in typed.items() if not name.startswith(_PERSON)} | {_PERSON: [asked.person]}
+    return urlencode([(name, value) for name, values in kept.items() for value in values if value])
 
 
 def _plans(read: Reading, asked: Asked) -> list[tuple[str, str]]:

@@ -76,6 +76,11 @@ def sent_unresolved(page: PlanPage) -> int | None:
     return None if is_resolved else went[-1].edition
 
 
+def last_resolution(page: PlanPage) -> DecisionView | None:
+    """Return the last word of the unit's committee on any edition."""
+    return last_word([one for one in page.decisions if one.edition and one.subject != Subject.REVIEW], _COMMITTEES)
+
+
 def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
     """Return the sending that brings an added step the files that it has had before; bodies have their dossier."""
     if task.element_id in DECIDING or task.business_key != page.summary.plan_key:

@@ -12,7 +12,7 @@ from web.core.composition import directory, reading
 from web.core.route_guards import signed_in
 from web.plans.page import may_see_readers, visible_document
 from workflows.plans.cycles import plan_key
-from workflows.plans.reading import readings_of
+from workflows.plans.reading import editions_holding, readings_of
 
 readers = Blueprint("readers", __name__)
 ON_A_PAGE: Final = 50
@@ -37,6 +37,7 @@ def index(cycle: str, unit: str) -> str:
             readings=found[:ON_A_PAGE],
             next=found[ON_A_PAGE - 1].id if len(found) > ON_A_PAGE else None,
             before=before,
+            editions=editions_holding(read.session, [document.id]),
             names=people.names_then(read.session, sorted({each.person_id for each in found})),
             capacities={
                 capacity: people.capacity_title(read.session, capacity)

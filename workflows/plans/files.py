@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
+from dataclasses import dataclass
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
@@ -84,9 +85,27 @@ def namesakes(session: Session, document: Document, edition_id: int | None, name
     return [file for file in session.scalars(here.order_by(PlanFile.id)) if file.name.casefold() == name.casefold()]
 
 
-def with_successors(files: Sequence[PlanFile]) -> list[tuple[PlanFile, tuple[str, ...]]]:
-    """Return files, each with the names of those that supersede it; the superseded ones come last."""
-    named = [(file, tuple(one.name for one in files if one.supersedes == file.id)) for file in files]
+@dataclass(frozen=True, slots=True)
+class Upload:
+    """What tells a file from another of its name."""
+
+    name: str
+    sha256: str
+    uploaded_at: dt.datetime
+
+    def came_after(self, signed_at: dt.datetime | None) -> bool:
+        """Tell whether a file of the plan as a whole is no part of what was signed at a moment."""
+        return signed_at is not None and self.uploaded_at > signed_at
+
+
+def upload_of(file: PlanFile) -> Upload:
+    """Return it of a file."""
+    return Upload(file.name, file.sha256, file.uploaded_at)
+
+
+def with_successors(files: Sequence[PlanFile]) -> list[tuple[PlanFile, tuple[Upload, ...]]]:
+    """Return files, each with those that supersede it; the superseded ones come last."""
+    named = [(file, tuple(upload_of(one) for one in files if one.supersedes == file.id)) for file in files]
     return sorted(named, key=lambda pair: bool(pair[1]))
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from enum import StrEnum
 from typing import Final
 
@@ -11,11 +11,12 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.plans.models import FileRead, PlanFile, ReturnFile
+from workflows.plans.models import Edition, FileRead, PlanFile, ReturnFile
 
 ONE_READING: Final = dt.timedelta(hours=1)
 """Parts that a reader of PDF asks for within this time belong to the look that began it."""
 LONGEST_PAGE: Final = 100
+_MOST_FILES: Final = 500  # of a plan
 
 
 class ReadingWay(StrEnum):
@@ -54,6 +55,18 @@ def readings_of(
     if before is not None:
         query = query.where(FileRead.id < before)
     return session.scalars(query.order_by(FileRead.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
+
+
+def editions_holding(session: Session, documents: Collection[int]) -> dict[tuple[int, str, str], list[int]]:
+    """Return by plan, name and hash the numbers of the editions in which a file stands: names come again in each."""
+    wanted = select(PlanFile.document_id, PlanFile.name, PlanFile.sha256, Edition.number)
+    wanted = wanted.join(Edition, Edition.id == PlanFile.edition_id).where(PlanFile.document_id.in_(documents))
+    found: dict[tuple[int, str, str], list[int]] = {}
+    for document, name, sha256, number in session.execute(
+        wanted.order_by(Edition.number).limit(_MOST_FILES * len(documents))
+    ):
+        found.setdefault((document, name, sha256), []).append(number)
+    return found
 
 
 def _has_begun(session: Session, file: PlanFile | ReturnFile, way: ReadingWay, actor: Actor, now: dt.datetime) -> bool:

@@ -18,7 +18,7 @@ from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, Step
-from workflows.plans.papers import DECIDED, papers_of
+from workflows.plans.papers import DECIDED, by_what_right, papers_of
 from workflows.plans.sendings import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
@@ -125,14 +125,15 @@ def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.dateti
         )
 
 
-def _invitation(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+def _invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
     """Attest on which edition an invitation was signed or returned: no decision on the plan keeps that."""
     document = _document(session, event)
     edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
     if document is not None and edition is not None:
         said = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
         by = engine.Actor(event.actor, event.capacity)
-        engine.attest(session, DECIDED, papers_of(session, document, edition) | said, by=by)
+        papers = papers_of(session, document, edition) | by_what_right(session, by, now)
+        engine.attest(session, DECIDED, papers | said, by=by)
 
 
 def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:

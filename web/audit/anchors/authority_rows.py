@@ -15,13 +15,14 @@ from workflows.cells import harmless
 from workflows.organization.acting import signing_kind
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding
 from workflows.organization.term_changes import Days, TermHistory, days_of, is_change
+from workflows.plans.warrants import how_given, second_of
 from workflows.repairs.authors import authors_of, capacities_of_changers, changers_of, enders_of
 
 OF_PEOPLE: Final = ("person", "asked_by", "approved_by", "ended_by", "end_approved_by")
 COLUMNS: Final = (
     "capacity", "person", "kind", "number", "dated", "from", "until", "entered", "asked_by", "approved_by", "ended_by",
     "end_approved_by", "change", "from_before", "until_before", "from_now", "until_now", "signs_as", "operator",
-    "changed_as", "follows",
+    "changed_as", "follows", "given",
 )  # fmt: skip
 _AT_ONCE: Final = 500
 
@@ -42,7 +43,8 @@ def _entries(session: Session, terms: Sequence[Holding | ActingOrder]) -> Iterat
     history, operators = TermHistory(session, {one.person_id for one in terms}), operators_of(session, terms)
     for term, author, ender in zip(terms, authors_of(session, terms), enders_of(session, terms), strict=True):
         days = _days(history.entered(term)) | _days(days_of(term), "_now")
-        yield _what(term) | days | _written(term, author, operators) | dict(zip(OF_PEOPLE[3:], ender, strict=True))
+        end = {"ended_by": ender[0], "end_approved_by": second_of(*ender)}
+        yield _what(term) | days | _written(term, author, operators) | end
 
 
 def _changes(session: Session, records: Sequence[Correction]) -> Iterator[dict[str, str]]:
@@ -89,6 +91,7 @@ def _written(
         "person": row.person_id or "",
         "entered": row.recorded_at.isoformat(),
         "asked_by": writer[0],
-        "approved_by": writer[1],
+        "approved_by": second_of(*writer),
+        "given": str(how_given(row.person_id or "", *writer)),
         "operator": str(harmless(operator)),
     }

@@ -32,10 +32,10 @@ people.csv     with it, the names of the people whom it names by id, as the regi
                of whoever was anonymised only the reference stands here. Delete the file when the audit is over.
 authority.csv  with it, every acting order, and the appointments that people entered or that the history rests on:
                `capacity` as the history names it, the order's number and date, who asked for it and who approved it
-               (empty where it was not for two; `operator` ran the command of "system"). A row without `change` says
-               what was entered then, and in `from_now`, `until_now` how it stands. Each later change is a row of its
-               own, with the days before it, the capacity of who made it (`changed_as`), or the position whose term
-               it only `follows`. It comes from the register and is not hashed either.
+               (empty where one acted alone; `given` as in 6; `operator` ran the command of "system").
+               A row without `change` says what was entered then, and in `from_now`, `until_now` how it stands. Each
+               later change is a row of its own, with the days before it, the capacity of who made it (`changed_as`),
+               or the position whose term it only `follows`. It comes from the register and is not hashed either.
 
 1. Signature of an anchor, with OpenSSL 3:
      head -n 1 anchor-X.txt | tr -d '\\n' > content; tail -n 1 anchor-X.txt | base64 -d > signature
@@ -49,6 +49,28 @@ authority.csv  with it, every acting order, and the appointments that people ent
 4. An anchor says [instance, lines, hash]: after that many lines the chain of that instance had that hash.
 5. Papers: lines of the kinds edition_sent and edition_decided name plan, edition and hash, and each file with its
    SHA-256 ("files" of the edition, "kept" with the plan as a whole). Look for what `sha256sum BOOK.pdf` says.
+   A file in "kept" with "superseded_by" counted no longer at that moment: the files with those hashes stood in its
+   place. Older lines do not say so; they list "kept" in the order in which the files came.
+6. By what right: "authority" in a line edition_decided is what the register said at that moment of who decided or
+   signed. "administrator": they were one. "given", of the position or order by which they acted (or of the change
+   that made it reach that day): by_two (others), by_one (another, alone), by_self (alone), by_self_and_one (they asked
+   for it or approved it), by_system (or an operator's command), unknown. With "asked_by", "approved_by", "entered".
+
+What this proves, and what not
+------------------------------
+
+Proven: a line that an anchor covers has not changed since that anchor was signed, its files' hashes and its "authority"
+included. That holds only if you have the key, and best the anchors, from elsewhere than this folder.
+
+Not proven:
+- Lines newer than the last anchor. They could have been rewritten together with their hashes: export again after the
+  next anchor, which the operator can make at once with `saanphaen audit anchor`.
+- authority.csv and people.csv. No hash or signature covers them or the register they come from, and a list of
+  checksums in this folder would not change that. Compare authority.csv with "authority" in the lines, and with the
+  orders on paper.
+- Who was an administrator or gave a position, where there is no "authority": in older lines, and for decisions on no
+  edition. Only authority.csv tells (administrators hold system_admin@TH).
+- That the register was true when a line was written, or who sat at the keyboard.
 
 docs/audit.md of Saanphaen tells more, with a program that does all of it.
 """

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from workflows.plans.documents import signer_of
 from workflows.plans.doubles import rival_books
 from workflows.plans.enclosures import INVITING
-from workflows.plans.files import with_successors
+from workflows.plans.files import Upload, upload_of, with_successors
 from workflows.plans.models import (
     Attendance,
     Consultation,
@@ -57,7 +57,7 @@ class NamedFile:
     sha256: str
     is_pdf: bool
     after_signature: bool
-    superseded_by: tuple[str, ...]
+    superseded_by: tuple[Upload, ...]
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,7 +189,7 @@ def dossiers_of(
                 instance_id=document.process_instance_id,
                 edition=number,
                 files=tuple(
-                    _named(file, document, names) for file, names in with_successors([*own[number], *own[None]])
+                    _named(file, document, others) for file, others in with_successors([*own[number], *own[None]])
                 ),
                 decisions=decisions,
                 checks=checked,
@@ -218,8 +218,8 @@ def plan_in_force(session: Session, document: Document) -> Document | None:
     return session.scalar(select(Document).where(*earlier).order_by(Document.id.desc()).limit(1))
 
 
-def _named(file: PlanFile, document: Document, superseded_by: tuple[str, ...]) -> NamedFile:
-    late = file.edition_id is None and document.submitted_at is not None and file.uploaded_at > document.submitted_at
+def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]) -> NamedFile:
+    late = file.edition_id is None and upload_of(file).came_after(document.submitted_at)
     return NamedFile(
         file.id,
         file.role,

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
 from workflows.plans.doubles import rival_books
-from workflows.plans.files import sealed_until, with_successors
+from workflows.plans.files import Upload, sealed_until, with_successors
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -34,21 +34,18 @@ _YEARS_BACK = 10
 
 
 @dataclass(frozen=True, slots=True)
-class FileView:
+class FileView(Upload):
     """One file."""
 
     id: int
     role: str
-    name: str
     media_type: str
     size: int
-    sha256: str
-    uploaded_at: dt.datetime
     uploaded_by: str
     edition: int | None
     copied: bool
     went_out: bool = False  # of the plan as a whole, and there when an edition was sent on
-    superseded_by: tuple[str, ...] = ()  # the names of the files that count in its place
+    superseded_by: tuple[Upload, ...] = ()  # the files that count in its place
 
 
 @dataclass(frozen=True, slots=True)
@@ -203,8 +200,8 @@ def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
     """Return the files that hang on the plan as a whole, the superseded ones last."""
     until = sealed_until(session, document)
     return tuple(
-        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=names)
-        for file, names in with_successors(kept_with(session, document))
+        replace(_file(file, {}), went_out=until is not None and file.uploaded_at <= until, superseded_by=others)
+        for file, others in with_successors(kept_with(session, document))
     )
 
 
@@ -336,6 +333,6 @@ def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
 def _file(file: PlanFile, numbers: dict[int, int]) -> FileView:
     number = numbers.get(file.edition_id) if file.edition_id is not None else None
     return FileView(
-        file.id, file.role, file.name, file.media_type, file.size, file.sha256, file.uploaded_at, file.uploaded_by,
+        file.name, file.sha256, file.uploaded_at, file.id, file.role, file.media_type, file.size, file.uploaded_by,
         number, file.copied,
     )  # fmt: skip

@@ -7,6 +7,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from workflows.plans.files import Upload, upload_of
 from workflows.plans.models import Decision, PlanFile, Sending
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
@@ -17,9 +18,9 @@ class LaterFile:
     """A file of the plan as a whole that some bodies had not before them; `seen` is the one in whose place it is."""
 
     role: str
-    name: str
+    new: Upload
     bodies: tuple[str, ...]
-    seen: str = ""
+    seen: Upload | None
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,16 +47,16 @@ def later_files(
     for file in kept:
         if file.id in superseded:
             continue
-        bodies: dict[str, list[str]] = defaultdict(list)
+        bodies: dict[Upload | None, list[str]] = defaultdict(list)
         for body, at in looked.items():
             seen: PlanFile | None = file
             while seen is not None and seen.uploaded_at > at:
                 seen = by_id.get(seen.supersedes or 0)
             if seen is None or seen.sha256 != file.sha256:
-                bodies[seen.name if seen is not None else ""].append(body)
+                bodies[upload_of(seen) if seen is not None else None].append(body)
         if reader in looked and not any(reader in who for who in bodies.values()):
             continue
-        found += [LaterFile(file.role, file.name, tuple(who), name) for name, who in bodies.items()]
+        found += [LaterFile(file.role, upload_of(file), tuple(who), old) for old, who in bodies.items()]
     return tuple(found)
 
 
