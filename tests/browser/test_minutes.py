@@ -13,6 +13,13 @@ from tests.web.test_shown_editions import PLANNER, to_the_draft
 pytestmark = pytest.mark.browser
 INVITED = [f"สำนักงานสมมติที่ {number} จังหวัดลำพูน" for number in range(1, 9)]
 SAID = "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน และใช้ข้อมูลฐานปีล่าสุด"
+WHOLE = """select => {
+  const has = select.offsetWidth;
+  select.style.width = "max-content";
+  const needs = select.offsetWidth;
+  select.style.width = "";
+  return needs <= has;
+}"""
 
 
 def to_the_meeting(product: Product) -> str:
@@ -55,6 +62,13 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(came.nth(4).locator(":checked")).to_have_value("absent")
         keys(page, "ArrowDown", "ArrowRight")
         expect(came.nth(1).locator(":checked")).to_have_value("represented")
+        paste(page, from_excel([[INVITED[0], "รอยืนยัน"]]))
+        expect(came.first.locator(".is-open")).to_have_count(1)
+        expect(page.locator("[data-error-summary].notice-due")).to_have_count(1)
+        look(page, "unsure")
+        keys(page, "Space")
+        expect(came.first.locator(".is-open")).to_have_count(0)
+        expect(page.get_by_text("รอยืนยัน")).to_be_hidden()
 
         row, lines = ["ประชาชน", "", "แหล่งน้ำ", SAID], f'{SAID}\nข้อ ๒ "ด่วน"'
         said.first.locator("textarea").focus()
@@ -67,7 +81,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         expect(page.locator("[data-filled]")).to_contain_text("ความเห็นช่วงเช้า")
         expect(said).to_have_count(8)
         for _twice in range(2):
-            paste(page, from_excel([[*row[:3], lines], [*row[:3], "ขอให้ขุดลอกคลอง"]]))
+            paste(page, from_excel([[*row[:3], lines], ["อปท.", "อบจ.ลำพูน", "การค้าชายแดน", "ขอให้ขุดลอกคลอง"]]))
         expect(page.locator("[data-filled]")).to_contain_text("มี 2 บรรทัดที่อยู่ในรายการแล้ว")
         expect(said).to_have_count(10)
         expect(said.nth(8).locator("textarea")).to_have_value(lines)
@@ -81,11 +95,17 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         summary.focus()
         press_paste(page, from_excel([["เรื่อง", "มติ"], ["แหล่งน้ำ", "เห็นพ้อง\nให้เร่งรัด"]]))
         expect(summary).to_have_value("เรื่อง\tมติ\nแหล่งน้ำ\tเห็นพ้อง ให้เร่งรัด")
-        assert page.locator("[data-entry-table]").nth(2).bounding_box()["height"] < 13 * 60, "one line for a row"
+        assert page.locator("[data-entry-table]").nth(2).bounding_box()["height"] < 13 * 70, (
+            "two lines at most for a row"
+        )
         assert flaws(page) == []
         for width in (360, 1280):
             page.set_viewport_size({"width": width, "height": 800})
             assert said.first.get_by_label("ผู้ให้ความเห็น").bounding_box()["width"] > 220
+            label = said.nth(5).locator("label", has_text="ผู้ให้ความเห็น").bounding_box()
+            assert (label["width"] > 50) == (width == 360), "where the table has no headings, each row has labels"
+            assert said.nth(9).locator("select").evaluate(WHOLE), "the longest sector is not cut"
+            look(page, "opinions")
         page.context.clear_cookies()  # and signed in again elsewhere: the page's token is stale
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
         with page.expect_navigation():

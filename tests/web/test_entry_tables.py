@@ -12,6 +12,10 @@ from workflows.definitions import bundle
 
 pytestmark = pytest.mark.usefixtures("english")
 INVITED = ["สำนักงานเกษตรจังหวัดลำพูน", "เทศบาลเมืองลำพูน", "หอการค้าจังหวัดลำพูน"]
+SECTORS = (
+    "Understood are: ราชการส่วนกลาง, ราชการส่วนภูมิภาค, องค์กรปกครองส่วนท้องถิ่น, หน่วยงานอื่นของรัฐ, "
+    "ภาคประชาสังคม, ภาคธุรกิจเอกชน, ประชาชน."
+)
 KNOWN = {
     "meeting": {"date": TODAY},
     "invited": [
@@ -60,13 +64,13 @@ def test_the_day_of_the_meeting_is_that_of_the_invitation() -> None:
 @pytest.mark.parametrize(
     ("pasted", "at", "expected", "told"),
     [
-        ("ไม่มา\r\nมา\r\nผู้แทน\r\n", "", ["absent", "attended", "represented"], 0),
-        ("การมาประชุม\nไม่มา\n\nผู้แทน", "", ["absent", "attended", "represented"], 1),
-        ("ไม่มา\nผู้แทน", "v:attendance:s1:status", ["attended", "absent", "represented"], 1),
+        ("ไม่มา\r\nมา\r\nผู้แทน\r\n", "", ["absent", "attended", "represented"], 1),
+        ("การมาประชุม\nไม่มา\n\nผู้แทน", "", ["absent", "attended", "represented"], 2),
+        ("ไม่มา\nผู้แทน", "v:attendance:s1:status", ["attended", "absent", "represented"], 2),
         (f"ที่\tหน่วยงาน\tการมาประชุม\n1\t{INVITED[2]}\tลา\n2\tสำนักงานเกษตร\tส่งผู้แทน\n3\tนายก{INVITED[1]}\tมา", "",
          ["represented", "attended", "absent"], 0),
         ("ก\tไม่มา\nข\tไม่มา\nค\tไม่มา", "", ["attended"] * 3, 3),
-        (f"{INVITED[1]}\tมาสาย", "", ["attended"] * 3, 1),
+        (f"{INVITED[1]}\tมาสาย", "", ["attended", "", "attended"], 2),
         (f"{INVITED[0]}\tไม่มา\n{INVITED[1]}\tมาสาย", "", ["absent", "", "attended"], 2),
     ],
 )  # fmt: skip
@@ -113,7 +117,10 @@ def test_pasting_writes_over_nothing_and_tells_what_has_no_place() -> None:
     bound = minutes({"opinions:n0:text": "พิมพ์ไว้", "opinions:pasted": "ชาวนา\tกลุ่ม\tน้ำ\tขอฝาย\tด่วน"})
 
     assert table(bound, "opinions") == [["", "", "", "พิมพ์ไว้"], ["", "กลุ่ม", "น้ำ", "ขอฝาย"]]
-    assert remarks(bound) == ["Row 2: “ชาวนา” does not fit “ภาคส่วน”.", "Row 2: there is no column for “ด่วน”."]
+    assert remarks(bound) == [
+        f"Row 2: “ชาวนา” does not fit “ภาคส่วน”. {SECTORS}",
+        "Row 2: there is no column for “ด่วน”.",
+    ]
 
 
 def test_what_is_pasted_twice_is_there_once_and_told() -> None:
@@ -208,7 +215,7 @@ NOTES = (
 
 def test_what_fits_nowhere_is_told_once_a_column() -> None:
     assert remarks(minutes({"opinions:pasted": NOTES}))[:3] == [
-        "Rows 1, 2: “ชาวนา”, “ชาวสวน” do not fit “ภาคส่วน”.",
+        f"Rows 1, 2: “ชาวนา”, “ชาวสวน” do not fit “ภาคส่วน”. {SECTORS}",
         "Column “ผลการพิจารณา” has no field here: 3 cells, such as “ไม่รับ”, were left out.",
         "Column “เหตุผล” has no field here: 2 cells, such as “เกินกรอบงบประมาณ”, were left out.",
     ]
@@ -227,7 +234,9 @@ def test_pasted_answers_find_their_opinions(pasted: str) -> None:
 
 
 def test_a_paste_is_taken_back_and_what_was_typed_stays() -> None:
-    pasted = minutes({"opinions:n0:on_what": "น้ำ", "opinions:pasted": "ความเห็น\nก\nข\nค", "attendance:pasted": "ไม่มา"})
+    pasted = minutes(
+        {"opinions:n0:on_what": "น้ำ", "opinions:pasted": "ความเห็น\nก\nข\nค", "attendance:pasted": f"{INVITED[0]}\tไม่มา"}
+    )
     back = {f"{one.field.name}:unpaste": [one.filled.way_back] for one in pasted.controls if one.filled}
     since = typed(**{"opinions:row": ["n0", "n1", "n2", "n3"], "opinions:n3:text": "พิมพ์ทีหลัง"})
 

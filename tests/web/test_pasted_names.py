@@ -45,7 +45,7 @@ def test_somebody_who_came_uninvited_gets_a_row_as_such() -> None:
 
 def test_extra_names_of_a_sign_in_list_are_added_once_and_taken_back_with_it() -> None:
     lines = ["ที่\tชื่อ - สกุล\tหน่วยงาน\tภาคส่วน\tโทรศัพท์\tลายมือชื่อ", "1\tนายสมาน สุขดี\tสสจ.ลำพูน\t\t053-1\tสมาน"]
-    lines += ["2\tนายจร มาเอง\tชมรมลำไย\tเอกชน\t081-2\tจร", *["3\tนางมา ดูงาน\t\t\t\t"] * 2]
+    lines += ["2\tนายจร มาเอง\tชมรมลำไย\tเอกชน\t081-2\tจร", *["3\tนางมา ดูงาน\t\t\t\tมา"] * 2]
     bound = minutes("attendance", "\n".join(lines))
 
     assert table(bound, "uninvited") == [["นายจร มาเอง · ชมรมลำไย", "business"], ["นางมา ดูงาน", ""]]
@@ -59,7 +59,6 @@ def test_extra_names_of_a_sign_in_list_are_added_once_and_taken_back_with_it() -
     "pasted",
     [
         "ชื่อ - สกุล\tหน่วยงาน\nนายสมาน สุขดี\tสสจ.ลำพูน",
-        "ลำดับ\tชื่อ - สกุล\tตำแหน่ง\tหน่วยงาน\tลายมือชื่อ\n1\tนายสมาน สุขดี\tนักวิชาการ\tสสจ.ลำพูน\tสมาน",
         "นายสมาน สุขดี\tสสจ.ลำพูน",
     ],
 )
@@ -74,8 +73,10 @@ def test_a_sign_in_list_says_who_came_and_leaves_the_others_to_be_chosen(pasted:
 
 
 @pytest.mark.parametrize("headings", ["", "หน่วยงาน\tการมาประชุม\n"])
-def test_nothing_changes_where_no_line_can_be_read(headings: str) -> None:
-    assert table(minutes("attendance", f"{headings}สสจ.ลำพูน\tยังไม่ทราบ"), "attendance") == [["attended"]] * 3
+def test_only_its_own_row_is_emptied_by_a_line_that_cannot_be_read(headings: str) -> None:
+    bound = minutes("attendance", f"{headings}สสจ.ลำพูน\tยังไม่ทราบ")
+
+    assert table(bound, "attendance") == [[""], ["attended"], ["attended"]]
 
 
 def test_ditto_marks_repeat_the_cell_above_and_a_total_is_no_speaker() -> None:

@@ -155,7 +155,15 @@ class TaskForm:
         if not wrong:
             return bound
         bound.errors = tuple(
-            FormError(control.first_input_id, told, searched, control.filled is not None, control.asked, bound.sure_id)
+            FormError(
+                control.first_input_id,
+                told,
+                searched,
+                control.filled is not None,
+                control.asked,
+                bound.sure_id,
+                has_remarks=bool(control.filled and control.filled.left),
+            )
             for control, told in bound.said()
         )
         return bound

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from flask_babel import gettext as _
 
 from web.task_forms.decisions import DECISION, OBSERVATIONS, decides_many, is_decision
+from web.task_forms.paste_report import Remark, read_carried
 from web.task_forms.pasting import Filled
 from web.task_forms.records import Lookup
 from web.task_forms.schema import CHOSEN, Field, FieldType, FormSchema, Option
@@ -27,6 +28,7 @@ class FormError:
     filled: bool = False  # no error either: what was pasted stands in its rows now
     asked: bool = False  # it may be right, which the person has to say
     sure_id: str = ""  # the box in which that is said
+    has_remarks: bool = False  # of what was pasted, something is left to look at
 
 
 @dataclass(frozen=True, slots=True)
@@ -95,6 +97,13 @@ class Control:
             return ()
         options = {child.field.key: child.options for child in self.children[0].children}
         return tuple(Control(entry, options[entry.key], self.shown) for entry in common_fields(self.field))
+
+    def remarks(self, carried: str) -> list[Remark]:
+        """Return what the last paste into this list has left to look at, but for what was filled in or taken out."""
+        remarks = self.filled.remarks if self.filled else read_carried(carried)
+        inputs = (name for row in self.children for child in row.children for name in child.field.names())
+        empty = {name for name in inputs if not "".join(self.shown.get(name, ())).strip()} if remarks else set()
+        return [one for one in remarks if not one.about or empty.intersection(one.about)]
 
     def is_ticked(self, row: Control) -> bool:
         """Tell whether a row of this table is to get the common answer."""

@@ -24,6 +24,8 @@ _ALIKE: Final = tuple(
         "ผลการพิจารณา ผลพิจารณา คำตอบ",
         "เหตุผล คำชี้แจง",
         "หมายเหตุ",
+        "ลายมือชื่อ ลายเซ็น ลงชื่อ",
+        "โทรศัพท์ เบอร์โทร เบอร์โทรศัพท์ อีเมล",
         _WHO,
     )
 )
@@ -40,7 +42,7 @@ def is_heading(cell: str, fields: Sequence[Field]) -> bool:
 
 def columns_of(cells: Sequence[str], asked: Sequence[Field]) -> list[Field | None]:
     """Return the field of each column by its heading; one that is worded otherwise is the field in its place."""
-    named = [None if _counts(cell) else _headed(cell, asked) for cell in cells]
+    named = [None if _counts(cell) else field_headed(cell, asked) for cell in cells]
     unknown = [place for place, cell in enumerate(cells) if named[place] is None and not is_heading(cell, asked)]
     missing = [entry for entry in asked if entry not in named]
     if len(unknown) == len(missing):
@@ -49,7 +51,8 @@ def columns_of(cells: Sequence[str], asked: Sequence[Field]) -> list[Field | Non
     return named
 
 
-def _headed(cell: str, asked: Sequence[Field]) -> Field | None:
+def field_headed(cell: str, asked: Sequence[Field]) -> Field | None:
+    """Return the field that a heading is for, by its label or by what else such a column is called."""
     parts = _parts(cell)
     same = next((entry for entry in asked if _parts(entry.label) == parts), None)
     if same is not None or not parts:

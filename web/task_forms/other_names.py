@@ -2,13 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from flask_babel import gettext as _
 
 from web.task_forms.known_rows import CHOICES, JOINT
+from web.task_forms.paste_report import Put, Typed, Written
 from web.task_forms.schema import Field, FieldType
-from web.task_forms.table_pasting import Put, Typed, Written, add_rows
+from web.task_forms.table_pasting import add_rows
 from web.task_forms.tree import Node, Tree
 from workflows.lists.pasted import Line
 
@@ -20,19 +19,13 @@ def others_of(entry: Field, tree: Tree) -> Node | None:
     return found if found is not None and found.field.children[0].type is FieldType.TEXTFIELD else None
 
 
-def put_others(node: Node, others: Node, put: Put, now: Typed, written: Written) -> bool:
-    """Take out of `put` the strangers that give no answer or the first, such as "came"; tells whether any were.
+def put_others(others: Node, put: Put, now: Typed, written: Written) -> bool:
+    """Take out of `put` the strangers that give the usual answer, such as "came"; tells whether any were.
 
     Who stayed away or sent somebody was asked to come: such a line means a row that was not found.
     """
-    asked = next(child for child in node.field.children if child.has_value)
-    usual = [{asked.name: [option.code]} for option in asked.options[:1]]
-    taken = []
-    for line in put.strangers:
-        answers = [answer for cell in line.cells if cell and (answer := written(asked, cell))]
-        cells = _cells(line, put.columns, asked, others.field, written)
-        if cells[0] and all(answer in usual for answer in answers):
-            taken.append(Line(line.number, cells, cells))
+    rows = ((line.number, _cells(line, others.field, written)) for line in put.came)
+    taken = [Line(number, cells, cells) for number, cells in rows if cells[0]]
     if not taken:
         return False
     added = add_rows(others, taken, now, written, start=(0, 0), known=())
@@ -45,10 +38,9 @@ def put_others(node: Node, others: Node, put: Put, now: Typed, written: Written)
     return bool(placed)
 
 
-def _cells(line: Line, columns: Sequence[Field | None], asked: Field, table: Field, written: Written) -> list[str]:
-    """Return a line as a row of the table: the name with its office, and its choices; no numbers, no signature."""
-    headed = [cell for cell, column in zip(line.cells, columns, strict=False) if column] if columns else line.cells
-    cells = [cell for cell in headed if any(map(str.isalpha, cell)) and not written(asked, cell)]
+def _cells(line: Line, table: Field, written: Written) -> list[str]:
+    """Return a line as a row of the table: the name with its office, and its choices; no numbers."""
+    cells = [cell for cell in line.cells if any(map(str.isalpha, cell))]
     chosen = [
         next((cell for cell in cells if entry.type in CHOICES and written(entry, cell)), "")
         for entry in table.children[1:]

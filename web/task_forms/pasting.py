@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from web.task_forms.other_names import others_of, put_others
+from web.task_forms.paste_report import Remark
 from web.task_forms.repeated_lines import repeated_among, told_repeated
 from web.task_forms.schema import Field, FieldType, Option
 from web.task_forms.table_pasting import put_cells, takes_cells
@@ -40,6 +41,12 @@ class Filled:
     left: Sequence[str]
     is_done: bool = True  # else something is wrong, and nothing was put anywhere
     way_back: str = ""  # what the button sends that takes it back
+    about: Mapping[str, Sequence[str]] | None = None  # by line of `left`: the inputs that it asks to fill in
+
+    @property
+    def remarks(self) -> list[Remark]:
+        """What is left to look at."""
+        return [Remark(text, (self.about or {}).get(text, ())) for text in self.left]
 
 
 def fill_in(tree: Tree, typed: Raw, options: OptionsOf) -> tuple[Raw, dict[str, Filled]]:
@@ -76,13 +83,17 @@ def _fill(node: Node, lines: Sequence[Line], now: dict[str, Sequence[str]], opti
         beside = [one for one in tree.walk() if one.field.fixed_rows and not one.row]
         written = partial(_written, options=options, month_first=month_first)
         put, others = put_cells(node, lines, now, written, beside), others_of(node.field, tree)
-        has_others = others is not None and put_others(node, others, put, now, written)
+        has_others = others is not None and put_others(others, put, now, written)
         told = (*_told(put.left), *(_stranger(line, node.field, tree) for line in put.strangers), *put.remarks)
-        if node.field.fixed_rows and not put.count:
-            _restore(node.field, before, now)
-        if (put.strangers or has_others) and not put.count:
+        if put.refusal:
+            return Filled(put.refusal, (), is_done=False)
+        if (put.strangers or has_others) and not put.count and not put.unread:
             return Filled(_("No pasted line names a row of this list."), told)
-        return Filled(_message(put.count, len(put.left), put.repeated), told)
+        return Filled(
+            _message(put.count, len(put.left) + put.unread, put.repeated, is_emptied=bool(put.about)),
+            told,
+            about=put.about,
+        )
     found: list[tuple[Sequence[Node], Line, Sequence[str]]]
     again: set[int] = set()
     if node.field.fixed_rows:
@@ -190,14 +201,10 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
         return show_value(field, told.first) if told is not None and told.first == told.last else {}
     if field.type in _CHOICES:
         said = canonical(cell)
-        same = (
-            one.code
-            for word in dict.fromkeys((said, _PARTICLES.sub("", said).strip() or said))
-            for one in options(field)
-            if word in map(canonical, (one.label, one.code, *one.also))
-        )
-        code = next(same, None)
-        return {field.name: [code]} if code is not None else {}
+        words = {said, _PARTICLES.sub("", said).strip() or said}
+        same = [one for one in options(field) if said in map(canonical, (one.label, one.code))][:1]
+        same = same or [one for one in options(field) if words & {*map(canonical, (one.label, *one.also))}]
+        return {field.name: [same[0].code]} if len(same) == 1 else {}  # a word of two choices decides nothing
     if field.type is FieldType.NUMBER and not any(char.isdecimal() for char in plain_digits(cell)):
         return {}
     return {field.name: [cell if field.type is FieldType.TEXTAREA else tidy(cell)]} if field.type in _WORDS else {}
@@ -208,8 +215,8 @@ def _name_of(row: Node) -> str:
     return " ".join(filter(None, shown))
 
 
-def _message(count: int, left: int, repeated: int) -> str:
-    if not count and not repeated:
+def _message(count: int, left: int, repeated: int, *, is_emptied: bool = False) -> str:
+    if not (count or repeated or is_emptied):
         return str(_("None of the pasted lines could be read. What was there stays."))
     told = ngettext(
         "%(num)d line was put into its row. Please look it over.",

@@ -2,37 +2,24 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field, replace
+from collections.abc import Sequence
 from typing import Final
 
 from flask_babel import gettext as _
 
+from web.task_forms.choice_pasting import choose
 from web.task_forms.headings import columns_of, is_heading
-from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
+from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside
+from web.task_forms.paste_report import Put, Typed, Written, accepted_words, short
 from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import MAX_ROWS, Node, typed_rows
-from workflows.lists.pasted import Line, row_holding, row_named
+from workflows.lists.paragraphs import rejoined
+from workflows.lists.pasted import Line, counts
 
 AT: Final = "pasted-at"
 """Part of the name under which a list is told in which of its inputs somebody pasted."""
-Typed = dict[str, Sequence[str]]
-Written = Callable[[Field, str], Mapping[str, Sequence[str]]]
-"""Answers what the inputs of a field hold for a cell; nothing where it does not fit."""
 _TITLE_LINES: Final = 5  # so many may stand above the headings
-
-
-@dataclass(slots=True)
-class Put:
-    """How many lines went into rows, which into none, and what is to be looked at."""
-
-    count: int = 0
-    repeated: int = 0  # stood in a row already
-    left: list[Line] = field(default_factory=list)
-    strangers: list[Line] = field(default_factory=list)  # were read, and name nobody of a list with fixed rows
-    remarks: list[str] = field(default_factory=list)
-    columns: Sequence[Field | None] = ()  # of a list with fixed rows, by the headings that were pasted
 
 
 def takes_cells(entry: Field) -> bool:
@@ -53,15 +40,15 @@ def put_cells(node: Node, lines: Sequence[Line], now: Typed, written: Written, b
         if at in child.field.names()
     )
     row, column = next(cells, (0, 0))
-    above = _above_headings(lines, node.field, written)
-    titles, lines = [line.text for line in lines[:above] if line.text], lines[above:]
     totals, lines = [line.text for line in lines if line.is_total], [line for line in lines if not line.is_total]
     if node.field.fixed_rows:
-        put = _choose(node, lines, now, written, first=row)
+        put = choose(node, lines, now, written, first=row)
     else:
-        known = known_beside(_asked(node.field), beside)
-        put = add_rows(node, [line for line in lines if line.text], now, written, start=(row, column), known=known)
-    put.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in titles]
+        above = _above_headings(lines, node.field, written)
+        rows, further = _whole_rows(lines[above:], node.field, written)
+        put = add_rows(node, rows, now, written, start=(row, column), known=known_beside(_asked(node.field), beside))
+        put.tell_joined(further)
+        put.leave_out_titles(lines[:above])
     put.remarks += [_("“%(text)s” is a total and was left out.", text=text) for text in totals]
     return put
 
@@ -73,8 +60,7 @@ def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> i
     for index, line in enumerate(lines[: _TITLE_LINES + 1]):
         cells = [cell for cell in line.cells if cell]
         called = sum(is_heading(cell, parent.children) for cell in cells)
-        heads = (called > 1 and len(cells) > widest) or (parent.fixed_rows and index > 0 and called == len(cells) > 0)
-        if heads and _is_heading(line, parent.children, written):
+        if called > 1 and len(cells) > widest and _is_heading(line, parent.children, written):
             return index
         if any(written(entry, cell) for entry in choices for cell in cells):
             break
@@ -82,140 +68,21 @@ def _above_headings(lines: Sequence[Line], parent: Field, written: Written) -> i
     return 0
 
 
-def _choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, first: int) -> Put:
-    """Set the choice of each row that a line names; lines that hold nothing but a choice go in order."""
-    asked, *why = _asked(node.field)
-    naming = [child for child in node.field.children if child.shown][-1:]
-    names = [" ".join(str(row.base.get(one.key) or "") for one in naming) for row in node.children]
-    columns: list[Field | None] = []
-    headings: Sequence[str] = ()
-    if lines and _is_heading(lines[0], node.field.children, written):
-        headings, columns = lines[0].cells, columns_of(lines[0].cells, node.field.children)
-        first, lines = first - lines[0].number, lines[1:]
-    said = [[cell for cell in line.cells if cell and written(asked, cell)] for line in lines]
-    because = [_reason_at(line, own, columns, why) for line, own in zip(lines, said, strict=True)]
-    rest = [
-        [cell for place, cell in enumerate(line.cells) if cell and cell not in own and place != at]
-        for line, own, at in zip(lines, said, because, strict=True)
-    ]
-    named = _rows_named(rest, names)
-    if all(one.type is not FieldType.TEXTAREA for one in naming):  # any word may occur in a long text
-        named = _with_parts(named, rest, names)
-    is_proposed = all(row.base.get(asked.key) for row in node.children)
-    if is_proposed and not any(said) and _only_names(node, zip(headings, columns, strict=True), rest, named, names):
-        return replace(_tick_off(node, zip(lines, named, strict=True), names, now, written), columns=columns)
-    beside = (cell for cells, own in zip(rest, said, strict=True) if own for cell in cells)
-    in_order = all(row is None for row in named) and all(map(_counts, beside))
-    put, taken = Put(columns=columns), set[int]()
-    for index, line in enumerate(lines):
-        row = first + line.number - 1 if in_order else named[index]
-        if not line.text:
-            continue
-        if row is None or row >= len(names) or row in taken:
-            is_stranger = row is None and said[index] and not all(map(_counts, rest[index]))
-            (put.strangers if is_stranger else put.left).append(line)
-            continue
-        taken.add(row)
-        entry = asked.in_row(node.field, node.children[row].row)
-        if len(set(said[index])) == 1:
-            now.update(written(entry, said[index][0]))
-            if (at := because[index]) is not None:
-                _add_text(why[0].in_row(node.field, node.children[row].row), line.written[at], now)
-            put.count += 1
-        else:
-            now[entry.name] = [""]  # what stood there is not what was pasted
-            put.left.append(line)
-    if len(names) - len(taken) <= put.count:  # else only some rows were meant
-        is_unsure = not in_order and any(own and row is None for own, row in zip(said, named, strict=True))
-        passed_over = ((node.children[row], name) for row, name in enumerate(names) if row not in taken)
-        put.remarks += [_pass_over(row, asked, name, now, is_unsure=is_unsure) for row, name in passed_over]
-    return put
+def _whole_rows(lines: Sequence[Line], parent: Field, written: Written) -> tuple[list[Line], list[Line]]:
+    """Return the rows of a table, with its headings once, and the lines that were further paragraphs of a cell."""
+    asked = _asked(parent)
+    takes_paragraphs = any(entry.type is FieldType.TEXTAREA for entry in asked)
 
+    def stands_alone(line: Line) -> bool:
+        chooses = asked[0].type in CHOICES and written(asked[0], line.cells[0])
+        return bool(chooses) or (len(line.cells) > 1 and _is_heading(line, parent.children, written))
 
-def _only_names(
-    node: Node,
-    headed: Iterable[tuple[str, Field | None]],
-    lines: Sequence[Sequence[str]],
-    named: Sequence[int | None],
-    names: Sequence[str],
-) -> bool:
-    """Tell whether lines name rows and hold no answer: no column is headed so, or nothing stands behind the name."""
-    if all(row is None for row in named):
-        return False
-    if columns := [column for heading, column in headed if is_heading(heading, node.field.children)]:
-        return _asked(node.field)[0] not in columns
-    last = [cells[-1:] for cells in lines]
-    ending = _with_parts(_rows_named(last, names), last, names)
-    return all(row in (None, end) for row, end in zip(named, ending, strict=True))
-
-
-def _tick_off(
-    node: Node, named: Iterable[tuple[Line, int | None]], names: Sequence[str], now: Typed, written: Written
-) -> Put:
-    """Read a list of names, as people sign it: what is proposed holds of the rows that it names, and of no other."""
-    asked, put, taken = _asked(node.field)[0], Put(), set[int]()
-    for line, at in named:
-        if at is not None:
-            row = node.children[at]
-            now.update(written(asked.in_row(node.field, row.row), str(row.base[asked.key])))
-            taken.add(at)
-            put.count += 1
-        elif line.text:
-            put.strangers.append(line)
-    told = _("The list has only names: those on it get the proposed answer for “%(label)s”.", label=asked.label)
-    others = ((node.children[at], name) for at, name in enumerate(names) if at not in taken)
-    put.remarks += [told, *(_pass_over(row, asked, name, now, is_unsure=True) for row, name in others)]
-    return put
-
-
-def _pass_over(row: Node, asked: Field, name: str, now: Typed, *, is_unsure: bool) -> str:
-    """Say that no line names a row; where one that was not read may be its own, what was only proposed is emptied."""
-    (entry,) = (child.field for child in row.children if child.field.key == asked.key)
-    proposed = row.base.get(asked.key)
-    if is_unsure and proposed and list(now.get(entry.name, ())) == [proposed]:
-        now[entry.name] = [""]
-        return str(_("No line was found for “%(name)s”: please choose its answer.", name=name))
-    return str(_("No line for “%(name)s”: what stood there stays.", name=name))
-
-
-def _rows_named(lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[int | None]:
-    """Return the row that each line names; rows of the same words are taken one after the other."""
-    found: list[int | None] = []
-    names = [written_out(name) for name in names]
-    offices = [name.rpartition(JOINT)[2] for name in names]
-    for line in lines:
-        cells = [written_out(cell) for cell in line]
-        row = row_named(cells, names)
-        if row is None and offices != names:
-            row = row_named(cells, offices)
-            row = row if row is not None and offices.count(offices[row]) == 1 else None
-        if row is not None and row in found:
-            row = next((at for at, name in enumerate(names) if name == names[row] and at not in found), row)
-        found.append(row)
-    return found
-
-
-def _with_parts(named: Sequence[int | None], lines: Sequence[Sequence[str]], names: Sequence[str]) -> list[int | None]:
-    """Give a line that names no row the one of whose name it has a part, unless another line may mean that too."""
-    names = [written_out(name) for name in names]
-    meant = [
-        row_holding([written_out(cell) for cell in line], names) if row is None else row
-        for row, line in zip(named, lines, strict=True)
-    ]
-    return [one if meant.count(one) == 1 else row for row, one in zip(named, meant, strict=True)]
-
-
-def _reason_at(line: Line, chosen: Sequence[str], columns: Sequence[Field | None], why: Sequence[Field]) -> int | None:
-    """Return the place of the cell with the reason: under its heading, or without headings behind the choice."""
-    if not why or not chosen or (columns and why[0] not in columns):
-        return None
-    at = columns.index(why[0]) if columns else line.cells.index(chosen[0]) + 1
-    return at if at < len(line.cells) and line.cells[at] else None
-
-
-def _add_text(entry: Field, text: str, now: Typed) -> None:
-    there = "".join(now.get(entry.name, ())).strip()
-    now[entry.name] = [there if text in there else f"{there}\n{text}".strip()]
+    is_headed = bool(lines) and _is_heading(lines[0], parent.children, written)
+    rows, further = rejoined(lines, stands_alone, is_headed=is_headed) if takes_paragraphs else (list(lines), [])
+    rows = [line for line in rows if line.text]
+    if rows and is_headed:
+        rows[1:] = [line for line in rows[1:] if line.cells != rows[0].cells]
+    return rows, further
 
 
 def add_rows(
@@ -241,12 +108,14 @@ def add_rows(
             put.repeated += 1
             put.remarks += filter(None, [same])
             continue
+        if not any(cell for cell, column in zip(joined, columns, strict=False) if column):
+            told = _("“%(text)s” stands in no column of this list and was left out.", text=line.text)
+            put.remarks += [] if counts(line.text) else [told]
+            continue
         if not free and len(rows) >= MAX_ROWS:
             put.left.append(line)
             continue
-        if not free:
-            number += 1
-            rows.append(f"n{number}")
+        rows += [] if free else [f"n{(number := number + 1)}"]
         row = free.pop(0) if free else rows[-1]
         put.count += 1
         filled.append(row)
@@ -255,17 +124,16 @@ def add_rows(
             column = columns[place] if place < len(columns) else None
             entry = written(column.in_row(parent, row), cell) if column and cell else {}
             now.update(entry)
-            if cell and not entry and not (place == 0 and column is None and _counts(cell)):
+            if cell and not entry and not (place == 0 and column is None and counts(cell)):
                 unfit.setdefault(place, []).append((rows.index(row) + 1, cell))
     taken_over = [told for one in known if (told := _take_over(one, parent, filled, now, written))]
-    lacking = (entry for entry in _asked(parent) if headings and entry.required and entry not in columns)
-    put.remarks += [
-        _no_column(entry) for entry in lacking if any(_is_free(parent, row, [entry], now) for row in filled)
-    ]
+    _tell_lacking(parent, columns if headings else _asked(parent), filled, now, put)
     put.remarks += taken_over
     for place, cells in sorted(unfit.items()):
-        heading = "".join(headings[place : place + 1]) or str(place + 1)
-        put.remarks.append(_not_taken(cells, columns[place] if place < len(columns) else None, heading))
+        if (column := columns[place] if place < len(columns) else None) is None:
+            put.remarks.append(_without_field(cells, "".join(headings[place : place + 1]) or str(place + 1)))
+        else:
+            _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, put)
     now[f"{parent.name}:row"] = rows
     return put
 
@@ -319,7 +187,7 @@ def _in_order(lines: Sequence[Line], asked: Sequence[Field], written: Written, *
     """Return the field of each column from the one in which it was pasted, or from as far left as they need."""
     width = max((len(line.cells) for line in lines), default=0)
     takes_numbers = asked[first].type is FieldType.NUMBER and width <= len(asked)
-    counted = width > 1 and not takes_numbers and all(_counts(line.cells[0]) for line in lines)
+    counted = width > 1 and not takes_numbers and all(counts(line.cells[0]) for line in lines)
     width -= counted
     first = max(0, min(first, len(asked) - width))
     if first + width < len(asked) and asked[first].type in CHOICES:
@@ -336,10 +204,6 @@ def _is_heading(line: Line, fields: Sequence[Field], written: Written) -> bool:
     return 2 * len(called) >= len(cells) and set(chosen) <= set(called) and (not chosen or len(called) == len(cells))
 
 
-def _counts(cell: str) -> bool:
-    return cell.strip("().").isdecimal()
-
-
 def _is_free(parent: Field, row: str, columns: Sequence[Field | None], now: Typed) -> bool:
     names = (name for column in columns if column for name in column.in_row(parent, row).names())
     return not any("".join(now.get(name, ())).strip() for name in names)
@@ -349,26 +213,37 @@ def _asked(parent: Field) -> list[Field]:
     return [child for child in parent.children if child.has_value]
 
 
-def _no_column(entry: Field) -> str:
-    return str(_("The pasted table has no column for “%(label)s”: please fill it in.", label=entry.label))
+def _tell_lacking(parent: Field, columns: Sequence[Field | None], rows: Sequence[str], now: Typed, put: Put) -> None:
+    """Ask for what is needed and has no column."""
+    for entry in (entry for entry in _asked(parent) if entry.required and entry not in columns):
+        if empty := [entry.in_row(parent, row).names()[0] for row in rows if _is_free(parent, row, [entry], now)]:
+            put.ask(_("The pasted table has no column for “%(label)s”: please fill it in.", label=entry.label), empty)
 
 
-def _not_taken(cells: Sequence[tuple[int, str]], column: Field | None, heading: str) -> str:
-    """Say once of a pasted column which of its cells went nowhere."""
+def _without_field(cells: Sequence[tuple[int, str]], heading: str) -> str:
+    """Say once of a pasted column that its cells went nowhere."""
     (number, cell), *more = cells
-    if more and column is None:
-        facts = {"heading": heading, "count": len(cells), "text": cell}
-        return str(
-            _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **facts)
-        )
-    if more and column is not None:
-        numbers, texts = (
-            ", ".join(str(row) for row, _text in cells),
-            "”, “".join(dict.fromkeys(text for _row, text in cells)),
-        )
-        return str(
-            _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=column.label)
-        )
-    if column is None:
+    if not more:
         return str(_("Row %(number)s: there is no column for “%(text)s”.", number=number, text=cell))
-    return str(_("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=number, text=cell, label=column.label))
+    facts = {"heading": heading, "count": len(cells), "text": short(cell)}
+    return str(
+        _("Column “%(heading)s” has no field here: %(count)s cells, such as “%(text)s”, were left out.", **facts)
+    )
+
+
+def _tell_unfit(cells: Sequence[tuple[int, str]], inputs: Sequence[Field], now: Typed, put: Put) -> None:
+    """Say once of a pasted column which of its cells have left their inputs empty, and what would fit."""
+    names = [entry.names()[0] for entry in inputs]
+    empty = {name: cell for name, cell in zip(names, cells, strict=True) if not any(now.get(name, ()))}
+    if empty:
+        put.ask(_not_taken([*empty.values()], inputs[0]), empty)
+
+
+def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
+    numbers, label = ", ".join(str(row) for row, _text in cells), column.label
+    texts = "”, “".join(dict.fromkeys(text for _row, text in cells))
+    if len(cells) > 1:
+        told = _("Rows %(numbers)s: “%(texts)s” do not fit “%(label)s”.", numbers=numbers, texts=texts, label=label)
+    else:
+        told = _("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=numbers, text=texts, label=label)
+    return f"{told} {accepted_words(column, texts)}".strip()

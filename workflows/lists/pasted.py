@@ -70,8 +70,8 @@ def place(lines: Sequence[Line], names: Sequence[str]) -> Placed:
 
     Where there are as many lines as rows, and no name says otherwise, the order tells: people word steps their own way.
     """
-    plain = [_plain(name) for name in names]
-    named = {line.number: _named(line, plain) for line in lines}
+    bare = [plain(name) for name in names]
+    named = {line.number: _named(line, bare) for line in lines}
     if lines and not _has_number(lines[0]) and named[lines[0].number] is None and len(lines) > 1:
         lines = lines[1:]  # the headings of its columns
     known = {index: named[line.number] for index, line in enumerate(lines) if named[line.number] is not None}
@@ -94,23 +94,23 @@ def place(lines: Sequence[Line], names: Sequence[str]) -> Placed:
 
 def row_named(cells: Sequence[str], names: Sequence[str]) -> int | None:
     """Return the row that one of some cells names: by its name, its beginning, or with a title before it."""
-    plain = [_plain(name) for name in names]
-    said = [word for cell in cells if (word := _plain(cell))]
-    same = next((plain.index(word) for word in said if word in plain), None)
+    bare = [plain(name) for name in names]
+    said = [word for cell in cells if (word := plain(cell))]
+    same = next((bare.index(word) for word in said if word in bare), None)
     if same is not None:
         return same
     for word in reversed(said):
-        alike = [row for row, name in enumerate(plain) if name.startswith(word) or word.endswith(name)]
-        if len(alike) == 1 and _is_name(word, plain[alike[0]]):
+        alike = [row for row, name in enumerate(bare) if name.startswith(word) or word.endswith(name)]
+        if len(alike) == 1 and _is_name(word, bare[alike[0]]):
             return alike[0]
     return None
 
 
 def row_holding(cells: Sequence[str], names: Sequence[str]) -> int | None:
     """Return the only row of whose name a cell is a part, as เกษตรจังหวัด is of its office's."""
-    plain = [_plain(name) for name in names]
-    said = (word for cell in cells if len(word := _plain(cell)) >= _SHORTEST)
-    holding = ([row for row, name in enumerate(plain) if word in name] for word in said)
+    bare = [plain(name) for name in names]
+    said = (word for cell in cells if len(word := plain(cell)) >= _SHORTEST)
+    holding = ([row for row, name in enumerate(bare) if word in name] for word in said)
     found = {rows[0] for rows in holding if len(rows) == 1}
     return found.pop() if len(found) == 1 else None
 
@@ -119,8 +119,8 @@ def without_name(line: Line, name: str) -> list[str]:
     """Return the cells of a line without the name of its row, behind which a date may stand in the same cell."""
     found = []
     for cell in filter(None, line.cells):
-        own = [part for part in _parts(cell) if _is_name(_plain(part), _plain(name))]
-        if _plain(cell) != _plain(name):
+        own = [part for part in _parts(cell) if _is_name(plain(part), plain(name))]
+        if plain(cell) != plain(name):
             found.append(cell.removeprefix(own[-1]).strip() if own else cell)
     return [cell for cell in found if cell]
 
@@ -131,11 +131,11 @@ def _records(text: str) -> Iterator[list[str]]:
     cells: list[str] = []
     at, end = 0, "\n"
     while end and (found := _CELL.match(text, at)):
-        quoted, plain, end = found.groups()
+        quoted, bare, end = found.groups()
         at = found.end()
         if quoted is not None and quoted.startswith("\n") and (quoted.endswith("\n") or "\t" in quoted):
-            quoted, plain, end, at = None, '"', "\n", found.start() + 2  # ditto marks on two lines
-        cells.append(plain if quoted is None else quoted.replace('""', '"'))
+            quoted, bare, end, at = None, '"', "\n", found.start() + 2  # ditto marks on two lines
+        cells.append(bare if quoted is None else quoted.replace('""', '"'))
         if end != "\t":
             yield cells
             cells = []
@@ -152,7 +152,7 @@ def _filled_down(records: Iterator[list[str]]) -> Iterator[list[str]]:
 
 def _named(line: Line, names: Sequence[str]) -> int | None:
     """Return the row that a line names: by just its name, else by words that fit the name of no other row."""
-    said = [plain for cell in line.cells for part in _parts(cell) if (plain := _plain(part))]
+    said = [word for cell in line.cells for part in _parts(cell) if (word := plain(part))]
     for word in said:
         if word in names:
             return names.index(word)
@@ -175,7 +175,13 @@ def _parts(cell: str) -> list[str]:
     return [cell, *([cell[: before.end()]] if before else [])]
 
 
-def _plain(text: str) -> str:
+def counts(cell: str) -> bool:
+    """Tell whether a cell is nothing but the number of its line."""
+    return cell.strip("().").isdecimal()
+
+
+def plain(text: str) -> str:
+    """Return a name as it is compared: without its number, spaces and punctuation."""
     return _BETWEEN.sub("", _NUMBERING.sub("", canonical(text))).lower()
 
 

@@ -3,7 +3,10 @@
 // Word's plain text does not tell the end of a paragraph from that of a row, its HTML does.
 export function copiedTable(clipboard) {
   const page = pageOf(clipboard);
-  return page.querySelectorAll("td, th").length < 2 ? "" : linesOf(page.body).map((cells) => cells.map(quoted).join("\t")).join("\n");
+  const lines = page.querySelectorAll("td, th").length < 2 ? [] : linesOf(page.body);
+  const width = lines.reduce((widest, cells) => Math.max(widest, cells.length), 1);
+  // A line between tables is as wide as they are: a narrow one would be read as a paragraph of the cell above it.
+  return lines.map((cells) => cells.map(quoted).join("\t") + "\t".repeat(cells.length === 1 ? width - 1 : 0)).join("\n");
 }
 
 // For a long text, where a cell has several lines: Excel's plain text has quotation marks that nobody has typed, and

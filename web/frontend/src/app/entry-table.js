@@ -18,7 +18,9 @@ export function startEntryTables() {
   document.addEventListener("input", (event) => {
     const row = event.target.closest?.("[data-entry-table] [data-list-row]");
     if (row) keepOneFree(row);
+    settleRemarks();
   });
+  settleRemarks();
 
   // The page comes back with what was pasted: the keyboard goes on in that table.
   window.addEventListener("pageshow", () => {
@@ -27,6 +29,18 @@ export function startEntryTables() {
     focusIn(list.querySelector("tbody td:not(.entry-number)"), { preventScroll: true });
     list.scrollIntoView({ block: "start", behavior: "instant" });
   });
+}
+
+// What a paste has left empty is marked, and its remark stays, until it is filled in or its row is taken out.
+function settleRemarks() {
+  for (const list of document.querySelectorAll("[data-list]:has([data-about])")) {
+    const typed = new FormData(list.closest("form"));
+    for (const remark of list.querySelectorAll("[data-about]")) {
+      const inputs = remark.dataset.about.split(" ").flatMap((name) => document.getElementsByName(name)[0] ?? []);
+      for (const input of inputs) input.closest("td")?.classList.toggle("is-open", !typed.get(input.name));
+      remark.hidden = inputs.every((input) => typed.get(input.name));
+    }
+  }
 }
 
 function focusIn(cell, how) {
