@@ -34,6 +34,7 @@ _GREETING: Final = 5.0  # seconds that a server has to say so
 class _Connection(sqlite3.Connection):
     """A connection that knows whether its next transaction will write; it waits for no network, so nothing waits."""
 
+    travels = False  # so nothing is asked ahead
     will_write = False
     turns: WriteQueue | None = None
     _has_turn = False
@@ -65,9 +66,6 @@ class _Connection(sqlite3.Connection):
     def ask_all(self, statements: Iterable[tuple[str, Any]]) -> list[sqlite3.Cursor]:
         """Run statements one after another."""
         return [self.execute(sql, parameters) for sql, parameters in statements]
-
-    def ask_ahead(self, sql: str, parameters: Any, tables: frozenset[str]) -> None:
-        """Do nothing: asking costs no journey."""
 
     def keep_plans(self) -> None:
         """Do nothing: a plan is kept for each statement anyway."""
@@ -214,6 +212,7 @@ def _open_postgresql(url: URL, pool_size: int, patience: float | None) -> Engine
         url.set(drivername=f"postgresql+{DRIVER}"),
         pool_size=pool_size,
         max_overflow=pool_size * 2,
+        pool_use_lifo=True,  # the server's process that worked last has it all at hand
         hide_parameters=True,
         connect_args=options,
     )

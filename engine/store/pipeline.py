@@ -23,12 +23,13 @@ from engine.store.outages import ServerSilent
 
 _MOST_PREPARED: Final = 400
 _GOOD: Final = frozenset({ExecStatus.TUPLES_OK, ExecStatus.COMMAND_OK})
+_AS_TEXT: Final = [PyFormat.TEXT]
 _NOT_ONE: Final = "22012"  # division by zero: see `_of_one_row`
 
 Row = tuple[Any, ...]
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Statement:
     """What is sent: its text with values as `$1`, and those; `otherwise` makes the error unless it changes one row."""
 
@@ -74,7 +75,7 @@ class Pipeline:
         """
         if self._pgconn.status != ConnStatus.OK:
             raise OperationalError("Expected an open connection, but it is closed.")
-        written = [[self._written(value) for value in each.values] for each in statements]
+        written = [self._written(each.values) for each in statements]
         self._pgconn.enter_pipeline_mode()
         try:
             places, preparing = self._send(statements, written)
@@ -102,7 +103,7 @@ class Pipeline:
         count = 0
         for each, values in zip(statements, written, strict=True):
             sql = each.sql if each.otherwise is None else _of_one_row(each.sql)
-            formats = [Format.BINARY if type(value) is bytes else Format.TEXT for value in each.values]
+            formats = _formats(each.values) if bytes in map(type, each.values) else None
             if not (self.prepares and values):
                 pgconn.send_query_params(sql.encode(), values, None, formats)
             else:
@@ -162,20 +163,26 @@ class Pipeline:
         self._transformer.set_pgresult(result)
         return Answer(result.command_tuples or 0, self._transformer.load_rows(0, result.ntuples, tuple))
 
-    def _written(self, value: Any) -> bytes | None:
-        """Return a value as it is sent."""
-        kind = type(value)
-        if value is None or kind is bytes:
-            return value  # type: ignore[no-any-return]
-        if isinstance(value, str):
-            text = value.encode()
-            if b"\0" in text:
-                raise DataError("PostgreSQL text fields cannot contain NUL (0x00) bytes")
-            return text
-        if kind is int:
-            return b"%d" % value
-        (other,) = self._transformer.dump_sequence([value], [PyFormat.TEXT])
-        return None if other is None else bytes(other)
+    def _written(self, values: Sequence[Any]) -> list[bytes | None]:
+        """Return values as they are sent."""
+        written: list[bytes | None] = []
+        for value in values:
+            if value is None or type(value) is bytes:
+                written.append(value)
+            elif isinstance(value, str):
+                if "\0" in value:
+                    raise DataError("PostgreSQL text fields cannot contain NUL (0x00) bytes")
+                written.append(value.encode())
+            elif type(value) is int:
+                written.append(b"%d" % value)
+            else:
+                (other,) = self._transformer.dump_sequence([value], _AS_TEXT)
+                written.append(None if other is None else bytes(other))
+        return written
+
+
+def _formats(values: Sequence[Any]) -> list[Format]:
+    return [Format.BINARY if type(value) is bytes else Format.TEXT for value in values]
 
 
 def _of_one_row(sql: str) -> str:

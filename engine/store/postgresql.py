@@ -38,6 +38,8 @@ _KEEP_PLANS: Final = Statement("SET LOCAL plan_cache_mode = force_generic_plan")
 class Connection(psycopg.Connection[tuple[Any, ...]]):
     """A connection that sends several statements in one journey."""
 
+    travels = True
+
     def __init__(self, *arguments: Any, **options: Any) -> None:
         super().__init__(*arguments, **options)
         self._waiting: list[Statement] = []
@@ -125,8 +127,8 @@ class Connection(psycopg.Connection[tuple[Any, ...]]):
         self, sql: str, parameters: Any, tables: frozenset[str], otherwise: Callable[[], Exception] | None = None
     ) -> None:
         """Put a statement that changes a table aside until the next that is asked for, at the latest until commit."""
-        for known in [known for known, (*_, read) in self._answered.items() if not read.isdisjoint(tables)]:
-            del self._answered[known]
+        if self._answered:
+            self._answered = {known: kept for known, kept in self._answered.items() if kept[2].isdisjoint(tables)}
         self._waiting.append(Statement(sql, parameters, otherwise))
 
     def send_waiting(self, *, before: str = "") -> None:

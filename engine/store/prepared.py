@@ -130,7 +130,7 @@ class Prepared:
         Whoever asks it then is answered without a journey, unless its tables were written to meanwhile.
         """
         raw = _raw(connection)
-        if raw is not None:
+        if raw is not None and raw.travels:
             form = self._form(connection, values)
             raw.ask_ahead(form.sql, form.parameters(values), form.tables)
 
