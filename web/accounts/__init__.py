@@ -87,7 +87,7 @@ def _load(token: str) -> SignedIn | None:
             account_id=opened.account_id,
             person_id=opened.person_id,
             login=opened.login,
-            name=directory().names_of(read.session, [opened.person_id]).get(opened.person_id, opened.login),
+            name=(capacities and capacities[0].holder) or _name_of(read, opened),
             capacities=capacities,
             capacity=next((held for held in capacities if held.id == opened.capacity), usual_of(capacities)),
             coming=coming_of(read, opened.person_id, capacities),
@@ -107,6 +107,10 @@ def _load(token: str) -> SignedIn | None:
         g.session_use_recorded = True
         _record_use(opened)
     return user
+
+
+def _name_of(read: Reading, opened: OpenSession) -> str:
+    return directory().names_of(read.session, [opened.person_id]).get(opened.person_id, opened.login)
 
 
 def _has_moved(read: Reading, opened: OpenSession, capacities: Sequence[Capacity]) -> bool:

@@ -8,7 +8,7 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext, supp
 from dataclasses import dataclass, field
 from typing import TypeAlias, TypeVar
 
-from flask import Flask, current_app, g
+from flask import Flask, g
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy.orm import Session
@@ -19,6 +19,7 @@ from web.core.identity import SignedIn
 from web.core.logs import note_instances
 from web.core.panels import Panels
 from web.core.people import Directory
+from web.core.proxies import present_app, present_globals
 from web.core.variables import UnreadableValue
 from workflows.files.kinds import chosen_kinds
 from workflows.files.limits import Limits
@@ -30,7 +31,6 @@ _HANDED_ON = "saanphaen_reading"
 _AT_HAND = "saanphaen_readings_open"
 _TRIES = "only_tries"
 _SAVED = "saanphaen_saved"
-_APPLICATION = current_app._get_current_object  # type: ignore[attr-defined]  # noqa: SLF001
 Result = TypeVar("Result")
 AddressFollower: TypeAlias = Callable[[UnitOfWork, Collection[str]], Sequence[str]]
 """Gets the transaction that has changed the addresses for mail of these people; answers what the page tells of it."""
@@ -76,13 +76,13 @@ def file_store(settings: Settings) -> DirectoryStore:
 
 def composition() -> Composition:
     """Return the parts of the present application."""
-    parts: Composition = _APPLICATION().extensions[EXTENSION]
+    parts: Composition = present_app().extensions[EXTENSION]
     return parts
 
 
 def present_user() -> SignedIn:
     """Return who `current_user` stands for: through that, each attribute costs as much as finding them."""
-    user: SignedIn = current_user._get_current_object()  # noqa: SLF001
+    user: SignedIn = present_globals().get("_login_user") or current_user._get_current_object()  # noqa: SLF001
     return user
 
 
@@ -110,7 +110,7 @@ def account_owners(read: Reading, persons: Collection[str]) -> set[str]:
 @contextmanager
 def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = None) -> Iterator[UnitOfWork]:
     """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving."""
-    actor = actor or current_user.actor
+    actor = actor or present_user().actor
     _close_handed_on()
     if only_tries():
         with composition().engine.trying(actor) as trial:
@@ -163,8 +163,9 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
     """
     opened: AbstractContextManager[Reading]
     read: Reading
-    opened, read = g.pop(_HANDED_ON, None) or _opened()
-    at_hand: list[Reading] = g.setdefault(_AT_HAND, [])
+    kept = present_globals()
+    opened, read = kept.pop(_HANDED_ON, None) or _opened()
+    at_hand: list[Reading] = kept.setdefault(_AT_HAND, [])
     at_hand.append(read)
     try:
         yield read
@@ -173,7 +174,7 @@ def reading(*, hand_on: bool = False) -> Iterator[Reading]:
             raise
     else:
         if hand_on:
-            setattr(g, _HANDED_ON, (opened, read))
+            setattr(kept, _HANDED_ON, (opened, read))
         else:
             opened.__exit__(None, None, None)
     finally:
@@ -192,7 +193,7 @@ def _opened() -> tuple[AbstractContextManager[Reading], Reading]:
 
 
 def _close_handed_on(_error: BaseException | None = None) -> None:
-    opened, _read = g.pop(_HANDED_ON, None) or (None, None)
+    opened, _read = present_globals().pop(_HANDED_ON, None) or (None, None)
     if opened is not None:
         with suppress(EngineError):  # it has answered; that the database went away is found by whoever asks next
             opened.__exit__(None, None, None)

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+import hashlib
+from functools import cache, cached_property
 from typing import Any, Final
 
 from flask import Flask, has_request_context, request
+from flask.json.tag import TaggedJSONSerializer
 from flask.sessions import SecureCookieSessionInterface
-from itsdangerous import URLSafeTimedSerializer
+from itsdangerous import Signer, URLSafeTimedSerializer
 from itsdangerous.encoding import base64_encode
 from typing_extensions import override
 
@@ -19,8 +22,26 @@ SECURE_NAME = f"__Host-{NAME}"
 _SHORT: Final = 1_000  # bytes, for which a smaller cookie is not worth the time of packing it
 
 
+class _Tagged(TaggedJSONSerializer):
+    """Writes what Flask does, without asking for each text whether it is one of eight other things."""
+
+    @override
+    def tag(self, value: Any) -> Any:
+        return value if type(value) is str or type(value) is bool else super().tag(value)
+
+
 class _Signed(URLSafeTimedSerializer):
-    """Signs as Flask does, and reads the same cookies, but packs only what is long."""
+    """Signs as Flask does, and reads the same cookies, but derives its keys once and packs only what is long."""
+
+    @cached_property
+    def _signer(self) -> Signer:
+        signer = super().make_signer()
+        signer.derive_key = cache(signer.derive_key)  # type: ignore[method-assign]
+        return signer
+
+    @override
+    def make_signer(self, salt: str | bytes | None = None) -> Signer:
+        return self._signer if salt in {None, self.salt} else super().make_signer(salt)
 
     @override
     def dump_payload(self, obj: Any) -> bytes:
@@ -30,6 +51,9 @@ class _Signed(URLSafeTimedSerializer):
 
 class Cookie(SecureCookieSessionInterface):
     """Sends the cookie over TLS only as soon as the site is reached over TLS, also where nobody set it so."""
+
+    serializer = _Tagged()
+    digest_method = staticmethod(hashlib.sha1)  # as Flask has it; behind its wrapper the HMAC is made in Python
 
     def __init__(self, settings: Settings) -> None:
         self._always_secure = settings.cookie_secure

@@ -21,6 +21,7 @@ class Capacity:
     acting: str = ""  # "ปฏิบัติราชการแทน ตามคำสั่งที่ …"
     groups: frozenset[str] = frozenset()
     in_place: str = ""  # "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"
+    holder: str = ""  # the person's name
 
     @property
     def called(self) -> str:

@@ -15,9 +15,10 @@ from collections.abc import Iterable, Iterator
 from typing import TextIO
 
 import structlog
-from flask import Flask, Response, g, has_request_context, request
+from flask import Flask, Response, has_request_context
 
 from web.core.config.settings import Settings
+from web.core.proxies import present_globals, present_request
 
 _REQUEST_ID = re.compile(r"[A-Za-z0-9._-]{8,64}")
 _MOST_INSTANCES = 20
@@ -83,7 +84,7 @@ def _lines(error: BaseException) -> Iterator[str]:
 def _who(_logger: object, _name: str, event: structlog.types.EventDict) -> structlog.types.EventDict:
     """Add the account that asks, as its number: who that is stands in the database only."""
     if has_request_context():
-        account = getattr(g.get("_login_user"), "account_id", None)
+        account = getattr(present_globals().get("_login_user"), "account_id", None)
         if account is not None:
             event.setdefault("actor", account)
     return event
@@ -100,7 +101,8 @@ def _in_one_line(_logger: object, _name: str, event: structlog.types.EventDict) 
 def note_instances(ids: Iterable[int]) -> None:
     """Remember which process instances this request has worked on, for its line in the log."""
     if has_request_context():
-        g.instances = [*g.get("instances", ()), *(one for one in ids if one not in g.get("instances", ()))]
+        g = present_globals()
+        g.instances = list(dict.fromkeys([*g.get("instances", ()), *ids]))
 
 
 def follow_requests(app: Flask) -> None:
@@ -110,7 +112,7 @@ def follow_requests(app: Flask) -> None:
 
 
 def _open() -> None:
-    given = request.headers.get("X-Request-ID", "")
+    g, given = present_globals(), present_request().headers.get("X-Request-ID", "")
     g.request_id = given if _REQUEST_ID.fullmatch(given) else secrets.token_hex(8)
     g.started = time.perf_counter()
     structlog.contextvars.clear_contextvars()
@@ -118,7 +120,8 @@ def _open() -> None:
 
 
 def _close(response: Response) -> Response:
-    response.headers["X-Request-ID"] = g.get("request_id", "-")
+    g, request = present_globals(), present_request()
+    response.headers.add("X-Request-ID", g.get("request_id", "-"))
     if request.endpoint not in {"static", "health.healthz", "metrics.show"}:
         milliseconds = round((time.perf_counter() - g.get("started", time.perf_counter())) * 1000, 1)
         log.info(

@@ -143,9 +143,7 @@ def _capacity(holder: Holder, title: str) -> Capacity:
         acting = order_in_words(holder)
         in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
     groups = frozenset({holder.position})
-    return Capacity(
-        id=holder.capacity, role=role, unit=unit, title=title, acting=acting, groups=groups, in_place=in_place
-    )
+    return Capacity(holder.capacity, role, unit, title, acting, groups, in_place, holder.name)
 
 
 def _present_unit() -> str:

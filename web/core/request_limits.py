@@ -6,13 +6,14 @@ from collections.abc import Callable
 from contextlib import suppress
 from typing import Any, Final, TypeVar
 
-from flask import Flask, Request, abort, current_app, request
-from flask_login import current_user
+from flask import Flask, Request, abort, current_app
 from itsdangerous import BadData
 from werkzeug.datastructures import ImmutableMultiDict, iter_multi_items
 from werkzeug.http import parse_cookie
 
+from web.core.composition import present_user
 from web.core.cookies import NAME, SECURE_NAME, Cookie
+from web.core.proxies import present_app, present_request
 
 ORDINARY: Final = 4 * 1024 * 1024
 """Bytes of a request that brings no files; what people type into a form is far less."""
@@ -62,13 +63,14 @@ def ordinary_limit() -> int:
 
 
 def _limit() -> None:
+    request = present_request()
     if "\0" in request.path:
         abort(404)  # nothing is called so, and databases do not like to be asked
-    view = current_app.view_functions.get(request.endpoint or "")
-    if getattr(view, _TAKES_LONG_FORM, False) and current_user.is_authenticated:
+    view = present_app().view_functions.get(request.endpoint or "")
+    if getattr(view, _TAKES_LONG_FORM, False) and present_user().is_authenticated:
         request.max_content_length = request.max_form_memory_size = LONG_FORM
         request.max_form_parts = _MOST_ENTRIES
-    elif not getattr(view, _TAKES_FILES, False) or not current_user.is_authenticated:
+    elif not getattr(view, _TAKES_FILES, False) or not present_user().is_authenticated:
         request.max_content_length = ordinary_limit()
 
 

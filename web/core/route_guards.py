@@ -12,6 +12,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
 from web.core.identity import Capacity
+from web.core.proxies import present_app, present_request
 from workflows.organization.authority import AUDITOR
 from workflows.organization.roles import ADMINISTRATOR
 
@@ -156,14 +157,15 @@ def _declare(view: View, access: Access) -> View:
 
 
 def _guard() -> Response | None:
-    if request.endpoint is None:
+    app, endpoint = present_app(), present_request().endpoint
+    if endpoint is None:
         return None  # an unknown address: 404 by the router
-    access = access_of(current_app, request.endpoint)
+    access = access_of(app, endpoint)
     if access.kind is Kind.PUBLIC:
         return None
     user = present_user()
     owed = next((each for each in _OWED if getattr(user, each[0], False)), None)
-    if owed is not None and not getattr(current_app.view_functions[request.endpoint], owed[1], False):
+    if owed is not None and not getattr(app.view_functions[endpoint], owed[1], False):
         return _lead_to(owed[2])
     if access.allows(user):
         return None

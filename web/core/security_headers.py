@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from functools import cache
 
-from flask import Flask, Response, request
+from flask import Flask, Response
+
+from web.core.proxies import present_request
 
 POLICY = {
     "default-src": "'self'",
@@ -44,7 +46,7 @@ def headers_of(endpoint: str) -> tuple[tuple[str, str], ...]:
 
 
 def _add_headers(response: Response) -> Response:
-    said = {name.lower() for name in response.headers.keys()}  # noqa: SIM118 - they give pairs
+    request, said = present_request(), {name.lower() for name, _value in response.headers}
     for name, value in headers_of(request.endpoint or ""):
         if name.lower() not in said:
             response.headers.add(name, value)

@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, Select, Text, bindparam, cast, or_, select, union_all
+from sqlalchemy import ColumnElement, Select, Text, bindparam, cast, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
@@ -93,17 +93,15 @@ def _question(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str, obj
 def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Holder]:
     """Return the capacities of a person at a moment, the own positions before those by order, the oldest first.
 
-    Asked with every request, so its statements are made once, and the name, which is asked next, travels with them.
+    Asked with every request, so it is one statement, made once.
     """
     session.flush()
-    connection, whose = session.connection(), {"person": person_id, "at": at}
-    _ACTED_CAPACITIES.ahead(connection, whose)
-    _NAME.ahead(connection, {"person": person_id})
-    own = _OWN_CAPACITIES.rows(connection, whose)
-    by_order = _ACTED_CAPACITIES.rows(connection, whose)
-    for row in (*own, *by_order):
+    rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
+    rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
+    for row in rows:
         hear_of_names(session, row.pop("renamed"))
-    return [*(Holder(**row) for row in own), *(Holder(**{**row, "kind": ActingKind(row["kind"])}) for row in by_order)]
+        row["kind"] = row["kind"] and ActingKind(row["kind"])
+    return [Holder(**row) for row in rows]
 
 
 def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
@@ -152,11 +150,6 @@ def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]
     """Return the names of persons; unknown ones are missing."""
     if not person_ids:
         return {}
-    if len(person_ids) == 1:  # asked with every request
-        (person_id,) = person_ids
-        session.flush()
-        name = _NAME.scalar(session.connection(), {"person": person_id})
-        return {} if name is None else {person_id: name}
     session.flush()
     return {row["id"]: row["name"] for row in _NAMES.rows(session.connection(), set(person_ids))}
 
@@ -208,7 +201,6 @@ _OWN_GROUP: Final = Prepared(_groups_held().where(Holding.position == bindparam(
 _ACTED_GROUP: Final = Prepared(
     _groups_acted().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
 )
-_NAME: Final = Prepared(select(Person.name).where(Person.id == bindparam("person")))
 _NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
 _FILLED: Final = PreparedOfSome(
     lambda positions: union_all(
@@ -218,21 +210,20 @@ _FILLED: Final = PreparedOfSome(
         .where(ActingOrder.position.in_(positions), _acted(_AT)),
     )
 )  # fmt: skip
-_OWN_CAPACITIES: Final = Prepared(
-    select(
-        Holding.person_id.label("person"), Person.name, Holding.position, Holding.valid_from, Holding.valid_to, RENAMED
+_CAPACITIES: Final = Prepared(
+    union_all(
+        select(
+            ActingOrder.id, ActingOrder.person_id.label("person"), Person.name, ActingOrder.position,
+            ActingOrder.valid_from, ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind,
+            ActingOrder.number, ActingOrder.dated, RENAMED,
+        )
+        .join(Person, Person.id == ActingOrder.person_id)
+        .where(Person.id == bindparam("person"), _acted(_AT)),
+        select(
+            Holding.id, Holding.person_id, Person.name, Holding.position, Holding.valid_from, Holding.valid_to, null(),
+            null(), literal(""), null(), RENAMED,
+        )
+        .join(Person, Person.id == Holding.person_id)
+        .where(Person.id == bindparam("person"), _held(_AT)),
     )
-    .join(Person, Person.id == Holding.person_id)
-    .where(Person.id == bindparam("person"), _held(_AT))
-    .order_by(Holding.valid_from, Holding.id)
-)
-_ACTED_CAPACITIES: Final = Prepared(
-    select(
-        ActingOrder.person_id.label("person"), Person.name, ActingOrder.position, ActingOrder.valid_from,
-        ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind, ActingOrder.number, ActingOrder.dated,
-        RENAMED,
-    )
-    .join(Person, Person.id == ActingOrder.person_id)
-    .where(Person.id == bindparam("person"), _acted(_AT))
-    .order_by(ActingOrder.valid_from, ActingOrder.id)
 )  # fmt: skip
