@@ -37,6 +37,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         staffing,
         substitutes,
         tasks,
+        writing,
     )
     from web.core import confirm_effects, second_person, signers
     from web.core.application import Application
@@ -103,6 +104,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
     for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
         app.register_blueprint(room.blueprint)
+    app.register_blueprint(writing.blueprint)
     notifications.install_notifications(app)
     for part in (second_person, signers, confirm_effects, refused):
         part.register(app)

@@ -203,3 +203,8 @@ PASSED_OVER_LINES: Final = tuple(
 )
 """Of what is not one's own nothing happens, and the answer is the same."""
 CHECKED_LINES: Final = page_lines(SIGNED_IN, answer=Answer.CHECKED)
+WORKING_COPY_LINES: Final = (
+    *written_lines({Thing.OWN_PLAN: PROVINCE, Thing.FINISHED_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER}, *PLANS),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
+"""Of a page that shows the working copy of a plan, which is its unit's own."""

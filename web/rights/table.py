@@ -31,9 +31,10 @@ from web.rights.words import HEADINGS
 from web.staffing import access as staffing
 from web.substitutes import access as substitutes
 from web.tasks import access as tasks
+from web.writing import access as writing
 
 _ROOMS: Final = (
-    core, accounts, tasks, plans, cycles, processes, audit, clocks, deadlines,
+    core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

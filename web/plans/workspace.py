@@ -1,0 +1,81 @@
+"""The working copy of a plan as a request finds it, and the address of each field in it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import url_for
+from flask_login import current_user
+
+from web.core.composition import Reading
+from web.plans.page import may_draft, visible_document
+from workflows.content.queries import working_copy
+from workflows.content.tree import Content
+from workflows.content.values import Kind
+from workflows.plans.cycles import plan_key
+from workflows.plans.documents import last_edition
+from workflows.plans.models import Document
+from workflows.plans.states import FINAL_STATES, EditionState
+
+OF_PROJECTS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
+"""What is written on the pages of projects, with all that stands below it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Workspace:
+    """A working copy, and what the signed-in person may do in it; each command asks the policy again."""
+
+    document: Document
+    content: Content
+    may_write: bool  # all of it
+    edition: int  # the number of the edition into which a change goes
+    sealed: int | None  # the number of the last edition, where it is sealed and the next one not begun
+
+    @property
+    def key(self) -> str:
+        """That of the plan."""
+        return self.document.plan_key
+
+    @property
+    def place(self) -> dict[str, Any]:
+        """The `cycle` and `unit` of its addresses."""
+        return _place(self.content)
+
+
+def workspace(read: Reading, cycle: str, unit: str) -> Workspace:
+    """Return the working copy of the plan of an address.
+
+    Raises:
+        PlanNotFound: There is no such plan, or the person does not see it.
+        NotAuthorized: They see the plan, but its working copy is not for them.
+    """
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    content, last = working_copy(read, document.plan_key), last_edition(read.session, document)
+    sealed = last.number if last is not None and last.state != EditionState.DRAFT else None
+    return Workspace(
+        document=document,
+        content=content,
+        may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
+        edition=1 if last is None else last.number + (sealed is not None),
+        sealed=sealed,
+    )
+
+
+def content_address(plan: Content, uid: str, field: str = "") -> str:
+    """Return where a field of an object is written; the workspace itself for an object that is gone."""
+    place, item = _place(plan), plan.items.get(uid)
+    if item is None:
+        return url_for("writing.index", **place)
+    above = plan.above(item)
+    if above is not None and item.body.kind is Kind.INDICATOR and above.body.kind in OF_PROJECTS:
+        item, field = above, Kind.INDICATOR
+    if item.body.kind not in OF_PROJECTS:
+        return url_for("writing.index", **place) + f"/{uid}" + (f"#{field}" if field else "")
+    projects = url_for("plans.plan", **place) + "/projects"
+    return projects if item.body.kind is Kind.PROJECT_SET else f"{projects}/{item.uid}" + (f"#{field}" if field else "")
+
+
+def _place(content: Content) -> dict[str, Any]:
+    cycle, _, unit = content.frame.plan.partition("/")
+    return {"cycle": cycle, "unit": unit}
