@@ -24,6 +24,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         cycles,
         deadlines,
         enclosures,
+        findings,
         first_steps,
         holidays,
         ladders,
@@ -99,10 +100,10 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.register_blueprint(places)
     app.register_blueprint(picking)
     accounts.install_accounts(app)
-    for room in (plans, processes):
+    for room in (findings, plans, processes):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
+    for room in (tasks, plans, findings, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
         app.register_blueprint(room.blueprint)
     app.register_blueprint(writing.blueprint)
     notifications.install_notifications(app)

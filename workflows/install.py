@@ -27,6 +27,7 @@ from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
+from workflows.content.blocking import objections
 from workflows.content.queries import changed_by
 from workflows.content.sealing import seal_content
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
@@ -65,7 +66,7 @@ from workflows.plans.sent_unsealed import seal_what_was_sent
 from workflows.plans.states import FileRole, Level
 from workflows.plans.submissions import check_submission
 from workflows.plans.undo_handlers import INVERSES
-from workflows.plans.written import written_by
+from workflows.plans.written import examined_by, written_by
 from workflows.recounts import Recounting
 
 if TYPE_CHECKING:
@@ -185,6 +186,7 @@ def open_with(
 
     keep_words()
     written_by(FileRole.CONTENT, seal_content)
+    examined_by(FileRole.CONTENT, objections)
     handlers = Handlers(parties).table()
     ports = Ports(
         clock=clock,

@@ -132,7 +132,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         plan, part = PLANS.get(thing, ""), ""
         if "<int:file_id>" in address:
             plan, part = FILES[thing]
-            part += "-content" if address.endswith("/content") else ""
+            part += "-content" if "/content" in address else ""
         if "<int:observation_id>" in address:
             plan, part = REMARKS[thing]
         yield "<cycle>/<unit>", plan
@@ -209,6 +209,8 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "cycles.reissue_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
+        "findings.pin": {"uid": "none", "text": "x"},
+        "findings.align": {"remove": "none:none"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
         "ladders.save": A_LADDER,
         "substitutes.change": NEW_SUBSTITUTES,

@@ -20,11 +20,14 @@ from tests.web.test_plan_pages import LAMPANG, PLANNER, words
 from web.backups.stores import named_files
 from web.core.composition import EXTENSION
 from workflows.content import commands, queries
+from workflows.content.blocking import change_rule
+from workflows.content.findings import Gap
 from workflows.content.kinds import Project, Section
 from workflows.content.models import ContentObject
 from workflows.content.values import Block, Run
 from workflows.organization.models import Holding
 from workflows.plans.authorship import wrote
+from workflows.plans.enclosures import Demand, SendingStep
 from workflows.plans.models import FileRead
 
 LIST = (("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", "2.5 ล้านบาท", 2_600_000))
@@ -147,6 +150,9 @@ def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Produ
     assert holds in words(planner.get(f"{LAMPANG}?tab=documents").text)
     assert "ร่างที่กำลังจัดทำ" in words(planner.get(address).text)
     assert fetch(planner, book, query="/content").status_code == 404
+    with drafting.engine.unit_of_work() as uow:
+        only_warns = (SendingStep("provincial-plan", "draft"), Gap.SUM_MISMATCH, Demand.FREE)
+        change_rule(uow.session, *only_warns, seen=None, actor=uow.actor, now=uow.now)
     drafting.act(PLAN, "draft", {"edition": 1})
     meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
     drafting.act(PLAN, "plan_meeting", meeting)

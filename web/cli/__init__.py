@@ -38,6 +38,7 @@ NOUNS: Final = {
     "people": "web.cli.people",
     "privacy": "web.cli.privacy",
     "read": "web.cli.read",
+    "references": "web.cli.references",
     "replay": "web.cli.replay",
     "restore": "web.cli.restore",
     "secret": "web.cli.secret",

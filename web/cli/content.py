@@ -59,9 +59,14 @@ def import_(*, file: Path, plan: str, kind: str | None, dry_run: bool, as_json: 
 def show(*, plan: str, edition: int | None, as_json: bool, language: str | None) -> None:
     """Show the content of an edition with its findings: as it was sealed, or of a draft as it stands."""
     from web.cli.content_reports import tell_edition
+    from web.cli.context import opened
+    from workflows.content.queries import edition_content, open_findings
 
+    with opened() as engine, engine.reading() as read:
+        found = edition_content(read, plan, edition)
+        findings = open_findings(read, found)
     with speaking(language):
-        tell_edition(_content(plan, edition), as_json=as_json)
+        tell_edition(found, findings, as_json=as_json)
 
 
 @command.command()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import hashlib
 import json
 from collections import Counter, defaultdict
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from flask_babel import gettext as _
@@ -54,17 +54,17 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
     for words, lines in doubts.items():
         say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {words}")
     show_findings(len(proposal.lines), proposal.findings)
-    _show_gaps(proposal.after)
+    _show_gaps(proposal.after, findings_of(proposal.after))
     told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])
     say(" · ".join(filter(None, (told, "" if done and proposal.items else _("Nothing has been changed.")))))
 
 
-def tell_edition(found: EditionContent, *, as_json: bool) -> None:
+def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json: bool) -> None:
     """Tell what an edition holds, and what is to mend in it."""
     content, sha256 = found.content, hashlib.sha256(found.file).hexdigest()
     if as_json:
         about = {"plan": content.frame.plan, "edition": found.edition, "sealed": found.sealed, "sha256": sha256}
-        say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings_of(content)))})
+        say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings))})
         return
     state = _("Handed in, so it can no longer change.") if found.sealed else _("Working copy")
     say(" · ".join((content.frame.plan, _("Edition %(number)s", number=found.edition), state)))
@@ -74,12 +74,12 @@ def tell_edition(found: EditionContent, *, as_json: bool) -> None:
     if money := content.money():
         heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
         table("", heads, [list(map(baht, (*money.values(), sum(money.values()))))], right=heads)
-    _show_gaps(content)
+    _show_gaps(content, findings)
 
 
-def _show_gaps(content: Content) -> None:
+def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
     by_code: defaultdict[Gap, list[Finding]] = defaultdict(list)
-    for finding in findings_of(content):
+    for finding in found:
         by_code[finding.code].append(finding)
     if by_code:
         say(_("To mend in the plan:"))

@@ -161,6 +161,7 @@ DOMAIN_STATUS = {
     "request_answered": 409,
     "edition_frozen": 409,
     "plan_closed": 409,
+    "nothing_to_pin": 409,
     "shown_changed": 409,
     "not_correctable": 409,
 }

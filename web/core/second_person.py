@@ -44,6 +44,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "days_off": _l("Change days off of more than one province"),
     "texts": _l("Change the texts of messages"),
     "enclosures": _l("Change which files a step asks for"),
+    "findings": _l("Change which findings block a step"),
     "substitutes": _l("Change who may act for whom"),
     "lower_rule": _l("Ask a second person for less"),
 }

@@ -86,7 +86,7 @@ def save() -> Response | tuple[str, int]:
             for (step, role), (before, after) in chosen.items()
         )
 
-    called = _step_names()
+    called = step_names()
     said = [
         f"{PROCESSES[step.process_id]} · {called[step]} · {FILE_ROLES[role]}: {DEMANDS[before]} → {DEMANDS[after]}"
         for (step, role), (before, after) in chosen.items()
@@ -118,7 +118,7 @@ def _asked(read: Reading) -> list[Asked]:
     found = {step: rules_of(read.session, step) for step in STEPS}
     changes = {(rule.changed_by, rule.changed_at) for rules in found.values() for rule in rules.values()}
     names = who_did(read.session, ["enclosures"], changes)
-    called = _step_names()
+    called = step_names()
     asked = []
     for step, rules in found.items():
         changed = [(rule.changed_at, rule.changed_by) for rule in rules.values() if rule.changed_at is not None]
@@ -127,7 +127,8 @@ def _asked(read: Reading) -> list[Asked]:
     return asked
 
 
-def _step_names() -> dict[SendingStep, str]:
+def step_names() -> dict[SendingStep, str]:
+    """Return what the steps of the shipped processes are called."""
     return {
         SendingStep(process, step.element_id): step.name
         for process in PROCESSES

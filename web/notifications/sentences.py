@@ -296,6 +296,13 @@ def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
 
 
 def _stuck(facts: Mapping[str, object], _unit: str) -> str:
+    if "seal" in facts:
+        broken = _(
+            "The content of edition %(number)s is no longer the one that was sealed, so nobody can sign it. "
+            "Find out who has changed the database, and restore it from a backup.",
+            number=_text(facts, "edition"),
+        )
+        return str(broken)
     step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
     words = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
     return " ".join(filter(None, (words, trouble, _("Mend it under “Stuck”."))))

@@ -134,7 +134,7 @@ def _place_of(message: Message, *, whole: bool) -> str:
     facts, may_see = message.facts, _may_see_task(message)
     if message.kind in OF_ACCOUNTS or message.kind is MessageKind.WAY_IN:
         return url_for("own_sessions.show")
-    if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK}:
+    if message.kind in {MessageKind.ACTED_FOR, MessageKind.NOBODYS_TASK, MessageKind.STUCK} and "seal" not in facts:
         return _place_of_substitute(message) if facts.get("own") else _place_of_position(facts)
     if message.kind in OF_PROCESSES and (may_see or ("act" in facts and not administers(current_user.all_groups))):
         return _place_of_request(facts) if may_see else url_for("staffing.offices")  # heads ask from there

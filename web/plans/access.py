@@ -37,7 +37,7 @@ _OF_A_PART: Final = (
     Line(Thing.UNKNOWN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN),
     line(Thing.UNKNOWN_PLAN, NOBODY, Answer.UNKNOWN),
 )
-_READ: Final = (
+READ_LINES: Final = (
     # A working copy is its unit's own; what was handed in is read by all who see the plan.
     line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
     *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN)),
@@ -65,9 +65,9 @@ ROUTES: Final = (
             ),
             line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
         )),
-        Route("GET", "plans.files.download", _l("A file of a plan"), _READ,
+        Route("GET", "plans.files.download", _l("A file of a plan"), READ_LINES,
               trace=_l("Who reads a file is written down.")),
-        Route("GET", "plans.content.show", _l("The content of an edition, to read"), _READ,
+        Route("GET", "plans.content.show", _l("The content of an edition, to read"), READ_LINES,
               trace=_l("Who reads a file is written down.")),
         Route("GET", "plans.returns.download", _l("A file that an office sent with its data"), (
             # The office that has sent it reads its own.

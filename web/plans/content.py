@@ -10,9 +10,8 @@ from web.core.route_guards import signed_in
 from web.plans.content_page import page_of
 from web.plans.files import damaged, readable_file, write_down
 from web.text.lists import baht
+from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
-from workflows.content.rows import from_file
-from workflows.content.sealing import bytes_of
 from workflows.content.sums import Totals, totals_of
 from workflows.plans.cycles import plan_key
 from workflows.plans.errors import PlanNotFound
@@ -34,13 +33,11 @@ def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
             raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            written = bytes_of(read.session, file)
+            content, findings = examined(read.session, file)
         except SealBroken:
-            written = None
-    if written is None:
-        return damaged(file)
+            return damaged(file)
     write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
-    page = page_of(from_file(written))
+    page = page_of(content, [one for one in findings if one.is_open])
     return make_response(
         render_template(
             "plans/content.html", page=page, document=document, edition=edition, file=file, cycle=cycle, unit=unit

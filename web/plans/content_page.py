@@ -15,7 +15,7 @@ from web.plans.content_words import Told, name_of, told
 from web.staffing.paging import AT_ONCE, Part, part_of
 from web.text.content import KINDS, gap_words
 from web.text.lists import year_words
-from workflows.content.findings import Finding, Gap, findings_of
+from workflows.content.findings import Finding, Gap
 from workflows.content.kinds import Body, Project
 from workflows.content.sums import money_by_issues, money_by_set
 from workflows.content.tree import Content, Item
@@ -74,7 +74,7 @@ class ContentPage:
     doubts: int  # findings that make the sums doubtful
 
 
-def page_of(content: Content) -> ContentPage:
+def page_of(content: Content, found: Sequence[Finding]) -> ContentPage:
     """Return the page that the address asks for."""
     lists: list[tuple[LazyString, Listed[Told]]] = []
     places: dict[str, tuple[str, int]] = {}
@@ -86,7 +86,7 @@ def page_of(content: Content) -> ContentPage:
         if items:
             part = _listed(name, items)
             lists.append((title, Listed(name, part.page, part.count, [told(content, one) for one in part.lines])))
-    findings = sorted(findings_of(content), key=lambda one: _ORDER.index(one.code))
+    findings = sorted(found, key=lambda one: _ORDER.index(one.code))
     some = _listed("findings", findings)
     money = dict.fromkeys(content.frame.years, 0) | content.money()
     return ContentPage(

@@ -26,6 +26,7 @@ from web.core.errors import RETRY_AFTER, ErrorText, error_page
 from web.core.preferences import local_address
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
+from web.plans.broken_seals import alarm
 from web.plans.page import build_view, in_hand, may_draft, render_page, visible_document
 from web.plans.uploads import (
     UploadProblem,
@@ -171,6 +172,8 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
 def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
     """Answer that a file is not what its hash names."""
     log.error("stored_file_damaged", sha256=file.sha256)
+    if isinstance(file, PlanFile) and file.role in WRITTEN:
+        alarm(file)
     return error_page(HTTPStatus.CONFLICT, _DAMAGED)
 
 

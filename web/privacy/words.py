@@ -47,6 +47,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_object": _l("Content of plans at work"),
     "content_change": _l("Changes to the content of plans"),
     "content_file": _l("Content of editions that were sent on"),
+    "content_finding_rule": _l("Findings that block a step"),
+    "plan_pin": _l("Remarks that were pinned to parts of a plan"),
     "plan_edition": _l("Editions that were begun"),
     "plan_enclosure_rule": _l("Files that steps ask for"),
     "plan_sending": _l("Editions that were sent on"),

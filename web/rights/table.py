@@ -18,6 +18,7 @@ from web.core.access_terms import Route
 from web.cycles import access as cycles
 from web.deadlines import access as deadlines
 from web.enclosures import access as enclosures
+from web.findings import access as findings
 from web.first_steps import access as first_steps
 from web.holidays import access as holidays
 from web.ladders import access as ladders
@@ -35,6 +36,7 @@ from web.writing import access as writing
 
 _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
+    findings,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

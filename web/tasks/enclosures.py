@@ -32,6 +32,7 @@ class Lacking:
     html_id: str = ""
     reason: Control | None = None  # the field for a reason; it knows whether one is needed
     seals: bool = False  # the button sends an edition on
+    edition: int | None = None  # that is chosen, or decided on
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
@@ -39,13 +40,15 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     if form is None:
         return None
     choice, reason = edition_choice(form), _reason_control(form)
-    words, needs_reason = _lacks(read, task, choice.value() if choice else str(task.variables.get("edition")), form)
+    chosen = choice.value() if choice else str(task.variables.get("edition"))
+    words, needs_reason = _lacks(read, task, chosen, form)
+    number = int(chosen) if chosen.isdecimal() else None
     if reason is not None:
         reason.needed = needs_reason
     if choice is None:
-        return Lacking(words)
+        return Lacking(words, edition=number)
     seals = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
-    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals)
+    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals, number)
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:

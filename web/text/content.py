@@ -14,7 +14,7 @@ from web.text.lists import baht, field_words
 from workflows.content.findings import Finding, Gap
 from workflows.content.imports.lines import TARGETS, Doubt, ListKind, State, Value
 from workflows.content.imports.proposal import Cell
-from workflows.content.values import Kind
+from workflows.content.values import Kind, Likeness
 
 KINDS: Final[Mapping[str, LazyString]] = {
     Kind.SECTION: _l("Chapter"),
@@ -56,6 +56,10 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.ISSUE_WITHOUT_GUIDELINE: _l("The issue has no guideline."),
     Gap.ISSUE_WITHOUT_INDICATOR: _l("The issue has no indicator."),
     Gap.ISSUE_NOT_ALIGNED: _l("The issue is linked to no regional or national target."),
+    Gap.ISSUE_NOT_REGIONAL: _l("The issue serves no target of the region."),
+    Gap.ISSUE_NOT_NATIONAL: _l("The issue serves no national plan."),
+    Gap.NODE_DROPPED: _l("The target that it serves is no longer in the list that holds."),
+    Gap.NODE_UNKNOWN: _l("The code is none that can be chosen in its list."),
     Gap.GUIDELINE_WITHOUT_PROJECT: _l("No project serves this guideline."),
     Gap.INDICATOR_WITHOUT_PROJECT: _l("No project serves this indicator."),
     Gap.NO_BASELINE: _l("The indicator has no baseline."),
@@ -73,6 +77,13 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.YEAR_OUTSIDE: _l("The year lies outside the plan."),
     Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
     Gap.DUPLICATE: _l("The project seems to repeat another."),
+    Gap.ALIKE: _l("The same works stand in another project close by."),
+}
+LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
+    Likeness.SAME: _l("the same project: keep one"),
+    Likeness.SERIES: _l("a series: for one set of projects"),
+    Likeness.NEIGHBOURS: _l("neighbours: each for its own place"),
+    Likeness.DIFFERENT: _l("different projects"),
 }
 
 
@@ -83,6 +94,8 @@ def gap_words(finding: Finding) -> str:
         about.append(_("difference: %(baht)s baht", baht=baht(finding.difference)))
     if finding.text:
         about.append(f"“{finding.text}”")
+    if finding.code is Gap.ALIKE and finding.likely is not None and finding.answer is None:
+        about.append(_("likely %(kind)s", kind=LIKENESSES[finding.likely]))
     return " · ".join([str(GAPS[finding.code]), *about])
 
 

@@ -25,7 +25,8 @@ if TYPE_CHECKING:
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:
     """Begin a plan with the content that its unit has announced last, each object unseen; returns how many there are.
 
-    Where the plan's years are later ones, targets, periods and what was asked for move with them.
+    Where the plan's years are later ones, targets, periods and what was asked for move with them. What was set
+    aside is open again.
 
     Raises:
         PlanNotFound: No plan of the unit was announced with content.
@@ -40,7 +41,8 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
         source = edition_content(uow, uow.session.get_one(Document, last.document_id).plan_key, last.number).content
         later = copy.frame.first_year - source.frame.first_year
         for item in source.items.values():
-            copy.add(replace(item, body=_moved(item.body, later) if later else item.body, unseen=True))
+            body = replace(item.body, answers=tuple(one for one in item.body.answers if one.likeness))
+            copy.add(replace(item, body=_moved(body, later) if later else body, unseen=True))
     return len(source.items)
 
 
@@ -64,7 +66,7 @@ def derive(uow: UnitOfWork, plan_key: str, origin: Origin, *, parent: str | None
                 else replace(link, uid=None)
                 for link in item.body.links
             )
-            body, above = replace(item.body, links=links), uids.get(item.parent or "", parent)
+            body, above = replace(item.body, links=links, answers=()), uids.get(item.parent or "", parent)
             copy.add(Item(uid=new, body=body, parent=above, derived_from=replace(origin, uid=old)))
     return uids[origin.uid]
 

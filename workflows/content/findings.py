@@ -5,19 +5,17 @@ The chain: need → issue → guideline → indicator → project → activity, 
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from workflows.content.alike import pairs_in
 from workflows.content.kinds import Activity, Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.content.tree import Content, Item
-from workflows.content.values import Kind, Place
-from workflows.lists import findings as lists
-from workflows.lists.areas import Areas
-from workflows.lists.project_lines import ProjectLine
-from workflows.lists.project_pairs import pairs
-from workflows.organization.geography import provinces_around
+from workflows.content.values import Answer, Kind, Likeness, Place
 from workflows.plans.states import Level
+from workflows.references.trees import Trees
 
 
 class Gap(StrEnum):
@@ -32,6 +30,10 @@ class Gap(StrEnum):
     ISSUE_WITHOUT_GUIDELINE = "issue_without_guideline"
     ISSUE_WITHOUT_INDICATOR = "issue_without_indicator"
     ISSUE_NOT_ALIGNED = "issue_not_aligned"
+    ISSUE_NOT_REGIONAL = "issue_not_regional"
+    ISSUE_NOT_NATIONAL = "issue_not_national"
+    NODE_DROPPED = "node_dropped"  # by a newer version of its tree
+    NODE_UNKNOWN = "node_unknown"
     GUIDELINE_WITHOUT_PROJECT = "guideline_without_project"
     INDICATOR_WITHOUT_PROJECT = "indicator_without_project"
     NO_BASELINE = "no_baseline"
@@ -49,6 +51,7 @@ class Gap(StrEnum):
     YEAR_OUTSIDE = "year_outside"
     PERIOD_REVERSED = "period_reversed"
     DUPLICATE = "duplicate"  # of `other`, which is called `text`
+    ALIKE = "alike"  # the same works as `other`, in another stretch or close by
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,14 +64,41 @@ class Finding:
     text: str = ""
     difference: int | None = None  # written less computed, in satang
     other: str | None = None
+    likely: Likeness | None = None  # what it and `other` seem to be
+    answer: Answer | None = None
+
+    @property
+    def about(self) -> str:
+        """What tells it from others of its code and field."""
+        return self.other or (self.text if self.difference is None else str(self.difference))
+
+    @property
+    def key(self) -> str:
+        """What a form calls it."""
+        return hashlib.sha256(f"{self.uid} {self.code} {self.field} {self.about}".encode()).hexdigest()[:20]
+
+    @property
+    def is_open(self) -> bool:
+        """Whether it is still to be mended; of two projects that were called the same, one has to go."""
+        return self.answer is None or self.answer.likeness is Likeness.SAME
+
+    @property
+    def is_told_apart(self) -> bool:
+        """Whether somebody has said that its two projects are two."""
+        return self.answer is not None and self.answer.likeness not in {None, Likeness.SAME}
 
 
-def findings_of(content: Content) -> list[Finding]:
-    """Return all findings, object by object; doubles come last."""
+def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
+    """Return the open findings."""
+    return [one for one in all_findings(content, trees or Trees()) if one.is_open]
+
+
+def all_findings(content: Content, trees: Trees) -> list[Finding]:
+    """Return all findings with their answers, object by object; doubles come last."""
     projects = content.every(Project)
-    served = {uid for project in projects for uid in _served(content, project)}
+    served = {uid for project in projects for uid in served_by(content, project)}
     joined = {link.uid for one in (*content.every(Need), *content.every(Issue)) for link in one.body.links}
-    found = [one for item in content.items.values() for one in _of_any(content, item)]
+    found = [one for item in content.items.values() for one in (*_of_any(content, item), *_above(item, trees))]
     alone = (one for one in content.every(Need) if one.uid not in joined and not _links(content, one, Kind.ISSUE))
     found += [Finding(Gap.NEED_WITHOUT_ISSUE, one.uid, "links") for one in alone]
     for issue in content.every(Issue):
@@ -83,7 +113,8 @@ def findings_of(content: Content) -> list[Finding]:
     for project in projects:
         found += [*_of_project(content, project), *_of_money(content, project)]
     places = {uid: place for place, uid in enumerate(content.items)}
-    return [*sorted(found, key=lambda one: places[one.uid]), *_doubles(content, projects)]
+    found.sort(key=lambda one: places[one.uid])
+    return [_answered(content, one) for one in (*found, *_doubles(content))]
 
 
 def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
@@ -132,7 +163,7 @@ def _of_indicator(content: Content, indicator: Item[Indicator], *, is_served: bo
 
 def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
     body, uid, parts = project.body, project.uid, [one.body for one in content.within(project.uid)]
-    kinds = {content.items[one].body.kind for one in _served(content, project)}
+    kinds = {content.items[one].body.kind for one in served_by(content, project)}
     if Kind.GUIDELINE not in kinds:
         yield Finding(Gap.PROJECT_WITHOUT_GUIDELINE, uid, Kind.GUIDELINE)
     if Kind.INDICATOR not in kinds:
@@ -164,23 +195,38 @@ def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
             yield Finding(Gap.YEAR_OUTSIDE, project.uid, f"money.{year}")
 
 
-def _doubles(content: Content, projects: list[Item[Project]]) -> Iterator[Finding]:
-    """Yield the projects that repeat another, by the rule of lists."""
-    lines = [
-        ProjectLine(
-            at=lists.Place(None, row), name=one.body.name, place=" ".join(its.text for its in one.body.places),
-            area=next((its.area for its in one.body.places), None), set=None, programme=None, issue=None,
-            indicator=None, unit=None, money={}, total=None, source=None,
-        )
-        for row, one in enumerate(projects)
-    ]  # fmt: skip
-    for pair in pairs(lines, Areas(content.frame.unit, provinces_around(content.frame.unit))):
-        if pair.at is not None and pair.other is not None:
-            first, again = projects[pair.at.row], projects[pair.other.row]
-            yield Finding(Gap.DUPLICATE, again.uid, "name", first.body.name, other=first.uid)
+def _above(item: Item[Body], trees: Trees) -> Iterator[Finding]:
+    """Yield what is wrong with the way up; only trees that were imported are asked for."""
+    for one in item.body.alignments:
+        known = trees.nodes.get((one.tree, one.node))
+        if known is not None and known.dropped:
+            yield Finding(Gap.NODE_DROPPED, item.uid, "alignments", f"{one.node} {known.name}")
+        elif one.tree in trees.versions and (known is None or not known.selectable):
+            yield Finding(Gap.NODE_UNKNOWN, item.uid, "alignments", one.node)
+    if isinstance(item.body, Issue) and (named := {one.tree for one in item.body.alignments}):
+        for gap, national in ((Gap.ISSUE_NOT_REGIONAL, False), (Gap.ISSUE_NOT_NATIONAL, True)):
+            if (held := trees.of_level(national=national)) and named.isdisjoint(held):
+                yield Finding(gap, item.uid, "alignments")
 
 
-def _served(content: Content, project: Item[Project]) -> set[str]:
+def _doubles(content: Content) -> Iterator[Finding]:
+    for pair in pairs_in(content):
+        code = Gap.DUPLICATE if pair.likely is Likeness.SAME else Gap.ALIKE
+        yield Finding(code, pair.again.uid, "name", pair.first.body.name, other=pair.first.uid, likely=pair.likely)
+
+
+def _answered(content: Content, finding: Finding) -> Finding:
+    """Return a finding with what was said to it; of a pair that holds whichever of the two comes first."""
+    own = content.items[finding.uid].body.answers
+    if finding.other is None:
+        said = [one for one in own if (one.code, one.field, one.about) == (finding.code, finding.field, finding.about)]
+    else:
+        said = [one for one in own if one.about == finding.other]
+        said += [one for one in content.items[finding.other].body.answers if one.about == finding.uid]
+    return replace(finding, answer=said[-1]) if said else finding
+
+
+def served_by(content: Content, project: Item[Project]) -> set[str]:
     """Return what a project serves: by its links and those of its set and parts; with an indicator, its parent."""
     above = content.above(project)
     items = [*content.within(project.uid), *([above] if above is not None else [])]

@@ -8,6 +8,7 @@ from typing import ClassVar, Final
 
 from workflows.content.values import (
     Alignment,
+    Answer,
     Baseline,
     Block,
     Code,
@@ -39,6 +40,7 @@ class Body:
     alignments: tuple[Alignment, ...] = ()
     codes: tuple[Code, ...] = ()
     typed: tuple[Typed, ...] = ()
+    answers: tuple[Answer, ...] = ()  # to its findings
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -56,3 +56,19 @@ class ContentFile(Base):
 
     sha256: Mapped[Txt] = mapped_column(primary_key=True)
     body: Mapped[Txt]
+
+
+class FindingRule(Base):
+    """One setting for one kind of finding at one step; append-only by trigger, the latest counts."""
+
+    __tablename__ = "content_finding_rule"
+    __table_args__ = (Index("ix_content_finding_rule_step", "process_id", "element_id", "code", "id"),)  # at a step
+
+    id: Mapped[Key]
+    process_id: Mapped[Txt]
+    element_id: Mapped[Txt]
+    code: Mapped[Txt]
+    demand: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]

@@ -8,6 +8,8 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, select
 
+from workflows.content.alignment import trees_of
+from workflows.content.findings import Finding, findings_of
 from workflows.content.models import ContentChange
 from workflows.content.rows import frame_of, from_file, item_of, rows_of
 from workflows.content.sealing import bytes_of, file_of
@@ -65,6 +67,12 @@ def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) 
         raise PlanNotFound(f"Expected content in {where}, but it has none.", plan=plan_key)
     written = bytes_of(session, file)
     return EditionContent(edition.number, sealed, written, from_file(written))
+
+
+def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:
+    """Return what is to mend in an edition, measured by the trees that hold for it."""
+    edition = get_edition(read.session, get_document(read.session, found.content.frame.plan), found.edition)
+    return findings_of(found.content, trees_of(read.session, found.content, sealed_at=edition.sealed_at))
 
 
 def changes(

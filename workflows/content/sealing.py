@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
+from collections.abc import Mapping
 from typing import Final
 
 from sqlalchemy import select
@@ -25,6 +26,18 @@ MEDIA_TYPE: Final = "application/json"
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
     """Return the file of an edition that is its content; None where it has none."""
     return session.scalar(select(PlanFile).where(PlanFile.edition_id == edition.id, PlanFile.role == FileRole.CONTENT))
+
+
+def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
+    """Return the same of one edition each of several plans, by their keys; those without content are missing."""
+    found = session.execute(
+        select(Document.plan_key, Edition.number, PlanFile)
+        .join(Edition, Edition.document_id == Document.id)
+        .join(PlanFile, PlanFile.edition_id == Edition.id)
+        .where(Document.plan_key.in_(editions), PlanFile.role == FileRole.CONTENT)
+        .order_by(Document.plan_key)
+    )
+    return {key: file for key, number, file in found if editions[key] == number}
 
 
 def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, actor: Actor, now: dt.datetime) -> None:

@@ -83,6 +83,15 @@ class Part(StrEnum):
     TAKES_PART = "takes_part"
 
 
+class Likeness(StrEnum):
+    """What two projects that resemble one another are."""
+
+    SAME = "same"
+    SERIES = "series"  # stretches of the same works, for one set
+    NEIGHBOURS = "neighbours"
+    DIFFERENT = "different"
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Run:
     """Text that looks the same throughout."""
@@ -184,3 +193,17 @@ class Typed:
 
     field: str
     text: str
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Answer:
+    """What somebody has said to a finding of an object: why it is set aside, or what a pair of projects is."""
+
+    code: str
+    field: str = ""
+    about: str = ""  # the other project, the difference or the text: with another one it is another finding
+    likeness: Likeness | None = None
+    reason: str = ""
+    by: str
+    capacity: str = ""
+    on: dt.date

@@ -50,6 +50,11 @@ def pairs(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[Finding]:
             known.append((works, site, line))
 
 
+def works_of(name: str) -> str:
+    """Return what a project is called beside its village and its areas, however that is spelt."""
+    return _bare(_BEGINNING.sub("", canonical(name)), keeps_areas=False)
+
+
 def _bare(text: str, *, keeps_areas: bool) -> str:
     """Return what a text says beside the number of its village and the names of its areas."""
     text = _VILLAGE.sub(" ", text)

@@ -26,6 +26,7 @@ FOR_TWO: Final = {
     "days_off": True,  # of more than one province
     "texts": True,  # of messages
     "enclosures": True,  # which files a step asks for
+    "findings": True,  # which of them block a step
     "substitutes": True,  # who may act for whom
 }
 """The table of acts for which a second person can be asked, each with whether the product asks one by itself.

@@ -14,8 +14,9 @@ from workflows.plans.carrying import due_year
 from workflows.plans.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
 from workflows.plans.meeting_numbers import meeting_number
-from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
+from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, Pin
 from workflows.plans.papers import DECIDED, decided_on
+from workflows.plans.pins import as_remark, pending
 from workflows.plans.results import tell_decided
 from workflows.plans.states import (
     ENDING,
@@ -88,6 +89,9 @@ def record(
     if outcome in NEEDS_REASON and not comment:
         raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
     remarks = lines(values.get("observations"))
+    pins = _pins(session, about) if outcome not in {Outcome.SKIPPED, Outcome.RECALLED} else ()
+    objects = {as_remark(pin): pin.uid for pin in pins}
+    remarks += objects
     if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
         remarks = [comment]
     edition = about.edition
@@ -120,9 +124,17 @@ def record(
         if edition is not None:
             attest(session, DECIDED, decided_on(session, about.document, edition, kept), by=actor)
         for remark in remarks:
-            observe(session, about, remark, decision=kept, now=now)
+            observe(session, about, remark, decision=kept, now=now).about = objects.get(remark)
+        for pin in pins:
+            pin.decision_id = kept.id
         tell_decided(session, about.document, kept, beside=not of_agenda)
     return kept
+
+
+def _pins(session: Session, about: About) -> Sequence[Pin]:
+    if about.body not in NATIONAL or about.document is None or about.edition is None:
+        return ()
+    return pending(session, about.document, about.edition.number, about.body)
 
 
 def observe(session: Session, about: About, remark: str, *, decision: Decision | None, now: dt.datetime) -> Observation:

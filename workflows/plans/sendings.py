@@ -28,6 +28,7 @@ from workflows.plans.models import STANDS, Decision, Document, Edition, Observat
 from workflows.plans.papers import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, Outcome, StepState, Subject
 from workflows.plans.values import points_of, text
+from workflows.plans.written import objections_to
 
 
 def send_on(
@@ -52,9 +53,9 @@ def send_on(
 def hindrances(
     session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
 ) -> Iterator[DomainError]:
-    """Yield all for which an edition does not go on at a step; at its signature only missing files count."""
-    is_written = step.element_id != SIGNING
-    if is_written and not files_of(session, edition):
+    """Yield all for which an edition does not go on at a step; at its signature only missing files and content."""
+    is_written, files = step.element_id != SIGNING, files_of(session, edition)
+    if is_written and not files:
         yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
         return
     if is_written and (names := named_twice(session, edition)):
@@ -64,6 +65,7 @@ def hindrances(
         yield EnclosuresMissing(missing)
     if is_written and not reason and (asked := reason_asked(session, document, edition)) is not None:
         yield asked
+    yield from objections_to(session, files, step)
 
 
 def reason_asked(session: Session, document: Document, edition: Edition) -> ReasonRequired | None:

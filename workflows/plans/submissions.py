@@ -12,17 +12,19 @@ import engine
 from workflows.plans.consultations import consulted_in, disposition_of, put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
-from workflows.plans.documents import find_document, find_edition, get_edition, signer_of
+from workflows.plans.documents import files_of, find_document, find_edition, get_edition, signer_of
 from workflows.plans.enclosures import DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
 from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.papers import DECIDED, by_what_right, papers_of
+from workflows.plans.pins import pinned_in
 from workflows.plans.sendings import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
 from workflows.plans.values import as_day, code, day, number, rows, text
+from workflows.plans.written import objections_to
 
 Values = Mapping[str, object]
 
@@ -38,17 +40,34 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     values = event.variables
     outcome = event.outcome or text(values, "outcome")
     _ending(session, event, outcome)
-    ensure_complete(outcome, {**values, "comment": text(values, "comment") or event.comment})
+    _ensure_complete(session, event, outcome, {**values, "comment": text(values, "comment") or event.comment})
     for row in rows(values.get("outcomes")):
-        ensure_complete(code(Outcome, row.get("decision")), row)
+        _ensure_complete(session, event, code(Outcome, row.get("decision")), row)
     check = _CHECKS.get((event.process_id, event.element_id))
     if check is not None:
         check(session, event, now)
     _send_on(session, event, now)
     if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
         ensure_sent(session, document)
+        _ensure_passes(session, event, document)
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)
+
+
+def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, said: Values) -> None:
+    """Refuse a decision without its reason or its remarks; those that were pinned to objects count."""
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(said, "observations"):
+        pinned = pinned_in(session, event.task_id, text(said, "plan_key"))
+        said = {**said, "observations": pinned} if pinned else said
+    ensure_complete(outcome, said)
+
+
+def _ensure_passes(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
+    """Refuse an invitation or a resolution on content whose seal is broken; the signature asks by itself."""
+    sent = sent_last(session, document) if event.element_id != SIGNING else None
+    files = files_of(session, get_edition(session, document, sent)) if sent is not None else ()
+    for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
+        raise refused
 
 
 def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:

@@ -48,6 +48,10 @@ TABLES: Final = (
         ("who wrote what in a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
     ),
     table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),
+    table("content_finding_rule", Way.BY_LAW, "plain:process_id,element_id,code,demand,capacity person:actor", RECORD),
+    table("reference_tree", Way.NONE, "plain:code,title,area,source,sha256", NOTHING),
+    table("reference_node", Way.NONE, "plain:code,parent,name,kpi", NOTHING),
+    table("plan_pin", Way.REPLACED, "plain:body,task_id,uid,capacity text:name,text person:actor", RECORD),
     table("plan_edition", Way.BY_LAW, "plain:state,hash,capacity text:note person:created_by", RECORD),
     table(
         "plan_enclosure_rule",
@@ -78,7 +82,7 @@ TABLES: Final = (
     table(
         "plan_observation",
         Way.REPLACED,
-        "plain:unit,body,owner,state,closed_capacity text:text,proof person:closed_by",
+        "plain:unit,body,owner,state,closed_capacity,about text:text,proof person:closed_by",
         RECORD,
     ),
     table("plan_carrying", Way.REPLACED, "plain:why,capacity text:reason person:actor", RECORD),

@@ -6,7 +6,7 @@ from workflows.plans.models.carrying import Carrying
 from workflows.plans.models.cluster import ClusterInput, DataReturn
 from workflows.plans.models.consultation import Attendance, Consultation, Invitation, Opinion
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleReissue, CycleUnit, Setting
-from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation
+from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation, Pin
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending
 from workflows.plans.models.enclosure import EnclosureRule
 from workflows.plans.models.reading import FileRead
@@ -33,6 +33,7 @@ __all__ = [
     "LeftOutStep",
     "Observation",
     "Opinion",
+    "Pin",
     "PlanFile",
     "ReturnFile",
     "Sending",

@@ -86,3 +86,23 @@ class Observation(Base):
     closed_at: Mapped[Moment | None]
     closed_by: Mapped[Txt | None]
     closed_capacity: Mapped[Txt | None]
+    about: Mapped[Txt | None]  # the uid of the object to which it was pinned
+
+
+class Pin(Base):
+    """A remark on one object of an edition, as its body has it until it decides."""
+
+    __tablename__ = "plan_pin"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # those of a decision
+    edition: Mapped[int]
+    body: Mapped[Txt]
+    task_id: Mapped[Txt] = mapped_column(index=True)  # whether a task that ends has any
+    uid: Mapped[Txt]
+    name: Mapped[Txt]  # of the object
+    text: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+    decision_id: Mapped[int | None] = mapped_column(BIG)  # that has taken it up; it may have been taken back since

@@ -78,6 +78,7 @@ class ObservationView:
     carried: tuple[CarryingView, ...]
     before_meeting: BeforeMeeting | None  # while its plan waits for that
     decision_id: int | None = None  # with which it was made
+    about: str | None = None  # the uid of the object to which it was pinned
 
 
 @dataclass(frozen=True, slots=True)
@@ -183,6 +184,7 @@ def _read(session: Session, units: Collection[str], *which: ColumnElement[bool])
             row.due_fiscal_year, _due_in(row.due_fiscal_year, plans[row.unit]), row.state, row.proof, row.closed_in,
             row.closed_document_id, row.closed_at, row.closed_by, tuple(carried[row.id]),
             meetings.get(row.document_id) if row.id in postponed and not carried[row.id] else None, row.decision_id,
+            row.about,
         )
         for row in found
     ]  # fmt: skip

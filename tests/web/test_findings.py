@@ -1,0 +1,195 @@
+"""Findings from the writer to those who decide: what blocks, what is set aside, the way up, the seal, pinned remarks."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from lxml import html
+from sqlalchemy import select, text
+
+from tests.support.command import Command
+from tests.support.drafting import CYCLE
+from tests.support.drafting import LAMPANG as PLAN
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.test_audit_report import BASIS, LETTER, _skip
+from tests.web.test_plan_files import send
+from tests.web.test_plan_pages import LAMPANG, PLANNER, words
+from web.core.composition import EXTENSION
+from workflows.content import commands, queries
+from workflows.content.blocking import FindingsBlock
+from workflows.content.errors import SealBroken
+from workflows.content.kinds import Activity, Issue, Project
+from workflows.content.values import Money, Place
+from workflows.notifications.models import Notification
+from workflows.plans.models import Observation
+
+FINDINGS = f"{LAMPANG}/findings"
+WRITER = "province_strategy@TH-52"
+
+
+def write(product: Product, name: str = "สร้างฝาย", stated: int | None = None) -> str:
+    with product.engine.unit_of_work(product.holder(WRITER).actor) as uow:
+        body = Project(name=name, stated_total=stated, places=(Place(text="อำเภอแจ้ห่ม", area="5206"),))
+        uid = commands.add(uow, PLAN, body).item.uid
+        commands.add(uow, PLAN, Activity(name="งาน", money=(Money(year=2028, satang=250_000_000),)), parent=uid)
+    return uid
+
+
+def at(browser: Browser, address: str, path: str) -> list[str]:
+    answer = browser.get(address)
+    assert answer.status_code == 200
+    found = html.fromstring(answer.text).xpath(path)
+    return [one if isinstance(one, str) else " ".join(" ".join(one.itertext()).split()) for one in found]
+
+
+def key_of(browser: Browser, code: str) -> str:
+    return at(browser, FINDINGS, f"//li[@data-finding='{code}']/@id")[0].removeprefix("finding-")
+
+
+def taken(product: Product, key: str, element: str) -> tuple[Browser, str]:
+    task = product.task(key, element)
+    holder = product.holder(task.candidate_groups[0]).actor
+    browser = product.browser(holder.id, holder.capacity)
+    browser.post(f"/tasks/{task.id}/claim")
+    return browser, task.id
+
+
+def to_signature(product: Product) -> None:
+    product.act(PLAN, "draft", {"edition": 1})
+    run = product.task(PLAN, "plan_meeting").instance_id
+    with product.engine.reading() as read:
+        run = read.instances.get(run).parent_id
+    for step in ("consult", "committee_resolution"):
+        _skip(product, run, step, basis=BASIS)
+
+
+def sign(product: Product) -> None:
+    product.act(PLAN, "sign_submission", LETTER | {"document_date": product.day(), "comment": "ส่งตามที่มี"}, "sign")
+
+
+def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set_aside(drafting: Product) -> None:
+    planner, task = taken(drafting, PLAN, "draft")
+    send(planner)
+    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
+    uid, _again = write(drafting, stated=260_000_000), write(drafting, "โครงการสร้างฝาย")
+
+    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]//li/a[1]/@href") == [f"{LAMPANG}/projects/{uid}#total"]
+    with pytest.raises(FindingsBlock, match="sum_mismatch"):
+        drafting.act(PLAN, "draft", {"edition": 1})
+    key, twice = key_of(planner, "sum_mismatch"), key_of(planner, "duplicate")
+    long = planner.post(FINDINGS, {"finding": key, "reason": "ก" * 1_001})
+    assert (long.status_code, "ก" * 1_001 in long.text) == (422, True)
+    assert [planner.post(FINDINGS, {"finding": one, "reason": why}).status_code for one, why in (
+        (key, " "), ("none", "เหตุผล"), (key, "รอราคากลาง"), (key, "รอราคากลาง"), (key, "อีกเหตุผล"),
+    )] == [422, 422, 303, 303, 422]  # fmt: skip
+    assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
+
+    admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
+    stricter = {"ask:duplicate": "required", "was:duplicate": "free", "everywhere": "on"}
+    assert admin.post("/finding-rules", stricter).status_code == 303
+    assert admin.post("/finding-rules", {"ask:duplicate": "free", "was:duplicate": "required"}).status_code == 422
+    assert at(admin, "/finding-rules?step=cluster-plan/amend", "//*[@id='ask-duplicate']/*[@selected]/@value") == ["required"]  # fmt: skip
+    for said, blocks in (({"likeness": "same"}, 1), ({"reopen": "1"}, 1), ({"likeness": "neighbours"}, 0)):
+        assert planner.post(FINDINGS, {"finding": twice, **said}).status_code == 303
+        assert len(at(planner, f"/tasks/{task}", "//*[@data-blocking]//li")) == blocks
+    to_signature(drafting)
+    planner.post(FINDINGS, {"finding": key, "reopen": "1"})
+    write(drafting, "ขุดสระ")
+
+    governor, task = taken(drafting, PLAN, "sign_submission")
+    (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
+    name = "".join(at(planner, f"{FINDINGS}?kind=answered", "//*[@data-answer]/*[@class='muted']"))
+    assert name.endswith("11 มีนาคม 2569")
+    for address in (f"/tasks/{task}", summary):
+        assert at(governor, address, "//*[@data-answer]")[0] == f"“รอราคากลาง” {name}", "it is sealed"
+    assert at(governor, summary, "//*[@data-holds] | //*[@data-decide]/@href") == ["2 โครงการ รวม 5,000,000 บาท", f"/tasks/{task}"]  # fmt: skip
+    with drafting.engine.reading() as read:
+        newest = read.session.scalar(text("SELECT max(id) FROM plan_file WHERE role = 'content'"))
+    changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", "//*[@id='changes']//*[self::h2 or self::tr]")
+    assert changes[0] == "เทียบกับฉบับที่ 1"
+    assert [(one[:6], one[-10:]) for one in changes[1:]] == [("ขุดสระ", "+2,500,000")]
+
+
+def test_a_broken_seal_stops_the_signature_and_alarms_the_administrator(drafting: Product) -> None:
+    send(drafting.browser(PLANNER))
+    write(drafting)
+    to_signature(drafting)
+    with drafting.engine.unit_of_work() as uow:
+        uow.session.execute(text("DROP TRIGGER content_file_no_update"))
+        uow.session.execute(text("UPDATE content_file SET body = replace(body, '250000000', '950000000')"))
+
+    with pytest.raises(SealBroken):
+        sign(drafting)
+    governor, task = taken(drafting, PLAN, "sign_submission")
+    assert [len(at(governor, f"/tasks/{task}", "//*[@data-seal-broken]")) for _ in range(2)] == [2, 2]
+    admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
+    assert words(admin.get("/notifications").text).count("เนื้อหาแผนฉบับที่ 1 ไม่ตรงกับที่ส่งไว้") >= 1
+    with drafting.engine.reading() as read:
+        told = read.session.scalars(select(Notification.person_id).where(Notification.key.like("seal:%"))).all()
+    assert len(told) == len(set(told)) > 0
+    drafting.act(PLAN, "sign_submission", {"comment": "เนื้อหาเสียหาย"}, "return")
+
+
+def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(drafting: Product) -> None:
+    planner = drafting.browser(PLANNER)
+    send(planner)
+    uid = write(drafting)
+    to_signature(drafting)
+    sign(drafting)
+    screener, task = taken(drafting, CYCLE, "screen")
+    (address,) = at(screener, f"/tasks/{task}", "//*[@data-pinning]/@href")
+
+    assert [screener.post(address, {"uid": one, "text": said}).status_code for one, said in (
+        (uid, ""), ("none", "ก"), (uid, "ผิด"), (uid, "ระบุพิกัด\nและผู้ดูแล"), (uid, "ผิด"),
+    )] == [422, 404, 303, 303, 303]  # fmt: skip
+    wrong, _right = at(screener, address, "//*[@data-pin]//button/@value")
+    screener.post(address, {"uid": uid, "remove": wrong})
+    assert "ระบุพิกัด" not in planner.get(f"{LAMPANG}?tab=all").text
+    drafting.act(CYCLE, "screen", {"observations": ""}, "approve_with_observations")
+
+    with drafting.engine.reading() as read:
+        kept = read.session.execute(select(Observation.text, Observation.about)).all()
+    assert kept == [("“สร้างฝาย”: ระบุพิกัด\nและผู้ดูแล", uid)]
+    assert screener.post(address, {"uid": uid, "text": "ช้าไป"}).status_code == 409
+    (link,) = at(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
+    assert planner.get(link).location == f"{LAMPANG}/projects/{uid}"
+
+
+def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting: Product, tmp_path: Path) -> None:
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    planner, file = drafting.browser(PLANNER), tmp_path / "tree.json"
+    send(planner)
+    with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
+        above = f"{FINDINGS}/above?uid={commands.add(uow, PLAN, Issue(name='เกษตร')).item.uid}"
+
+    def imported(tree: str, year: int, *nodes: str, region: tuple[str, ...] = ()) -> str:
+        below = [{"id": one, "name": f"เป้าหมาย {one}"} for one in nodes]
+        file.write_text(json.dumps({"id": 0, "name": "ทั้งหมด", "selectable": False, "children": below}))
+        said = ("--tree", tree, "--title", tree, "--from", str(year), "--source", "ตัวอย่าง", *region)
+        return command("references", "import", str(file), *said).output
+
+    def found(edition: int | None = None) -> list[str]:
+        with drafting.engine.reading() as read:
+            findings = queries.open_findings(read, queries.edition_content(read, PLAN, edition))
+        return [f"{one.code} {one.text}".strip() for one in findings if one.field == "alignments"]
+
+    assert "Imported 3 nodes" in imported("nesd", 2566, "M1", "M2")
+    assert "already" in imported("nesd", 2566, "M1", "M2")
+    assert "Expected a region" in imported("region", 2571, "R1", region=("--region", "TH-52"))
+    imported("south", 2571, "S1", region=("--region", "S"))
+    imported("region", 2571, "R1", "R2", region=("--region", "N"))
+    assert at(planner, f"{above}&q=1", "//input[@name='node']/@value") == ["nesd:M1", "region:R1"]
+    assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [422, 422, 303]  # fmt: skip
+    assert found() == ["issue_not_regional"]
+    planner.post(above, {"node": "region:R1"})
+    assert at(planner, f"{FINDINGS}/above", "//*[@data-region]//*[contains(@class, 'chip')]") == ["แผนนี้รองรับแล้ว", "แผนนี้ยังไม่รองรับ"]  # fmt: skip
+    imported("nesd", 2572, "M3")
+    assert found() == [], "it holds from next year on"
+
+    drafting.act(PLAN, "draft", {"edition": 1})
+    planner.post(above, {"remove": "region:R1"})
+    assert "Dropped 1: M1" in imported("nesd", 2571, "M2")
+    assert (found(1), found(2)) == ([], ["node_dropped M1 เป้าหมาย M1", "issue_not_regional"])

@@ -1,0 +1,9 @@
+"""Findings in the content of a plan: beside fields, before a hand-over and before those who decide; pinned remarks."""
+
+from __future__ import annotations
+
+from web.findings import above, pins, rules, summary, views  # noqa: F401  # each adds its pages to the blueprint
+from web.findings.beside_task import install_panels
+from web.findings.blueprint import blueprint
+
+__all__ = ["blueprint", "install_panels"]

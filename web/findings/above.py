@@ -1,0 +1,92 @@
+"""The chain of each issue, from needs to projects and up to region and nation; here objects are linked to nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.findings.blueprint import blueprint
+from web.findings.views import ensure_writes
+from web.plans.content_words import name_of
+from web.plans.workspace import workspace
+from web.task_forms.values import clean_text
+from web.text.typed_text import whole
+from workflows.content import answers
+from workflows.content.alignment import trees_of
+from workflows.content.findings import served_by
+from workflows.content.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
+from workflows.content.tree import Content, Item
+from workflows.content.values import Alignment
+from workflows.plans.cycles import plan_key
+from workflows.references.trees import MOST_FOUND, choices
+
+LONGEST_REASON = 1_000
+_LONGEST_SEARCH = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Chain:
+    """An object that serves something above the plan; of an issue, how many stand at each link below it."""
+
+    item: Item[Body]
+    name: str
+    links: Sequence[tuple[str, int]]
+
+
+@blueprint.get("/plans/<cycle>/<unit>/findings/above")
+@signed_in
+def above(cycle: str, unit: str) -> str:
+    """Show the chains; with `uid` that of one object, and the nodes that can be chosen for it."""
+    words = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        content, one = space.content, space.content.items.get(request.args.get("uid", ""))
+        trees = trees_of(read.session, content)
+        served = {(its.tree, its.node) for item in content.items.values() for its in item.body.alignments}
+        offered = [
+            (version, choices(read.session, version, words))
+            for code, version in trees.versions.items()
+            if one is not None or code in trees.of_level(national=False)
+        ]
+        return render_template(
+            "findings/above.html", space=space, one=one, trees=trees, served=served, offered=offered, words=words,
+            chains=_chains(content, [one] if one else [*content.every(Issue), *content.every(ProjectSet)]),
+            most=MOST_FOUND,
+        )  # fmt: skip
+
+
+@blueprint.post("/plans/<cycle>/<unit>/findings/above")
+@signed_in
+def align(cycle: str, unit: str) -> Response:
+    """Link an object to a node, or take the link away."""
+    ensure_writes(cycle, unit)
+    uid, serves = request.args.get("uid", ""), "remove" not in request.form
+    tree, _sign, node = clean_text(request.form.get("node" if serves else "remove", "")).partition(":")
+    wanted = Alignment(tree=tree, node=node, reason=whole(clean_text(request.form.get("reason", "")), LONGEST_REASON))
+    transact(lambda uow: answers.align(uow, plan_key(cycle, unit), uid, wanted, serves=serves))
+    flash(_("The link is saved.") if serves else _("The link is taken away."), "done")
+    return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=uid), code=303)
+
+
+def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
+    serving = [served_by(content, project) for project in content.every(Project)]
+    return [Chain(item, name_of(item), _links(content, item, serving)) for item in items]
+
+
+def _links(content: Content, issue: Item[Body], serving: Sequence[set[str]]) -> list[tuple[str, int]]:
+    if not isinstance(issue.body, Issue):
+        return []
+    within, own = content.within(issue.uid), {link.uid for link in issue.body.links}
+    needs = [one for one in content.every(Need) if one.uid in own or issue.uid in {its.uid for its in one.body.links}]
+    return [
+        (_("Problem or need"), len(needs)),
+        (_("Development guideline"), len(content.parts(issue.uid, Guideline))),
+        (_("Indicator"), sum(isinstance(one.body, Indicator) for one in within)),
+        (_("Project"), sum(any(one.uid in served for one in within) for served in serving)),
+    ]

@@ -1,0 +1,51 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    CLUSTER_PLANNERS,
+    NOBODY,
+    NOT_KEPT_LINES,
+    OVERSEERS,
+    PLANNERS,
+    PLANS,
+    WORKING_COPY_LINES,
+    Answer,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+    written_lines,
+)
+from web.plans.access import READ_LINES
+
+_WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
+_WRITE: Final = (*written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_TRACE: Final = _l("Who reads a file is written down.")
+
+ROUTES: Final = (
+    *under(
+        "tasks",
+        Route("GET", "findings.pins", _l("The parts of a plan, for whoever reviews it"), NOT_KEPT_LINES, trace=_TRACE),
+        Route("POST", "findings.pin", _l("Pin a remark to a part of a plan"), NOT_KEPT_LINES),
+    ),
+    *under(
+        "plans",
+        Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
+        Route("POST", "findings.answer", _l("Set a finding aside, or tell two projects apart"), _WRITE),
+        Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
+        Route("POST", "findings.align", _l("Link a part of a plan to a target above it"), _WRITE),
+        Route("GET", "findings.summary", _l("An edition on one page"), READ_LINES, trace=_TRACE),
+    ),
+    *under(
+        "administration",
+        Route("GET", "findings.rules", _l("Findings that block a step"), page_lines(OVERSEERS)),
+        Route("POST", "findings.save_rules", _l("Change which findings block a step"), page_lines(ADMINISTRATORS)),
+    ),
+)  # fmt: skip

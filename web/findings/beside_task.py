@@ -1,0 +1,109 @@
+"""Findings beside a task: what blocks, before its button; what was set aside, before whoever decides."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, reading_at_hand
+from web.core.panels import Panel, Panels
+from web.findings.blueprint import blueprint
+from web.findings.pins import pinning_body
+from web.findings.shown import Shown, is_own, place_of, shown
+from web.plans.broken_seals import alarm
+from web.plans.files import readable_file
+from workflows.content.blocking import blocking, examined, rules_at
+from workflows.content.errors import SealBroken
+from workflows.content.sealing import files_of_content
+from workflows.plans.concerning import editions_before
+from workflows.plans.documents import find_document, find_edition
+from workflows.plans.enclosures import SIGNING, STEPS, SendingStep, signing_of
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import PlanFile
+from workflows.plans.pins import pending
+from workflows.plans.sendings import stays_in_consultation
+from workflows.plans.states import EditionState
+
+
+@dataclass(frozen=True, slots=True)
+class InTheWay:
+    """What keeps an edition back at the step of a task."""
+
+    lines: Sequence[Shown] = ()
+    later: int = 0  # further ones that the signature will ask for
+    is_sealed: bool = False
+    is_broken: bool = False
+    address: str = ""  # of all findings
+
+
+def install_panels(panels: Panels) -> None:
+    """Offer to the task page what this room knows of a task."""
+    panels.add_panel(content_panel, order=4)
+
+
+@blueprint.app_template_global()
+def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
+    """Return what blocks the edition that a task sends on or signs; None where it has no content."""
+    step = SendingStep(task.process_id, task.element_id)
+    if number is None or step not in STEPS or not task.business_key:
+        return None
+    with reading_at_hand() as read:
+        file = files_of_content(read.session, {task.business_key: number}).get(task.business_key)
+        document = find_document(read.session, task.business_key) if file is not None else None
+        if file is None or document is None or not is_own(document):
+            return None
+        edition = find_edition(read.session, document, number)
+        if edition is None or stays_in_consultation(read.session, step, document, edition):
+            return None
+        try:
+            content, findings = examined(read.session, file)
+        except SealBroken:
+            alarm(file)
+            return InTheWay(is_broken=step.element_id != SIGNING)  # who signs has read it above
+        rules = rules_at(read.session, step)
+        now = blocking(findings, rules)
+        return InTheWay(
+            lines=shown(read, content, now, rules),
+            later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - set(now)),
+            is_sealed=edition.state != EditionState.DRAFT,
+            address=url_for("findings.index", **place_of(document.plan_key)),
+        )
+
+
+def content_panel(read: Reading, task: Task) -> Panel | None:
+    """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
+    editions = editions_before(read.session, task) if task.ended_at is None else {}
+    plans = []
+    for key, file in (files_of_content(read.session, editions) if editions else {}).items():
+        try:
+            document, _file = readable_file(read, key, file.id)
+        except PlanNotFound:
+            continue
+        body = pinning_body(task)
+        plans.append(
+            {
+                "title": document.title,
+                "summary": url_for("findings.summary", **place_of(key), file_id=file.id),
+                "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
+                "pins": pending(read.session, document, editions[key], body) if body else (),
+                **(_found(read, file) if len(editions) == 1 else {}),
+            }
+        )
+    if not plans:
+        return None
+    title = str(_("Content of the plan"))
+    return Panel("content", title, "findings/_panel.html", {"plans": plans}, first=True, warns="findings/_warns.html")
+
+
+def _found(read: Reading, file: PlanFile) -> dict[str, object]:
+    try:
+        content, findings = examined(read.session, file)
+    except SealBroken:
+        alarm(file)
+        return {"is_broken": True}
+    aside = [one for one in findings if not one.is_open]
+    return {"open": len(findings) - len(aside), "aside": shown(read, content, aside)}

@@ -1,0 +1,152 @@
+"""The page on which a national body goes through the objects of an edition and pins its remarks to them."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import flash, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, Task, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.route_guards import signed_in
+from web.core.visibility import visible_task
+from web.findings.blueprint import blueprint
+from web.findings.shown import shown
+from web.plans.content_words import name_of, told
+from web.plans.dossiers import deciding_body
+from web.plans.files import damaged, readable_file, write_down
+from web.staffing.paging import AT_ONCE, part_of
+from web.task_forms.values import clean_text
+from web.text.content import KINDS
+from web.text.typed_text import told_too_long, with_closed_marks, with_plain_lines
+from workflows.content.blocking import examined
+from workflows.content.errors import SealBroken
+from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of, files_of_content
+from workflows.plans.concerning import editions_before
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document, Pin, PlanFile
+from workflows.plans.pins import NothingToPin, add_pin, pending
+from workflows.plans.reading import ReadingWay
+from workflows.plans.states import NATIONAL
+from workflows.thai import canonical
+
+LONGEST: Final = 2_000
+_LONGEST_NAME: Final = 200
+_ASKED: Final = ("plan", "q", "kind", "page")
+
+
+@dataclass(frozen=True, slots=True)
+class Reviewed:
+    """The edition with content that a body has before it."""
+
+    document: Document
+    edition: int
+    file: PlanFile
+    body: str
+
+
+def pinning_body(task: Task) -> str:
+    """Return the national body that decides in an open task which is the signed-in person's to do; else nothing."""
+    body = deciding_body(task)
+    return body if body in NATIONAL and task.is_offered_to(current_user.person_id, current_user.actor.groups) else ""
+
+
+@blueprint.get("/pins/<task_id>")
+@signed_in
+def pins(task_id: str) -> Response:
+    """Show the objects with their findings, and what is pinned to each."""
+    return _page(task_id)
+
+
+@blueprint.post("/pins/<task_id>")
+@signed_in
+def pin(task_id: str) -> Response:
+    """Pin a remark to an object, or take one off."""
+    uid, text = request.form.get("uid", ""), with_plain_lines(clean_text(request.form.get("text", ""))).strip()
+    removes = request.form.get("remove")
+    if removes is None and not 0 < len(text) <= LONGEST:
+        problem = told_too_long(len(text), LONGEST) if text else _("Write the remark.")
+        return _page(task_id, refused=uid, text=text, problem=problem)
+
+    def act(uow: UnitOfWork) -> None:
+        _reviewed(uow, visible_task(uow, current_user, task_id))
+        task = uow.tasks.hold(task_id)  # so that the decision has it, or it is refused
+        if task.assignee != current_user.person_id:
+            raise NotAuthorized
+        uow.tasks.check("save_draft", task)
+        its = _reviewed(uow, task)
+        if removes is not None:
+            for one in pending(uow.session, its.document, its.edition, its.body):
+                if str(one.id) == removes:
+                    uow.session.delete(one)
+            return
+        if (item := from_file(bytes_of(uow.session, its.file)).items.get(uid)) is None:
+            raise PlanNotFound(f"Expected an object of edition {its.edition}, but {uid!r} is none.")
+        made = Pin(
+            document_id=its.document.id, edition=its.edition, body=its.body, task_id=task.id, uid=uid,
+            name=" ".join(name_of(item).split())[:_LONGEST_NAME], text=with_closed_marks(text), actor=uow.actor.id,
+            capacity=uow.actor.capacity, at=uow.now,
+        )  # fmt: skip
+        add_pin(uow.session, its.document, made)
+
+    transact(act)
+    flash(
+        _("The remark is pinned. It goes to the unit with your decision.")
+        if removes is None
+        else _("The remark is taken off."),
+        "done",
+    )
+    return redirect(_address(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)
+
+
+def _reviewed(read: Reading, task: Task) -> Reviewed:
+    body = pinning_body(task)
+    editions = editions_before(read.session, task) if body else {}
+    key = request.args.get("plan", next(iter(editions), ""))
+    file = files_of_content(read.session, {key: editions[key]}).get(key) if key in editions else None
+    if file is None:
+        raise NothingToPin
+    return Reviewed(readable_file(read, key, file.id)[0], editions[key], file, body)
+
+
+def _address(task_id: str, **more: Any) -> str:
+    return url_for("findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _ASKED} | more)
+
+
+def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "") -> Response:
+    words, kind = clean_text(request.args.get("q", ""))[:_LONGEST_NAME], request.args.get("kind", "")
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        its = _reviewed(read, task)
+        try:
+            content, findings = examined(read.session, its.file)
+        except SealBroken:
+            return damaged(its.file)
+        wanted = canonical(words).lower().split()
+        items = [
+            one
+            for one in content.items.values()
+            if kind in {"", one.body.kind} and all(word in canonical(one.body.name).lower() for word in wanted)
+        ]
+        part = part_of("page", len(items))
+        items = items[part.skip : part.skip + AT_ONCE]
+        found, pinned = defaultdict(list), defaultdict(list)
+        for line in shown(read, content, findings):
+            found[line.finding.uid].append(line)
+        for one in pending(read.session, its.document, its.edition, its.body):
+            pinned[one.uid].append(one)
+        count = sum(map(len, pinned.values()))
+        page = render_template(
+            "findings/pins.html", task=task, its=its, objects=[told(content, one) for one in items], part=part,
+            found=found, pinned=pinned, count=count, kinds=KINDS, kind=kind, words=words, action=_address(task_id),
+            is_mine=task.assignee == current_user.person_id, refused=refused, text=text, problem=problem,
+            longest=LONGEST,
+        )  # fmt: skip
+    write_down(its.file, ReadingWay.SHOWN, goes_on=True)
+    return make_response(page, 422 if problem else 200)

@@ -1,0 +1,145 @@
+"""Findings as pages show them: in words, with their object, whether they block, and who has answered them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import g, url_for
+from flask_login import current_user
+
+from web.core.composition import Reading, directory, reading_at_hand
+from web.findings.blueprint import blueprint
+from web.plans.content_words import name_of
+from web.plans.workspace import content_address
+from web.text.content import KINDS, LIKENESSES, gap_words
+from workflows.calendar import BANGKOK
+from workflows.content.alignment import trees_of
+from workflows.content.blocking import HANDING_OVER, blocking, rules_at
+from workflows.content.findings import Finding, Gap, all_findings
+from workflows.content.tree import Content
+from workflows.plans.documents import get_document
+from workflows.plans.enclosures import Demand, Rule, SendingStep, signing_of
+from workflows.plans.models import Document
+from workflows.plans.queries.remarks import ObservationView, observations
+from workflows.plans.reach import Reader, reader_of
+
+_STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
+
+
+@dataclass(frozen=True, slots=True)
+class Shown:
+    """One finding on a page."""
+
+    finding: Finding
+    content: Content
+    blocks: bool = False
+    must_be_mended: bool = False  # setting it aside does not help
+    by: str = ""  # who has answered it
+
+    @property
+    def words(self) -> str:
+        """What is wrong."""
+        return gap_words(self.finding)
+
+    @property
+    def name(self) -> str:
+        """What its object is, and is called."""
+        item = self.content.items[self.finding.uid]
+        return f"{KINDS[item.body.kind]}: {name_of(item)}"
+
+    @property
+    def address(self) -> str:
+        """Where it is mended."""
+        if self.finding.field == "alignments":
+            return url_for("findings.above", **place_of(self.content.frame.plan), uid=self.finding.uid)
+        return content_address(self.content, self.finding.uid, self.finding.field)
+
+    @property
+    def answered_at(self) -> str:
+        """Where it is set aside, or told apart."""
+        place = place_of(self.content.frame.plan)
+        return url_for("findings.index", **place, about=self.finding.uid, _anchor=f"finding-{self.finding.key}")
+
+    @property
+    def verdict(self) -> str:
+        """What its pair was said to be."""
+        answer = self.finding.answer
+        return str(LIKENESSES[answer.likeness]) if answer is not None and answer.likeness else ""
+
+
+def place_of(plan_key: str) -> dict[str, Any]:
+    """Return the `cycle` and `unit` of the addresses of a plan."""
+    return dict(zip(("cycle", "unit"), plan_key.split("/", 1), strict=True))
+
+
+def shown(
+    read: Reading, content: Content, findings: Sequence[Finding], rules: Mapping[Gap, Rule] | None = None
+) -> list[Shown]:
+    """Return findings for a page, those that block first."""
+    blocked = set(blocking(findings, rules)) if rules else set()
+    people = {one.answer.by for one in findings if one.answer is not None}
+    names = directory().names_then(read.session, people) if people else None
+    lines = [
+        Shown(
+            one,
+            content,
+            blocks=one in blocked,
+            must_be_mended=rules is not None and rules[one.code].demand is Demand.REQUIRED,
+            by=names.shown(said.by, dt.datetime.combine(said.on, dt.time.max, BANGKOK))
+            if names and (said := one.answer)
+            else "",
+        )
+        for one in findings
+    ]
+    return sorted(lines, key=lambda one: not one.blocks)
+
+
+def of_working_copy(read: Reading, content: Content) -> list[Shown]:
+    """Return all findings of a working copy; one blocks where any step on the plan's way asks for it."""
+    signing = signing_of(get_document(read.session, content.frame.plan))
+    steps = [one for one in HANDING_OVER if one.process_id in {signing.process_id, "consultation"}]
+    findings = all_findings(content, trees_of(read.session, content))
+    return shown(read, content, findings, _strictest(read, [*steps, signing]) if findings else None)
+
+
+@blueprint.app_template_global()
+def findings_at(content: Content, uid: str | None = None, field: str | None = None) -> list[Shown]:
+    """Return what is open in a working copy: all, of an object with its parts, or of one of its fields."""
+    known: dict[Content, list[Shown]] = g.setdefault("findings_of_contents", {})
+    if content not in known:
+        with reading_at_hand() as read:
+            known[content] = [one for one in of_working_copy(read, content) if one.finding.is_open or one.blocks]
+    if uid is None or uid not in content.items:
+        return known[content] if uid is None else []
+    if field is not None:
+        own = (one for one in known[content] if one.finding.uid == uid)
+        return [one for one in own if field in {one.finding.field, one.finding.field.partition(".")[0]}]
+    within = {one.uid for one in content.within(uid)}
+    return [one for one in known[content] if one.finding.uid in within]
+
+
+@blueprint.app_template_global()
+def remarks_at(content: Content, uid: str) -> list[ObservationView]:
+    """Return the open remarks that reviewers have pinned to an object, for those of its unit."""
+    known: dict[Content, dict[str | None, list[ObservationView]]] = g.setdefault("remarks_of_contents", {})
+    if content not in known:
+        known[content] = defaultdict(list)
+        with reading_at_hand() as read:
+            if is_own(get_document(read.session, content.frame.plan)):
+                for remark in observations(read.session, content.frame.unit, only_open=True):
+                    known[content][remark.about].append(remark)
+    return known[content][uid]
+
+
+def is_own(document: Document) -> bool:
+    """Tell whether the signed-in person is of the unit that makes a plan."""
+    return reader_of(current_user.actor.capacity, document) is Reader.OWN
+
+
+def _strictest(read: Reading, steps: Sequence[SendingStep]) -> dict[Gap, Rule]:
+    tables = [rules_at(read.session, step) for step in steps]
+    return {gap: min((one[gap] for one in tables), key=lambda rule: _STRICTEST_FIRST.index(rule.demand)) for gap in Gap}

@@ -1,0 +1,105 @@
+"""The findings of a working copy on one page, where its writers set them aside and tell projects apart."""
+
+from __future__ import annotations
+
+from collections import Counter
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.core.composition import reading, transact
+from web.core.repair_fields import reason_problem
+from web.core.route_guards import signed_in
+from web.findings.blueprint import blueprint
+from web.findings.shown import of_working_copy
+from web.plans.content_words import told
+from web.plans.page import may_draft, visible_document
+from web.plans.workspace import content_address, workspace
+from web.staffing.paging import AT_ONCE, part_of
+from web.task_forms.values import clean_text
+from web.text.content import GAPS, LIKENESSES
+from workflows.content import answers
+from workflows.content.values import Likeness
+from workflows.plans.cycles import plan_key
+from workflows.plans.documents import ensure_at_work
+
+
+@blueprint.get("/plans/<cycle>/<unit>/findings")
+@signed_in
+def index(cycle: str, unit: str) -> str | Response:
+    """List the findings; `to` leads on to an object, for pages that know only its uid."""
+    if uid := request.args.get("to"):
+        with reading() as read:
+            return redirect(content_address(workspace(read, cycle, unit).content, uid))
+    return _page(cycle, unit)
+
+
+@blueprint.post("/plans/<cycle>/<unit>/findings")
+@signed_in
+def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
+    """Set a finding aside, say what a pair is, or take that back."""
+    ensure_writes(cycle, unit)
+    plan, key = plan_key(cycle, unit), request.form.get("finding", "")
+    reason, said = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
+    likeness = Likeness(said) if said in set(Likeness) else None
+    if "reopen" in request.form:
+        transact(lambda uow: answers.reopen(uow, plan, key))
+        flash(_("The finding is open again."), "done")
+    elif (reason or likeness is None) and (problem := reason_problem(reason)):
+        return _page(cycle, unit, refused=key, reason=reason, problem=problem), 422
+    else:
+        transact(lambda uow: answers.answer(uow, plan, key, reason=reason, likeness=likeness))
+        flash(_("Kept under your name. Those who decide on the edition read it."), "done")
+    asked = {name: request.args.get(name) for name in ("about", "kind", "page")}
+    return redirect(url_for("findings.index", cycle=cycle, unit=unit, **asked), code=303)  # type: ignore[arg-type]
+
+
+def ensure_writes(cycle: str, unit: str) -> None:
+    """Refuse a form of somebody who does not write the plan, before it is looked at.
+
+    Raises:
+        NotAuthorized: They do not.
+        PlanClosed: The plan has come to its end.
+    """
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if not may_draft(current_user, document):
+            raise NotAuthorized
+        ensure_at_work(document)
+
+
+def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
+    about, kind = request.args.get("about", ""), request.args.get("kind", "")
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        found = of_working_copy(read, space.content)
+        waiting = [one for one in found if one.finding.is_open or one.blocks]
+        answered = [one for one in found if one.finding.answer is not None]
+        chosen = [
+            one
+            for one in (answered if kind == "answered" else found if about else waiting)
+            if about in {"", one.finding.uid} and kind in {"", "answered", one.finding.code}
+        ]
+        part = part_of("page", len(chosen))
+        lines = chosen[part.skip : part.skip + AT_ONCE]
+        return render_template(
+            "findings/index.html",
+            space=space,
+            lines=lines,
+            part=part,
+            waiting=len(waiting),
+            blocks=sum(one.blocks for one in waiting),
+            answered=len(answered),
+            kinds=[(code, GAPS[code], count) for code, count in Counter(one.finding.code for one in waiting).items()],
+            kind=kind,
+            about=about,
+            likenesses=LIKENESSES,
+            told=lambda uid: told(space.content, space.content.items[uid]),
+            refused=refused,
+            is_listed=any(one.finding.key == refused for one in lines),
+            reason=reason,
+            problem=problem,
+        )

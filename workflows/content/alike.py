@@ -1,0 +1,88 @@
+"""Projects that resemble one another, each pair with its likely kind: by works, village, area, point and years."""
+
+from __future__ import annotations
+
+import math
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.content.kinds import Activity, Project
+from workflows.content.tree import Content, Item
+from workflows.content.values import Likeness, Place
+from workflows.lists import findings as lists
+from workflows.lists.areas import Areas
+from workflows.lists.project_lines import ProjectLine
+from workflows.lists.project_pairs import pairs, works_of
+from workflows.organization.geography import provinces_around
+
+_DISTRICT: Final = 4  # digits of its code
+_NEAR: Final = 0.01  # degrees, about a kilometre
+_MOST_COMPARED: Final = 30
+_PARTICULAR: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+|\d+|(?<=.{8})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
+"""What tells one stretch of some works from the next: a number, or the name of a village."""
+
+
+@dataclass(frozen=True, slots=True)
+class Pair:
+    """A project, and an earlier one that it resembles."""
+
+    again: Item[Project]
+    first: Item[Project]
+    likely: Likeness
+
+
+def pairs_in(content: Content) -> Iterator[Pair]:
+    """Yield each project that resembles an earlier one, once; those that repeat another come first."""
+    projects = content.every(Project)
+    repeated = set()
+    for pair in _repeated(content, projects):
+        repeated.add(pair.again.uid)
+        yield pair
+    alike: dict[str, list[tuple[Item[Project], Place]]] = {}
+    for project in projects:
+        works, place = _PARTICULAR.sub("", works_of(project.body.name)), _place(content, project)
+        if works and project.uid not in repeated:
+            earlier = alike.setdefault(works, [])
+            found = [Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := _kind(place, its))]
+            closest = min(found, key=lambda one: one.likely is not Likeness.SERIES, default=None)
+            if closest is not None and (project.parent is None or project.parent != closest.first.parent):
+                yield closest  # what one set gathers is no fragment any more
+            earlier.append((project, place))
+
+
+def _repeated(content: Content, projects: list[Item[Project]]) -> Iterator[Pair]:
+    """Yield the same works in the same place, by the rule of lists; in other years they are a series."""
+    lines = [
+        ProjectLine(
+            at=lists.Place(None, row), name=one.body.name, place=" ".join(its.text for its in one.body.places),
+            area=next((its.area for its in one.body.places), None), set=None, programme=None, issue=None,
+            indicator=None, unit=None, money={}, total=None, source=None,
+        )
+        for row, one in enumerate(projects)
+    ]  # fmt: skip
+    for pair in pairs(lines, Areas(content.frame.unit, provinces_around(content.frame.unit))):
+        if pair.at is not None and pair.other is not None:
+            first, again = projects[pair.at.row], projects[pair.other.row]
+            one, other = ({year for year, satang in content.money(its.uid).items() if satang} for its in (first, again))
+            yield Pair(again, first, Likeness.SERIES if one and other and one.isdisjoint(other) else Likeness.SAME)
+
+
+def _place(content: Content, project: Item[Project]) -> Place:
+    bodies = (one.body for one in content.within(project.uid))
+    return next((place for body in bodies if isinstance(body, Project | Activity) for place in body.places), Place())
+
+
+def _kind(one: Place, other: Place) -> Likeness | None:
+    """Return what the same works are in two places: a series in one area, neighbours in one district or close by."""
+    here, there = (place.area if place.area and place.area.isdecimal() else "" for place in (one, other))
+    if here and here == there:
+        return Likeness.SERIES
+    points = [
+        (float(place.latitude), float(place.longitude))
+        for place in (one, other)
+        if place.latitude is not None and place.longitude is not None
+    ]
+    is_near = bool(points[1:]) and math.dist(points[0], points[1]) <= _NEAR
+    return Likeness.NEIGHBOURS if is_near or (here and here[:_DISTRICT] == there[:_DISTRICT]) else None

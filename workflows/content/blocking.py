@@ -1,0 +1,111 @@
+"""Which finding keeps an edition back at which step: a table that administrators change."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator, Mapping
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from engine import Actor
+from workflows.content.alignment import trees_of
+from workflows.content.errors import SealBroken
+from workflows.content.findings import Finding, Gap, all_findings
+from workflows.content.models import FindingRule
+from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of
+from workflows.content.tree import Content
+from workflows.errors import DomainError
+from workflows.organization.last_administrator import take_turns
+from workflows.plans.enclosures import MEETING, SENDING_STEPS, Demand, Rule, RuleChanged, SendingStep
+from workflows.plans.models import Edition, PlanFile
+
+HANDING_OVER: Final = (*SENDING_STEPS, MEETING)
+_SHIPPED: Final = dict.fromkeys(
+    (Gap.NO_NAME, Gap.UNREADABLE, Gap.SUM_MISMATCH, Gap.YEAR_OUTSIDE, Gap.PERIOD_REVERSED), Demand.REASON
+)
+"""What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
+
+
+class FindingsBlock(DomainError):
+    """Expected content without findings that block this step, but it has some; mend them, or set them aside."""
+
+    code = "findings_block"
+
+
+def rules_at(session: Session, step: SendingStep) -> dict[Gap, Rule]:
+    """Return what a step asks of each kind of finding: that it is mended, mended or set aside, or nothing."""
+    here = (FindingRule.process_id == step.process_id, FindingRule.element_id == step.element_id)
+    latest = select(func.max(FindingRule.id)).where(*here).group_by(FindingRule.code)
+    changed = {row.code: row for row in session.scalars(select(FindingRule).where(FindingRule.id.in_(latest)))}
+    shipped = _SHIPPED if step in HANDING_OVER else {}
+    return {
+        gap: Rule(Demand(changed[gap].demand), changed[gap].actor, changed[gap].at)
+        if gap in changed
+        else Rule(shipped.get(gap, Demand.FREE))
+        for gap in Gap
+    }
+
+
+def change_rule(
+    session: Session,
+    step: SendingStep,
+    gap: Gap,
+    demand: Demand,
+    *,
+    seen: Demand | None,
+    actor: Actor,
+    now: dt.datetime,
+) -> bool:
+    """Let a kind of finding block a step more or less than until now; False when it is so already.
+
+    Raises:
+        RuleChanged: What was `seen` holds no longer, and somebody else has changed it to a third.
+    """
+    take_turns(session)
+    present = rules_at(session, step)[gap].demand
+    if present is demand:
+        return False
+    if seen not in {None, present}:
+        raise RuleChanged(f"Expected {gap} to be {seen} at {step.element_id}, but it is {present}.")
+    who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+    session.add(FindingRule(process_id=step.process_id, element_id=step.element_id, code=gap, demand=demand, **who))
+    session.flush()
+    return True
+
+
+def blocking(findings: Iterable[Finding], rules: Mapping[Gap, Rule]) -> list[Finding]:
+    """Return those that keep an edition back; two projects that were told apart are no finding any more."""
+    return [
+        one
+        for one in findings
+        if (rules[one.code].demand is Demand.REASON and one.is_open)
+        or (rules[one.code].demand is Demand.REQUIRED and not one.is_told_apart)
+    ]
+
+
+def examined(session: Session, file: PlanFile) -> tuple[Content, list[Finding]]:
+    """Return a file of content with all its findings, answered ones too.
+
+    Raises:
+        SealBroken: It is not what was sealed.
+    """
+    content, sealed_at = from_file(bytes_of(session, file)), session.get_one(Edition, file.edition_id).sealed_at
+    return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at))
+
+
+def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
+    """Yield for what a file of content does not pass a step (plans.written.Examiner)."""
+    rules = rules_at(session, step)
+    try:
+        if all(rule.demand is Demand.FREE for rule in rules.values()):
+            bytes_of(session, file)
+        elif found := blocking(examined(session, file)[1], rules):
+            codes = ", ".join(dict.fromkeys(one.code for one in found))
+            yield FindingsBlock(
+                f"Expected no finding that blocks {step.element_id}, but got: {codes}.", count=len(found)
+            )
+    except SealBroken as broken:
+        yield broken

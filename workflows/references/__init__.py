@@ -1,0 +1,1 @@
+"""What stands above all plans: dated trees of codes, such as regional targets and the national master plans."""

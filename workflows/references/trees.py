@@ -1,0 +1,77 @@
+"""The trees that hold for a plan, and their nodes; one that a newer version has dropped stays readable."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from sqlalchemy import func, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.organization.geography import NATION, areas_or_nation
+from workflows.references.models import TreeNode, TreeVersion
+
+MOST_VERSIONS: Final = 1_000
+MOST_FOUND: Final = 50
+_AT_ONCE: Final = 500
+
+
+@dataclass(frozen=True, slots=True)
+class Known:
+    """A node as the last version says that has it."""
+
+    name: str
+    selectable: bool
+    dropped: bool
+
+
+@dataclass(frozen=True, slots=True)
+class Trees:
+    """The versions that hold, by their code, and those nodes that were asked for, by tree and node."""
+
+    versions: Mapping[str, TreeVersion] = field(default_factory=dict)
+    nodes: Mapping[tuple[str, str], Known] = field(default_factory=dict)
+
+    def of_level(self, *, national: bool) -> set[str]:
+        """Return the codes of the nation's trees, or of the region's."""
+        return {code for code, one in self.versions.items() if (one.area == NATION) is national}
+
+
+def all_versions(session: Session) -> Sequence[TreeVersion]:
+    """Return what was imported, the older first."""
+    newest = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
+    return session.scalars(newest).all()[::-1]
+
+
+def trees_for(
+    session: Session, unit: str, year: int, named: Collection[tuple[str, str]], *, known_at: dt.datetime | None = None
+) -> Trees:
+    """Return the trees that hold for a unit in a fiscal year; with `known_at` only what was imported by then."""
+    areas = {NATION, *areas_or_nation(unit)}
+    held = [one for one in all_versions(session) if one.area in areas and one.from_year <= year]
+    by_id = {one.id: one for one in held if known_at is None or one.imported_at <= known_at}
+    versions = {one.code: one for one in by_id.values()}
+    codes = sorted({node for tree, node in named if tree in versions})
+    rows = [
+        row
+        for start in range(0, len(codes), _AT_ONCE)
+        for row in session.scalars(
+            select(TreeNode).where(TreeNode.tree_id.in_(by_id), TreeNode.code.in_(codes[start : start + _AT_ONCE]))
+        )
+    ]
+    nodes = {}
+    for row in sorted(rows, key=lambda one: (by_id[one.tree_id].from_year, one.tree_id)):
+        tree = by_id[row.tree_id].code
+        nodes[tree, row.code] = Known(row.name, row.selectable, dropped=row.tree_id != versions[tree].id)
+    return Trees(versions, nodes)
+
+
+def choices(session: Session, version: TreeVersion, words: str = "") -> Sequence[TreeNode]:
+    """Return the first nodes that can be chosen and have all words in their code or name, and one more if there is."""
+    wanted = select(TreeNode).where(TreeNode.tree_id == version.id, TreeNode.selectable)
+    for word in words.lower().split()[:8]:
+        has = (func.lower(column).contains(word, autoescape=True) for column in (TreeNode.code, TreeNode.name))
+        wanted = wanted.where(or_(*has))
+    return session.scalars(wanted.order_by(TreeNode.position).limit(MOST_FOUND + 1)).all()
