@@ -179,8 +179,8 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert "Imported 3 nodes" in imported("nesd", 2566, "M1", "M2")
     assert "already" in imported("nesd", 2566, "M1", "M2")
     assert "Expected a region" in imported("region", 2571, "R1", region=("--region", "TH-52"))
-    imported("south", 2571, "S1", region=("--region", "S"))
-    imported("region", 2571, "R1", "R2", region=("--region", "N"))
+    imported("south", 2571, "S1", region=("--region", "SOUTH"))
+    imported("region", 2571, "R1", "R2", region=("--region", "NORTH"))
     assert at(planner, f"{above}&q=1", "//input[@name='node']/@value") == ["nesd:M1", "region:R1"]
     assert [planner.post(above, {"node": one}).status_code for one in ("nesd:0", "south:S1", "nesd:M1")] == [422, 422, 303]  # fmt: skip
     assert found() == ["issue_not_regional"]

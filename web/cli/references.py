@@ -20,7 +20,7 @@ def command() -> None:
 @click.option("--title", required=True, help="As writers read it.")
 @click.option("--from", "year", required=True, type=click.IntRange(2500, 2699), help="First fiscal year (B.E.).")
 @click.option("--source", required=True, help="The resolution or address from which it is taken.")
-@click.option("--region", metavar="CODE", help="Whose plans serve it. Default: all of the nation.")
+@click.option("--region", metavar="CODE", help="Whose plans serve it, such as NORTH. Default: all of the nation.")
 def import_(*, file: Path, tree: str, title: str, year: int, source: str, region: str | None) -> None:
     """Keep a version of a tree: nested JSON with id, name and, if any, children, kpi, selectable.
 
