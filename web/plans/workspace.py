@@ -13,6 +13,7 @@ from web.plans.page import may_draft, visible_document
 from workflows.content.queries import working_copy
 from workflows.content.tree import Content
 from workflows.content.values import Kind
+from workflows.content.working_copy import POLICY
 from workflows.plans.cycles import plan_key
 from workflows.plans.documents import last_edition
 from workflows.plans.models import Document
@@ -51,6 +52,8 @@ def workspace(read: Reading, cycle: str, unit: str) -> Workspace:
         NotAuthorized: They see the plan, but its working copy is not for them.
     """
     document = visible_document(read, current_user, plan_key(cycle, unit))
+    # A reading is the system's own, so the query by itself would refuse nobody.
+    POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
     content, last = working_copy(read, document.plan_key), last_edition(read.session, document)
     sealed = last.number if last is not None and last.state != EditionState.DRAFT else None
     return Workspace(
