@@ -30,6 +30,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         ladders,
         notifications,
         operations,
+        papers,
         plans,
         privacy,
         processes,
@@ -97,13 +98,13 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
-    app.register_blueprint(places)
-    app.register_blueprint(picking)
+    for shared in (places, picking):
+        app.register_blueprint(shared)
     accounts.install_accounts(app)
-    for room in (findings, plans, processes):
+    for room in (findings, papers, plans, processes):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, findings, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
+    for room in (tasks, plans, findings, papers, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
         app.register_blueprint(room.blueprint)
     app.register_blueprint(writing.blueprint)
     notifications.install_notifications(app)

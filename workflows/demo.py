@@ -71,8 +71,10 @@ def is_demo(engine: ProcessEngine) -> bool:
         return read.session.get(Setting, MARK) is not None
 
 
-def load(database_url: str, *, now: dt.datetime, store: FileStore, progress: Progress | None = None) -> bool:
-    """Fill an empty database with the demo; tells whether it had to.
+def load(
+    database_url: str, *, now: dt.datetime, store: FileStore, progress: Progress | None = None, site: str = ""
+) -> bool:
+    """Fill an empty database with the demo, whose papers lead to `site`; tells whether it had to.
 
     Raises:
         DemoRefused: The database holds work that the demo did not make, or only a part of what it makes.
@@ -94,7 +96,9 @@ def load(database_url: str, *, now: dt.datetime, store: FileStore, progress: Pro
             uow.session.add(Setting(name=MARK, value=_LOADING))
             seed(uow.session, uow.now)
             units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
-        player = Player(engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store)
+        player = Player(
+            engine, clock=clock, cast=lambda office, when: office_holder(engine, office, when), store=store, site=site
+        )
         scenes = [scene for scene in _scenes(today) if scene.at <= now]
         total = len(scenes) + (len(history) if has_history else 0)
         done = 0

@@ -49,6 +49,7 @@ from workflows.organization.models import Unit
 from workflows.organization.roles import ROLES, UnitKind
 from workflows.organization.units import cluster_at, get_unit, seed_units
 from workflows.organization.words import keep_words
+from workflows.papers.orders import Orders
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.answering import keep_answers
 from workflows.plans.authorship import wrote
@@ -61,6 +62,7 @@ from workflows.plans.handlers import Handlers
 from workflows.plans.known_parties import KnownParties
 from workflows.plans.letter_numbers import keep_letter_number
 from workflows.plans.parties import Parties
+from workflows.plans.printing import printed_by
 from workflows.plans.progress import Progress, WorkingDays
 from workflows.plans.sent_unsealed import seal_what_was_sent
 from workflows.plans.states import FileRole, Level
@@ -187,6 +189,7 @@ def open_with(
     keep_words()
     written_by(FileRole.CONTENT, seal_content)
     examined_by(FileRole.CONTENT, objections)
+    printed_by(Orders())
     handlers = Handlers(parties).table()
     ports = Ports(
         clock=clock,

@@ -12,8 +12,10 @@ from sqlalchemy import func, select
 from engine import Actor, ProcessEngine, Task
 from tests.support.clock import ManualClock
 from workflows.files.store import DirectoryStore
+from workflows.papers.press import Press
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle, UnitOfCycle
+from workflows.plans.enclosures import DECIDING
 from workflows.plans.models import Decision, Document
 from workflows.plans.states import CycleKind, FileRole, Level
 from workflows.plans.steps import usual_calendar
@@ -93,6 +95,8 @@ class Story:
     ) -> Task:
         """Complete a task as the page does."""
         task = self.task(element, unit, plan=plan)
+        if element in DECIDING:
+            Press(self.engine, site="").print_due()
         values = dict(variables or {})
         values |= {"outcome": outcome} if outcome else {}
         values |= {"comment": comment} if comment else {}

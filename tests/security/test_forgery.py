@@ -31,6 +31,7 @@ LEFT_BY_FOLLOWING: Final = {("note_notification", "read_at")}  # Route.trace say
 LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in FileRead.__table__.columns}
 LEFT_BY: Final = {
     "notifications.follow": LEFT_BY_FOLLOWING,
+    "papers.download": LEFT_BY_DOWNLOADING,
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
     "plans.returns.download": LEFT_BY_DOWNLOADING,

@@ -22,8 +22,10 @@ from web.core.people_directory import OrganizationDirectory
 from workflows import install
 from workflows.organization.models import SecondPersonRule
 from workflows.organization.second_person import save_rule
+from workflows.papers.press import Press
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle
+from workflows.plans.enclosures import DECIDING
 from workflows.plans.states import CycleKind
 from workflows.plans.steps import usual_calendar
 from workflows.replay.cast import Performer, office_holder, seed
@@ -104,6 +106,8 @@ class Product:
     ) -> Task:
         """Complete an open task in the name of whoever holds its office."""
         task = self.task(key, element)
+        if element in DECIDING:
+            Press(self.engine, site="").print_due()
         values = dict(variables or {}) | ({"outcome": outcome} if outcome else {})
         return self.engine.complete(task.id, values, self.holder(task.candidate_groups[0]).actor, outcome=outcome)
 

@@ -132,7 +132,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         plan, part = PLANS.get(thing, ""), ""
         if "<int:file_id>" in address:
             plan, part = FILES[thing]
-            part += "-content" if "/content" in address else ""
+            part += "-content" if "/content" in address or "/papers" in address else ""
         if "<int:observation_id>" in address:
             plan, part = REMARKS[thing]
         yield "<cycle>/<unit>", plan
@@ -146,6 +146,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
     yield "<int:definition_id>", world.definition if known else UNKNOWN_ID
+    yield "<form>", "xlsx"
+    yield "<mark>", world.mark if known else "0" * 20
     yield "<element_id>", "work"
     yield "<int:holiday_id>", 1 if known else UNKNOWN_ID  # the calendar has them since it was made
     yield "<int:revision>", 1 if known else UNKNOWN_ID

@@ -72,6 +72,7 @@ class Walls:
     files: dict[str, int] = field(default_factory=dict)
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
+    mark: str = ""  # on the papers of the finished plan
     case: int = 0
     absence: int = 0  # somebody's
     staff_list: int = 0  # of Lampang
@@ -291,6 +292,7 @@ def _plans(world: Walls) -> None:
             )
             if frozen:
                 documents.seal(session, edition, EditionState.DECIDED, now=now)
+                world.mark = documents.files_of(session, edition)[-1].sha256[:20]
         for name, key in (("open", LAMPANG), ("neighbour", LAMPHUN), ("far", KRABI)):
             document = session.scalars(select(Document).where(Document.plan_key == key)).one()
             remark = Observation(

@@ -65,7 +65,7 @@ def test_a_list_comes_in_once_is_shown_and_goes_out_again(drafting: Product, tmp
         (1, "Expected edition 9", "show", PLAN, "--edition", "9"),
         (1, "has begun it", "carry-over", PLAN),
         (2, "CYCLE/UNIT", "show", "\udcff"),
-        (2, "'json', 'xlsx'", "export", PLAN, "--format", "pdf", str(out)),
+        (2, "'json', 'xlsx'", "export", PLAN, "--format", "odt", str(out)),
     ):
         answer = command("content", *arguments)
         assert (answer.exit_code, told in answer.stderr) == (status, True), answer.output

@@ -20,7 +20,7 @@ from web.core.run_words import KINDS, TOLD_KINDS, element_names
 from web.processes.runs.history import RunLine, run_history
 from web.processes.text.run_data import words_in
 from web.text import labels
-from workflows.plans.papers import AUTHORITY, DECIDED, SENT, SUPERSEDED_BY
+from workflows.plans.papers import AUTHORITY, DECIDED, PRINTED, SENT, SUPERSEDED_BY
 from workflows.plans.values import mapping, rows, text
 from workflows.plans.warrants import read_warrant
 
@@ -107,7 +107,11 @@ def _edition(details: Mapping[str, object]) -> str:
 def _hashes(details: Mapping[str, object]) -> Iterator[str]:
     """Yield the edition and each of its files with their hashes."""
     yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
-    for name, whose in (("files", ""), ("kept", _("With the plan as a whole"))):
+    for name, whose in (
+        ("files", ""),
+        (PRINTED, _("Printed from the content")),
+        ("kept", _("With the plan as a whole")),
+    ):
         for file in rows(details.get(name)):
             said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)
             gone = _("superseded by then") if SUPERSEDED_BY in file else ""

@@ -72,13 +72,19 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
 @command.command()
 @_plan
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
-@click.option("--format", "form", required=True, type=click.Choice(["json", "xlsx"]))
+@click.option("--format", "form", required=True, type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx"]))
 @_edition
 def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
-    """Write an edition: json is its very file, xlsx its projects and indicators, which can be imported again."""
+    """Write an edition: json is its very file, xlsx its projects and indicators, which can be imported again.
+
+    pdf and docx are the forms จ.1 and จ.1-1, form-xlsx is จ.1: as they were printed for the edition, else printed now.
+    """
     from web.core.spreadsheet_writer import Sheet, as_workbook
     from workflows.content.imports.workbook import tables_of
 
+    if form not in {"json", "xlsx"}:
+        file.write_bytes(_paper(plan, edition, form.removeprefix("form-")))
+        return
     found = _content(plan, edition)
     if form == "json":
         file.write_bytes(found.file)
@@ -109,6 +115,20 @@ def _content(plan: str, edition: int | None) -> EditionContent:
 
     with opened() as engine, engine.reading() as read:
         return edition_content(read, plan, edition)
+
+
+def _paper(plan: str, edition: int | None, form: str) -> bytes:
+    from web.cli.context import opened, read_settings
+    from workflows.content.queries import content_file
+    from workflows.papers.forms import Format
+    from workflows.papers.queries import paper_or_manuscript
+
+    with opened() as engine, engine.reading() as read:
+        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+    if isinstance(found, bytes):
+        return found
+    return found.print(Format(form), lambda version, error: click.echo(f"{version}: {error.message}", err=True))[0]
 
 
 def _import(file: Path, plan: str, kind: str | None, *, dry_run: bool) -> Proposal:

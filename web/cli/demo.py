@@ -93,7 +93,7 @@ def _load(settings: Settings, url: str) -> None:
 
     store = DirectoryStore(settings.data_dir / "files")
     with progress("Loading demo data") as tell:
-        demo.load(url, now=SystemClock().now(), store=store, progress=tell)
+        demo.load(url, now=SystemClock().now(), store=store, progress=tell, site=settings.site_on_paper)
     engine = open_engine(url, migrate=True)
     try:
         create_demo_accounts(engine)

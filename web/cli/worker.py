@@ -46,6 +46,7 @@ def command(*, with_parent: bool) -> None:
     from web.notifications.worker import Courier
     from web.operations.worker import LifeSign
     from web.privacy.worker import DailySweep
+    from workflows.papers.press import Press
 
     settings = read_settings()
     begin_service(settings)
@@ -61,6 +62,7 @@ def command(*, with_parent: bool) -> None:
         threading.Thread(target=end_with_parent, daemon=True).start()
     with opened(duties=duties, tell=lambda url: log.info("working", database=shown(url))) as engine:
         sign, deliveries = LifeSign(engine), Deliveries(engine, settings)
+        press = Press(engine, site=settings.site_on_paper)
         sweep = DailySweep(engine, settings, file_store(settings))
         courier = Courier(
             engine,
@@ -70,10 +72,8 @@ def command(*, with_parent: bool) -> None:
         )
 
         def after_beat(now: dt.datetime) -> None:
-            sign(now)
-            deliveries(now)
-            courier(now)
-            sweep(now)
+            for part in (sign, deliveries, courier, press, sweep):
+                part(now)
 
         worker, ended = Worker(engine, after_beat=after_beat), threading.Event()
         worker.start()
@@ -83,6 +83,7 @@ def command(*, with_parent: bool) -> None:
         threading.Thread(target=_give_up, daemon=True).start()
         worker.stop()
         ended.set()
+        press.stop()
         courier.stop(patience=_FOR_LETTERS)
         keeper.join()  # what it is writing would outlive the sign, and keep the database open
         sign.withdraw()

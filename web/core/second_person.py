@@ -45,6 +45,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "texts": _l("Change the texts of messages"),
     "enclosures": _l("Change which files a step asks for"),
     "findings": _l("Change which findings block a step"),
+    "forms": _l("Put a new version of the forms in force"),
     "substitutes": _l("Change who may act for whom"),
     "lower_rule": _l("Ask a second person for less"),
 }

@@ -179,12 +179,14 @@ def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
 
 def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Answer the bytes of a file to somebody who may read it."""
+    opened = _open(file)
+    return damaged(file) if opened is None else answer_bytes(file, *opened)
+
+
+def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> AnyResponse:
+    """Answer bytes that were found intact as those of a file, once it is written down who reads them."""
     name, media_type, sha256 = file.name, file.media_type, file.sha256
     shown = media_type == PDF and request.args.get("show") == "1"
-    opened = _open(file)
-    if opened is None:
-        return damaged(file)
-    bytes_of, size = opened
     begin = request.range.ranges[0][0] if request.range is not None else 0
     try:
         write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED, goes_on=bool(begin))

@@ -24,6 +24,7 @@ from web.holidays import access as holidays
 from web.ladders import access as ladders
 from web.notifications import access as notifications
 from web.operations import access as operations
+from web.papers import access as papers
 from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
@@ -37,6 +38,7 @@ from web.writing import access as writing
 _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     findings,
+    papers,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

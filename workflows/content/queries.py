@@ -17,7 +17,7 @@ from workflows.content.tree import Content
 from workflows.content.working_copy import POLICY
 from workflows.plans.documents import get_document, get_edition, last_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition
+from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
@@ -55,6 +55,13 @@ def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) 
         NotAuthorized: It is a draft, and the actor is not of its unit.
         SealBroken: It is not what was sealed.
     """
+    edition, file = content_file(read, plan_key, number)
+    written = bytes_of(read.session, file)
+    return EditionContent(edition.number, edition.state != EditionState.DRAFT, written, from_file(written))
+
+
+def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> tuple[Edition, PlanFile]:
+    """Return that edition with the file of its content, unread; raises as `edition_content` does."""
     session = read.session
     document = get_document(session, plan_key)
     edition = last_edition(session, document) if number is None else get_edition(session, document, number)
@@ -65,8 +72,7 @@ def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) 
     if edition is None or file is None:
         where = plan_key if edition is None else f"edition {edition.number} of {plan_key}"
         raise PlanNotFound(f"Expected content in {where}, but it has none.", plan=plan_key)
-    written = bytes_of(session, file)
-    return EditionContent(edition.number, sealed, written, from_file(written))
+    return edition, file
 
 
 def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:

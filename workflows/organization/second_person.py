@@ -27,6 +27,7 @@ FOR_TWO: Final = {
     "texts": True,  # of messages
     "enclosures": True,  # which files a step asks for
     "findings": True,  # which of them block a step
+    "forms": True,  # a new version of the official forms
     "substitutes": True,  # who may act for whom
 }
 """The table of acts for which a second person can be asked, each with whether the product asks one by itself.

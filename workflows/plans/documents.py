@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, Prepared
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.printing import order_papers
 from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, Level
 from workflows.plans.values import day, mapping, text
 from workflows.plans.written import write_out
@@ -158,6 +159,7 @@ def seal(session: Session, edition: Edition, state: EditionState, *, now: dt.dat
     if edition.state == EditionState.DRAFT:
         files = files_of(session, edition)
         write_out(session, files)
+        order_papers(session, files, now)
         edition.hash = hash_of(files)
         edition.sealed_at = now
     edition.state = state

@@ -15,6 +15,7 @@ from engine import Actor
 from workflows.errors import DomainError
 from workflows.organization.last_administrator import take_turns
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
+from workflows.plans.printing import as_forms
 from workflows.plans.states import UPLOADED, FileRole, Level
 
 
@@ -147,7 +148,8 @@ def missing_at(
 ) -> dict[FileRole, Demand]:
     """Return what a step asks for and an edition lacks; what is with the plan as a whole counts for each."""
     place = or_(PlanFile.edition_id.is_(None), PlanFile.edition_id == (edition.id if edition is not None else None))
-    there = set(session.scalars(select(PlanFile.role).where(PlanFile.document_id == document.id, place).distinct()))
+    files = session.scalars(select(PlanFile).where(PlanFile.document_id == document.id, place)).all()
+    there = {file.role for file in files} | ({FileRole.FORMS} if as_forms(session, files) else set())
     asked = {role: rule.demand for role, rule in rules_of(session, step).items()}
     return {role: demand for role, demand in asked.items() if demand is not Demand.FREE and role not in there}
 

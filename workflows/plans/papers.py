@@ -12,24 +12,28 @@ from workflows.plans.documents import files_of, hash_of
 from workflows.plans.files import Upload, with_successors
 from workflows.plans.models import Decision, Document, Edition, PlanFile
 from workflows.plans.package import kept_with
+from workflows.plans.printing import printed_from
 from workflows.plans.states import Outcome
 from workflows.plans.warrants import warrant_of
 
 SENT: Final = "edition_sent"
 DECIDED: Final = "edition_decided"
 AUTHORITY: Final = "authority"
+PRINTED: Final = "printed"
 SUPERSEDED_BY: Final = "superseded_by"
 
 
 def papers_of(session: Session, document: Document, edition: Edition) -> dict[str, object]:
-    """Return an edition with its hash and files, and the files that are with the plan as a whole just now."""
+    """Return an edition with its hash, files and printed papers, and what is with the plan as a whole just now."""
     files = files_of(session, edition)
+    printed = printed_from(session, files)
     return {
         "plan": document.plan_key,
         "edition": edition.number,
         "hash": hash_of(files),
         "files": [_listed(file) for file in files],
         "kept": [_listed(file, others) for file, others in with_successors(kept_with(session, document))],
+        **({PRINTED: printed} if printed else {}),
     }
 
 

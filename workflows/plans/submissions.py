@@ -20,6 +20,7 @@ from workflows.plans.known_days import first_meeting_day
 from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.papers import DECIDED, by_what_right, papers_of
 from workflows.plans.pins import pinned_in
+from workflows.plans.printing import ensure_printed
 from workflows.plans.sendings import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
 from workflows.plans.states import ENDING, Outcome
 from workflows.plans.steps import CALENDAR, steps_of
@@ -50,6 +51,8 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
         ensure_sent(session, document)
         _ensure_passes(session, event, document)
+        if (edition := _known_edition(session, document, sent_last(session, document))) is not None:
+            ensure_printed(session, files_of(session, edition))
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)
 

@@ -14,6 +14,7 @@ from workflows.arrivals import LATER
 from workflows.calendar import OFFICE_OPENS, day_of, moment_of
 from workflows.errors import DomainError
 from workflows.files.store import FileStore
+from workflows.papers.press import Press
 from workflows.plans import commands
 from workflows.plans.cycles import due_row, get_cycle
 from workflows.plans.models import Step
@@ -52,11 +53,14 @@ Cast = Callable[[str, dt.datetime], Performer]
 class Player:
     """Plays a script on an engine."""
 
-    def __init__(self, engine: ProcessEngine, *, clock: ScriptClock, cast: Cast, store: FileStore) -> None:
+    def __init__(
+        self, engine: ProcessEngine, *, clock: ScriptClock, cast: Cast, store: FileStore, site: str = ""
+    ) -> None:
         self._engine = engine
         self._clock = clock
         self._cast = cast
         self._store = store
+        self._press = Press(engine, site=site)
 
     def play(self, scenes: Iterable[Scene | Reissue]) -> Iterator[Sequence[StepLine]]:
         """Play scenes in the order of their moments; yields the lines of each.
@@ -67,6 +71,7 @@ class Player:
         for scene in sorted(scenes, key=lambda scene: scene.at):
             self.pass_time(scene.at)
             lines = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
+            self._press.print_due()
             self._engine.run_due()  # whoever has to go on with it hears so now, not over night
             yield lines
 

@@ -139,6 +139,11 @@ class Settings:
         return min(self.file_limit, self.upload_limit, *scanned)
 
     @property
+    def site_on_paper(self) -> str:
+        """Where the QR codes of printed forms lead; the demo knows its own address."""
+        return self.site_url or (f"http://127.0.0.1:{self.port}" if self.demo else "")
+
+    @property
     def push_contact(self) -> str:
         """Whom push services may ask about our messages (RFC 8292, 2.1); empty where some would refuse them."""
         sender, site = self.mail_from, urlsplit(self.site_url)

@@ -1,4 +1,4 @@
-"""What the tables of plans (plan_*) and of their content (content_*) keep of persons."""
+"""What the tables of plans (plan_*), their content (content_*) and papers (paper_*) keep of persons."""
 
 from __future__ import annotations
 
@@ -47,6 +47,17 @@ TABLES: Final = (
         "plain:uid,act,field,capacity data:old,new person:actor",
         ("who wrote what in a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
     ),
+    table("paper_file", Way.BY_LAW, "plain:format,name,sha256 data:body", RECORD),
+    table(
+        "paper_printing", Way.BY_LAW, "plain:code,state,version,capacity data:troubles text:reason person:actor", RECORD
+    ),
+    table(
+        "paper_template",
+        Way.BY_LAW,
+        "plain:unit,source,digits,money,font,capacity text:note person:actor",
+        ("who changed the official forms", OFFICE, "administrators, auditors", ARCHIVED),
+    ),
+    table("paper_font", Way.NONE, "plain:sha256,family,body", NOTHING),
     table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),
     table("content_finding_rule", Way.BY_LAW, "plain:process_id,element_id,code,demand,capacity person:actor", RECORD),
     table("reference_tree", Way.NONE, "plain:code,title,area,source,sha256", NOTHING),

@@ -1,0 +1,124 @@
+"""What the forms say, the three kinds of file, and what a template may not do."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+import subprocess
+import sys
+import zipfile
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from lxml import etree
+from openpyxl import load_workbook
+
+from tests.unit.content.plans import FRAME, OFFICE, plan
+from workflows.content import kinds
+from workflows.content.codec import dumps, plain
+from workflows.content.tree import Content, Item
+from workflows.content.values import Money
+from workflows.papers import pdf
+from workflows.papers.errors import FontRefused, NotPrinted, Trouble
+from workflows.papers.forms import Format, filled, printed
+from workflows.papers.sheets import Imprint
+from workflows.papers.style import Digits, MoneyUnit, Style, shipped_source
+
+DRAFT = Imprint(title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=2, day=dt.date(2026, 12, 26))
+SEALED = replace(DRAFT, code="ab12", address="https://plans.example/check/ab12")
+ODD = '=1+1 #panic("x") <w:p> & $ 15'
+FONT = Path(pdf.__file__).with_name("fonts") / "Sarabun-Bold.ttf"
+
+
+def as_file(content: Content) -> bytes:
+    objects = [
+        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": plain(one.body)}
+        for one in content.items.values()
+    ]
+    return dumps({"schema": 1, "frame": plain(content.frame), "objects": objects}).encode()
+
+
+LOOSE = (
+    Item(uid="loose", body=kinds.Project(name=ODD)),
+    Item(uid="late", parent="loose", body=kinds.Activity(money=(Money(year=2035, satang=250_000_000),))),
+)
+FILE = as_file(plan(*LOOSE, set={"name": ODD}))
+
+
+def texts(rows) -> list[list[str]]:
+    return [[cell.text for cell in row] for row in rows]
+
+
+def test_the_summary_counts_each_project_once_and_its_rows_add_up() -> None:
+    whole, issue, rest = filled(FILE, SEALED, Style()).summary
+
+    assert (whole.form, whole.title[0][-16:]) == ("แบบ จ.๑", "(พ.ศ. ๒๕๗๑–๒๕๗๒)")
+    assert texts(whole.tables[0].head)[1] == ["พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒", "นอกช่วงแผน", "รวม"]
+    assert texts(whole.tables[0].rows)[-1] == ["รวมทั้งสิ้น", "๒", "๑,๐๐๐,๐๐๐.๕๐", "-", "๒,๕๐๐,๐๐๐", "๓,๕๐๐,๐๐๐.๕๐"]
+    assert texts(issue.tables[0].rows) == [["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", "๐", "๒.๕", "๖", "๖"]]
+    assert texts(issue.tables[1].rows)[1][:6] == ["๑. ปลูกข้าวอินทรีย์", "-", "-", "N1", "งบจังหวัด", OFFICE]
+    assert texts(rest.tables[0].rows)[0][0] == f"๒. {ODD}", "typed digits stay"
+
+
+def test_a_brief_has_eleven_rows_in_the_digits_and_money_of_its_version() -> None:
+    style = Style(digits=Digits.ARABIC, money=MoneyUnit.MILLIONS)
+    (brief,) = filled(as_file(plan(frame=replace(FRAME, level="cluster"))), DRAFT, style).briefs
+
+    rows = dict(texts(brief.tables[0].rows))
+    assert (brief.form, len(rows)) == ("แบบ กจ.1-1 (โครงการที่ 1)", 11)
+    assert brief.lines[0] == ("ประเด็นการพัฒนากลุ่มจังหวัด", "ยกระดับเกษตรปลอดภัย")
+    assert rows["9. งบประมาณ"] == "รวม 1.0000 ล้านบาท\nพ.ศ. 2571: 1.0000 ล้านบาท"
+    assert (rows["5. พื้นที่เป้าหมาย"], rows["8. ระยะเวลาในการดำเนินโครงการ"]) == ("อำเภอแจ้ห่ม", "ปีงบประมาณ พ.ศ. 2571")
+
+
+@pytest.mark.parametrize("imprint", [DRAFT, SEALED], ids=["draft", "sealed"])
+def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprint) -> None:
+    is_draft = str(imprint is DRAFT).lower()
+    asks = f'\n#assert.eq((forms.mark == "ร่าง", forms.qr == none), ({is_draft}, {is_draft}))'
+    made = {form: printed(form, FILE, imprint, Style(source=shipped_source() + asks)) for form in Format}
+
+    assert (made[Format.PDF][:5], b"Sarabun-Bold" in made[Format.PDF]) == (b"%PDF-", True)
+    with zipfile.ZipFile(io.BytesIO(made[Format.DOCX])) as word:
+        parts = {name: etree.fromstring(word.read(name)) for name in word.namelist() if not name.endswith(".png")}
+        assert ("word/qr.png" in word.namelist()) == (imprint is SEALED)
+    assert ODD in parts["word/document.xml"].itertext()
+    assert parts["word/header.xml"].xpath("//@string") == (["ร่าง"] if imprint is DRAFT else [])
+    cells = {one.value: one for row in load_workbook(io.BytesIO(made[Format.XLSX]))["ประเด็น 1"] for one in row}
+    assert (cells[ODD].data_type, cells[1_000_000.5].number_format) == ("s", "[$-D00041E]#,##0.00")
+    assert ("(ร่าง) แบบ จ.๑" in cells) == (imprint is DRAFT)
+
+
+@pytest.mark.parametrize(
+    ("source", "trouble", "line"),
+    [
+        ("ก\n\n#nothing", Trouble.TEMPLATE, 3),
+        ('ก\n#import "@local/any:1.0.0"', Trouble.IMPORTS, 2),
+        ('#read("order.json")', Trouble.TEMPLATE, 1),  # which lies in its own folder
+        ("#for a in range(99999) { for b in range(99999) { } }", Trouble.TIME, None),
+        ('#("a" * 3000000000).len()', Trouble.MEMORY, None),
+    ],
+)
+def test_a_template_that_fails_is_stopped_and_names_its_line(monkeypatch, source, trouble, line) -> None:
+    if trouble is Trouble.TIME:
+        monkeypatch.setattr(pdf, "SECONDS", 1)
+
+    with pytest.raises(NotPrinted) as refused:
+        printed(Format.PDF, FILE, DRAFT, Style(source=source))
+
+    assert (refused.value.trouble, refused.value.line) == (trouble, line)
+
+
+def test_the_typesetter_can_make_no_socket() -> None:
+    code = "import runpy, socket, sys; runpy.run_path(sys.argv[1])['shut'](); socket.socket()"
+    typesetter = Path(pdf.__file__).with_name("typesetter.py")
+
+    ran = subprocess.run([sys.executable, "-c", code, typesetter], capture_output=True, check=False)
+
+    assert b"Too many open files" in ran.stderr
+
+
+def test_a_font_is_known_by_what_its_file_says() -> None:
+    assert pdf.family_of(FONT.read_bytes()) == "Sarabun"
+    with pytest.raises(FontRefused):
+        pdf.family_of(b"no font")

@@ -1,0 +1,85 @@
+"""The forms from the working copy to the page that checks them, and new versions of them."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+from pathlib import Path
+from urllib.parse import quote
+
+from lxml import html
+from sqlalchemy import select
+
+from tests.support.command import Command
+from tests.support.drafting import LAMPANG as PLAN
+from tests.support.product import Product
+from tests.unit.papers.test_forms import FONT
+from tests.web.test_plan_files import files_of, send
+from tests.web.test_plan_pages import LAMPANG, PLANNER
+from web.core.composition import EXTENSION
+from workflows.content import commands
+from workflows.content.kinds import Project
+from workflows.papers.models import Template
+from workflows.papers.style import shipped_source
+from workflows.papers.versions import sample_of, styles_for
+from workflows.plans.documents import get_document
+
+
+def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody(
+    drafting: Product, tmp_path: Path
+) -> None:
+    planner, anybody = drafting.browser(PLANNER), drafting.app.test_client()
+    send(planner)
+    with drafting.engine.unit_of_work() as uow:
+        commands.add(uow, PLAN, Project(name="ฝายลับ"))
+    content = files_of(drafting)[1]
+    papers, check = f"{LAMPANG}/files/{content.id}/papers", f"/check/{content.sha256[:20]}"
+    assert f"{papers}/pdf" in planner.get(f"{LAMPANG}?tab=documents").text
+    with planner.get(f"{papers}/docx") as draft:
+        assert quote("ร่าง แบบ จ.1") in draft.headers["Content-Disposition"]
+    assert (anybody.get(check).status_code, planner.get(f"{papers}/odt").status_code) == (404, 404)
+
+    drafting.act(PLAN, "draft", {"edition": 1})
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(PLAN, "plan_meeting", meeting)
+    task = drafting.task(PLAN, "sign_invitation")
+    signer = drafting.holder(task.candidate_groups[0]).actor
+    waiting = html.fromstring(drafting.browser(signer.id, signer.capacity).get(f"/tasks/{task.id}").text)
+    assert set(waiting.xpath("//*[@data-papers='waiting']/@hx-get")) == {f"{papers}/progress"}
+    assert "บันทึกผลการพิจารณาได้เมื่อ" in waiting.text_content()
+    assert planner.get(f"{papers}/pdf").location == papers
+    assert planner.post(papers, {"act": "waive"}).status_code == 422
+
+    planner.post(papers, {})
+
+    assert "hx-get" not in planner.get(f"{papers}/progress").text
+    with planner.get(f"{papers}/pdf") as answer:
+        paper = answer.data
+    shown = anybody.get(check).text
+    assert (hashlib.sha256(paper).hexdigest() in shown, "ลำปาง" in shown, "ฝายลับ" in shown) == (True, True, False)
+    assert hashlib.sha256(paper).hexdigest() in planner.get(papers).text
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    command("content", "export", PLAN, "--format", "pdf", str(tmp_path / "out"))
+    assert (tmp_path / "out").read_bytes() == paper
+
+
+def test_a_version_is_tried_first_and_prints_in_the_font_of_an_office(drafting: Product) -> None:
+    admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
+    font = FONT.read_bytes()
+    for encoding in ("ascii", "utf-16-be"):
+        font = font.replace("Sarabun".encode(encoding), "TH Test".encode(encoding))
+    for body, status in ((b"no font", 422), (font, 303)):
+        sent = {"file": (io.BytesIO(body), "a.ttf")}
+        assert admin.post("/forms/fonts", sent, content_type="multipart/form-data").status_code == status
+    form = {"unit": "TH-52", "from_year": "๒๕๗๑", "digits": "arabic", "money": "baht", "font": "TH Test"}
+    form |= {"note": "ใช้แบบอักษรของจังหวัด", "source": shipped_source()}
+
+    refused = admin.post("/forms", form | {"source": "ก\r\n#ผิด"})
+    assert (refused.status_code, "แม่แบบบรรทัดที่ 2" in refused.text, "#ผิด" in refused.text) == (422, True, True)
+    assert admin.post("/forms", form).status_code == 303
+
+    with drafting.engine.reading() as read:
+        assert read.session.scalars(select(Template.source)).all() == [""]
+        own, _shipped = styles_for(read.session, get_document(read.session, PLAN))
+    assert b"Test" in sample_of(own, drafting.day(), sealed=True)
+    assert "TH Test" in admin.get("/forms").text

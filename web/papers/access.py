@@ -1,0 +1,49 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    ADMINISTRATORS,
+    EVERYBODY,
+    OVERSEERS,
+    PROVINCE,
+    Answer,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+    written_lines,
+)
+from web.plans.access import READ_LINES
+
+ROUTES: Final = (
+    *under(
+        "plans",
+        Route("GET", "papers.show", _l("The printed forms of an edition"), READ_LINES),
+        Route("GET", "papers.progress", _l("How far the forms of an edition are"), READ_LINES),
+        Route("GET", "papers.download", _l("A form of an edition as a file"), READ_LINES,
+              trace=_l("Who reads a file is written down.")),
+        Route("POST", "papers.mend", _l("Print the forms again, or go on without them"), (
+            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+            *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
+            *(one for one in READ_LINES if one.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
+        )),
+        Route("GET", "papers.check", _l("Check a printed form by its code"), (
+            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+        )),
+    ),
+    *under(
+        "administration",
+        Route("GET", "papers.index", _l("Versions of the forms"), page_lines(OVERSEERS)),
+        Route("POST", "papers.save", _l("Put a new version of the forms in force"),
+              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+        Route("POST", "papers.add_font", _l("Add the file of a font"),
+              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+    ),
+)  # fmt: skip

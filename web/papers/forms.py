@@ -1,0 +1,144 @@
+"""The page on which administrators make a new version of the forms, and add the font of an office."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from difflib import unified_diff
+from typing import Final
+
+from flask import flash, make_response, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, reading_at_hand, transact
+from web.core.done_by_two import who_did
+from web.core.repair_fields import reason_problem
+from web.core.route_guards import oversees, requires_role
+from web.core.second_person import transact_for_two
+from web.papers.page import trouble_words
+from web.papers.views import ONE_AT_A_TIME, blueprint
+from web.text.areas import area_choices, area_name
+from workflows.calendar import day_of
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.papers import versions
+from workflows.papers.errors import FontRefused, NotPrinted
+from workflows.papers.models import Template
+from workflows.papers.pdf import family_of
+from workflows.papers.style import BUNDLED_FONT, SHIPPED, Digits, MoneyUnit, shipped_source
+from workflows.thai import BUDDHIST_ERA, canonical
+
+_DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
+_MONEY: Final[Mapping[str, LazyString]] = {
+    MoneyUnit.BAHT: _l("In baht"),
+    MoneyUnit.MILLIONS: _l("In millions of baht, to four places"),
+}
+_FIELDS: Final = ("unit", "from_year", "digits", "money", "font", "source", "note")
+_YEARS: Final = frozenset(map(str, range(2500, 2700)))
+_LONGEST_SOURCE: Final = 100_000
+
+
+@blueprint.get("/forms")
+@oversees
+def index() -> str:
+    """Show the versions, and a new one that begins as the newest or as the one that is asked for."""
+    with reading() as read:
+        known = versions.versions(read.session)
+        year = day_of(read.now).year + BUDDHIST_ERA
+    asked = request.args.get("from")
+    usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT, source="")
+    last = next((one for one in known if asked in {None, str(one.id)}), usual)
+    typed = {name: str(getattr(last, name)) for name in _FIELDS}
+    return _page(typed | {"source": last.source or shipped_source(), "note": ""}, {})
+
+
+@blueprint.post("/forms")
+@requires_role(ADMINISTRATOR)
+def save() -> Response:
+    """Print a sample in a new version, and show it or put the version in force; one that fails names its line."""
+    typed = {name: request.form.get(name, "").replace("\r\n", "\n") for name in _FIELDS}
+    only_looks = request.form.get("act") == "sample"
+    with reading() as read:
+        if problems := _problems(read, typed, needs_note=not only_looks):
+            return make_response(_page(typed, problems), 422)
+        own = "" if typed["source"].strip() == shipped_source().strip() else typed["source"]
+        values = {**typed, "source": own, "from_year": int(canonical(typed["from_year"]))}
+        style, day = versions.style_of(read.session, Template(**values, at=read.now)), day_of(read.now)
+    try:
+        with ONE_AT_A_TIME:
+            versions.sample_of(style, day, sealed=False)
+            sample = versions.sample_of(style, day, sealed=True)
+    except NotPrinted as error:
+        return make_response(_page(typed, {"source": trouble_words(error.trouble, error.said, error.line)}), 422)
+    if only_looks:
+        return Response(
+            sample, mimetype="application/pdf", headers={"Content-Disposition": "attachment; filename=sample.pdf"}
+        )
+
+    def keep(uow: UnitOfWork) -> None:
+        uow.session.add(Template(**values, actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now))
+
+    changes = unified_diff(shipped_source().splitlines(), style.source.splitlines(), SHIPPED, "+", lineterm="", n=0)
+    transact_for_two(
+        "forms", [_described(Template(**values)), _("Reason: %(reason)s", reason=typed["note"]), *changes], keep
+    )
+    flash(_("Saved. It holds for every edition that is sent on from now on."), "done")
+    return redirect(url_for("papers.index"), code=303)
+
+
+@blueprint.post("/forms/fonts")
+@requires_role(ADMINISTRATOR)
+def add_font() -> Response:
+    """Keep the file of a font, so that a version can name it."""
+    sent = request.files.get("file")
+    body = sent.read(versions.LARGEST_FONT + 1) if sent is not None else b""
+    if not 0 < len(body) <= versions.LARGEST_FONT:
+        raise FontRefused
+    with ONE_AT_A_TIME:
+        family = family_of(body)
+    transact(lambda uow: versions.keep_font(uow.session, body, family, now=uow.now))
+    flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
+    return redirect(url_for("papers.index"), code=303)
+
+
+def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
+    units = {code: name for code, name in area_choices(clusters_too=True) if code in provinces() or code in clusters()}
+    fonts = {name: name for name in versions.families(read.session)}
+    return {"unit": {"": _("the whole country"), **units}, "digits": _DIGITS, "money": _MONEY, "font": fonts}
+
+
+def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
+    found = {name: _("Choose one of the list.") for name, known in _choices(read).items() if typed[name] not in known}
+    if canonical(typed["from_year"]) not in _YEARS:
+        found["from_year"] = _("Write a year of the Buddhist era, such as 2571.")
+    if not typed["source"].strip() or len(typed["source"]) > _LONGEST_SOURCE:
+        found["source"] = _("A template has between 1 and 100,000 characters.")
+    if needs_note and (problem := reason_problem(typed["note"].strip())):
+        found["note"] = problem
+    return found
+
+
+def _described(one: Template) -> str:
+    said = (
+        area_name(one.unit) if one.unit else _("the whole country"),
+        _("from the cycles of fiscal year %(year)s", year=one.from_year),
+        one.font,
+        _DIGITS[one.digits],
+        _MONEY[one.money],
+        _("with a template of its own") if one.source else "",
+    )
+    return " · ".join(filter(None, map(str, said)))
+
+
+def _page(typed: Mapping[str, str], problems: Mapping[str, str]) -> str:
+    with reading_at_hand() as read:
+        known = versions.versions(read.session)
+        names = who_did(read.session, ["forms"], {(one.actor, one.at) for one in known})
+        listed = [(one, _described(one), names.get((one.actor, one.at), one.actor)) for one in known]
+        choices = _choices(read)
+    return render_template(
+        "papers/index.html", versions=listed, shipped=SHIPPED, choices=choices, typed=typed, problems=problems
+    )

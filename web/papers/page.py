@@ -1,0 +1,97 @@
+"""What templates get of the papers of an edition."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+import orjson
+from flask import url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.panels import Panel
+from workflows.content.sealing import file_of
+from workflows.papers.errors import Trouble
+from workflows.papers.forms import Format
+from workflows.papers.models import Paper, Printing, PrintState
+from workflows.papers.orders import SETTLED, papers_of
+from workflows.plans.documents import find_document, find_edition
+from workflows.plans.enclosures import DECIDING
+from workflows.plans.sendings import sent_last
+
+FORMATS: Final[Mapping[str, str]] = {Format.PDF: "PDF", Format.DOCX: "Word", Format.XLSX: "Excel"}
+_TROUBLES: Final[Mapping[str, LazyString]] = {
+    Trouble.TEMPLATE: _l("The template has a fault."),
+    Trouble.IMPORTS: _l("A template must not import anything."),
+    Trouble.TIME: _l("Printing took too long."),
+    Trouble.MEMORY: _l("Printing needed too much memory."),
+    Trouble.SEAL: _l("This content is no longer the one that was sent on. Ask the operator to restore a backup."),
+    Trouble.MACHINE: _l("The server could not finish the printing."),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Shelf:
+    """The papers of one file of content; without `printing` they are made when they are asked for."""
+
+    cycle: str
+    unit: str
+    file_id: int
+    printing: Printing | None
+    papers: Sequence[Paper]
+    formats = FORMATS
+
+    @property
+    def state(self) -> str:
+        """How far they are; empty where no job makes them."""
+        return self.printing.state if self.printing is not None else ""
+
+    @property
+    def is_coming(self) -> bool:
+        """Whether a job has yet to end."""
+        return self.state in {PrintState.WAITING, PrintState.PRINTING}
+
+    @property
+    def troubles(self) -> list[tuple[str, str]]:
+        """Each version that has failed, with why."""
+        found = orjson.loads(self.printing.troubles) if self.printing is not None else ()
+        return [(one["version"], trouble_words(one["trouble"], one["said"], one["line"])) for one in found]
+
+    def address(self, page: str = "show", **more: str) -> str:
+        """Return the address of a page about them."""
+        return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **more)  # type: ignore[arg-type]
+
+
+def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
+    """Return the papers of a file of content."""
+    printing = session.get(Printing, file_id)
+    is_ready = printing is not None and printing.state == PrintState.READY
+    return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
+
+
+def trouble_words(trouble: str, said: str, line: int | None) -> str:
+    """Return why a version has failed; what Typst says of a template stays in its words."""
+    where = _("Line %(number)s of the template:", number=line) if line else ""
+    return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble == Trouble.TEMPLATE else "")))
+
+
+def waiting_panel(read: Reading, task: Task) -> Panel | None:
+    """Return the panel of a decision that is not open yet."""
+    is_deciding = task.element_id in DECIDING and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if is_deciding else None
+    number = sent_last(read.session, document) if document is not None else None
+    edition = find_edition(read.session, document, number) if document is not None and number is not None else None
+    file = file_of(read.session, edition) if edition is not None else None
+    if document is None or file is None:
+        return None
+    shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
+    if not shelf.state or shelf.state in SETTLED:
+        return None
+    title = _("The decision opens when the forms are ready")
+    return Panel("papers", title, "papers/_panel.html", {"shelf": shelf}, open=True, first=True)

@@ -1,0 +1,134 @@
+"""The papers of an edition, for whoever may read its content: how far they are, their files, and the ways out."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import threading
+from typing import Final
+
+from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, composition, reading, reading_at_hand, transact
+from web.core.repair_fields import reason_problem
+from web.core.route_guards import background, signed_in
+from web.papers.page import Shelf, shelf_of, trouble_words
+from web.plans.files import answer_bytes, damaged, readable_file
+from web.plans.page import may_draft
+from workflows.content.errors import SealBroken
+from workflows.papers import orders
+from workflows.papers.errors import NotPrinted
+from workflows.papers.forms import MEDIA_TYPES, Format, paper_name
+from workflows.papers.press import Press
+from workflows.papers.queries import paper_or_manuscript
+from workflows.papers.sheets import DRAFT
+from workflows.plans.cycles import plan_key
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.reach import Reader, reader_of
+from workflows.plans.states import FileRole
+
+_PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
+ONE_AT_A_TIME: Final = threading.Lock()
+"""Held while a request prints: each printer may take much memory."""
+blueprint = Blueprint("papers", __name__)
+
+
+@blueprint.get(_PAPERS)
+@signed_in
+def show(cycle: str, unit: str, file_id: int) -> str:
+    """Show the papers with their hashes, or why there are none and what can be done."""
+    return _page(cycle, unit, file_id)
+
+
+@blueprint.get(f"{_PAPERS}/progress")
+@signed_in
+@background
+def progress(cycle: str, unit: str, file_id: int) -> str:
+    """Answer how far they are, to a page that waits for them."""
+    with reading() as read:
+        _content(read, cycle, unit, file_id)
+        return render_template("papers/progress.html", shelf=shelf_of(read.session, cycle, unit, file_id))
+
+
+@blueprint.get(f"{_PAPERS}/<form>")
+@signed_in
+def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
+    """Answer a paper as it was made; of a working copy one that is printed now."""
+    if form not in set(Format):
+        abort(404)
+    with reading() as read:
+        document, file = _content(read, cycle, unit, file_id)
+        shelf = shelf_of(read.session, cycle, unit, file_id)
+        if shelf.state and not shelf.papers:
+            return redirect(shelf.address(), code=303)
+        try:
+            site = composition().settings.site_on_paper
+            found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+        except SealBroken:
+            found = None
+    if found is None:
+        return damaged(file)
+    name = paper_name(document.level, Format(form))
+    if not isinstance(found, bytes):
+        name = name if found.imprint.code else f"{DRAFT} {name}"
+        try:
+            with ONE_AT_A_TIME:
+                found = found.print(Format(form))[0]
+        except NotPrinted as error:
+            flash(trouble_words(error.trouble, error.said, error.line), "late")
+            return redirect(shelf.address(), code=303)
+    said = {"name": name, "media_type": MEDIA_TYPES[Format(form)], "sha256": hashlib.sha256(found).hexdigest()}
+    return answer_bytes(PlanFile(id=file.id, document_id=file.document_id, **said), io.BytesIO(found), len(found))
+
+
+@blueprint.post(_PAPERS)
+@signed_in
+def mend(cycle: str, unit: str, file_id: int) -> Response:
+    """Print papers now that have failed or that no worker takes, or let the edition go on without them."""
+    with reading() as read:
+        _document, file = _content(read, cycle, unit, file_id)
+        back = shelf_of(read.session, cycle, unit, file_id).address()
+    if request.form.get("act") == "waive":
+        reason = request.form.get("reason", "").strip()
+        if problem := reason_problem(reason):
+            return make_response(_page(cycle, unit, file_id, reason=reason, problem=problem), 422)
+        transact(lambda uow: orders.waive(uow, file, reason))
+        flash(_("The edition goes on without printed forms. Add your own to the plan as a whole."), "done")
+    else:
+        transact(lambda uow: orders.ask_again(uow, file))
+        with ONE_AT_A_TIME:
+            Press(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
+    return redirect(back, code=303)
+
+
+@blueprint.app_template_global()
+def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
+    """Return what the row of a listed file of content says of its papers."""
+    with reading_at_hand() as read:
+        return shelf_of(read.session, cycle, unit, file_id)
+
+
+def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:
+    with reading() as read:
+        document, file = _content(read, cycle, unit, file_id)
+        return render_template(
+            "papers/show.html",
+            shelf=shelf_of(read.session, cycle, unit, file_id),
+            document=document,
+            edition=read.session.get_one(Edition, file.edition_id),
+            is_own=reader_of(current_user.actor.capacity, document) is Reader.OWN,
+            may_waive=may_draft(current_user, document),
+            reason=reason,
+            problem=problem,
+        )
+
+
+def _content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:
+    document, file = readable_file(read, plan_key(cycle, unit), file_id)
+    if file.role != FileRole.CONTENT:
+        raise PlanNotFound(f"Expected papers beside {file_id}, but it is no content.", file=file_id)
+    return document, file

@@ -1,0 +1,47 @@
+"""What the room of papers refuses, and why."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from workflows.errors import DomainError
+
+
+class Trouble(StrEnum):
+    """Why a form could not be printed."""
+
+    TEMPLATE = "template"
+    IMPORTS = "imports"
+    TIME = "time"
+    MEMORY = "memory"
+    SEAL = "seal"
+    MACHINE = "machine"
+
+
+class NotPrinted(DomainError):
+    """Expected a form, but it could not be printed."""
+
+    code = "not_printed"
+
+    def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
+        where = f" in line {line} of its template" if line else ""
+        super().__init__(f"Expected a form, but printing it failed{where}: {said}.", trouble=str(trouble), line=line)
+        self.trouble, self.said, self.line = trouble, said, line
+
+
+class PapersNotReady(DomainError):
+    """Expected the papers of the edition before a decision on it, but they are not ready; wait, or return it."""
+
+    code = "papers_not_ready"
+
+
+class PapersSettled(DomainError):
+    """Expected papers that could not be made, but they are ready or being made; look at how they stand now."""
+
+    code = "papers_settled"
+
+
+class FontRefused(DomainError):
+    """Expected a TrueType or OpenType font, but got another file."""
+
+    code = "font_refused"

@@ -1,0 +1,71 @@
+"""From the file of a plan's content to its papers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Final
+
+from workflows.content.rows import from_file
+from workflows.papers.briefs import brief_of
+from workflows.papers.excel import as_excel
+from workflows.papers.pdf import as_pdf
+from workflows.papers.sheets import DRAFT, Forms, Imprint
+from workflows.papers.style import Style
+from workflows.papers.summary import by_issue, summary_of
+from workflows.papers.word import as_word
+from workflows.papers.wording import Wording
+from workflows.plans.states import Level
+
+
+class Format(StrEnum):
+    """The papers of an edition, in the order in which they are made; Excel has the summary only."""
+
+    PDF = "pdf"
+    DOCX = "docx"
+    XLSX = "xlsx"
+
+
+MEDIA_TYPES: Final[Mapping[Format, str]] = {
+    Format.PDF: "application/pdf",
+    Format.DOCX: "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+    Format.XLSX: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
+
+
+def paper_name(level: str, form: Format) -> str:
+    """Return what the file of a paper is called."""
+    short = "กจ" if level == Level.CLUSTER else "จ"
+    return f"แบบ {short}.1{'' if form is Format.XLSX else f' และ {short}.1-1'}.{form}"
+
+
+def filled(file: bytes, imprint: Imprint, style: Style) -> Forms:
+    """Return both forms, filled in from a file of content."""
+    words = Wording(from_file(file), style)
+    groups = by_issue(words)
+    edition = style.number(f"{imprint.title} ฉบับที่ {imprint.edition}")
+    if imprint.code:
+        foot = [
+            f"{edition} · เสนอเมื่อ {style.day(imprint.day)} · แม่แบบรุ่น {style.version}",
+            f"ตรวจสอบเอกสาร {imprint.address}",
+        ]
+    else:
+        foot = [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
+    return Forms(
+        imprint=imprint,
+        foot=foot,
+        summary=summary_of(words, groups, style.number(imprint.unit)),
+        briefs=[brief_of(words, *one) for _issue, projects in groups for one in projects],
+    )
+
+
+def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
+    """Return one paper.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    forms = filled(file, imprint, style)
+    if form is Format.PDF:
+        return as_pdf(forms, style, file)
+    return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)

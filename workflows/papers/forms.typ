@@ -1,0 +1,77 @@
+// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1), in Typst.
+// sys.inputs.forms has them filled in: sheets with form, title, lines and tables.
+// sys.inputs.content is the plan's content as it is sealed, for columns that they lack.
+#let forms = json(bytes(sys.inputs.forms))
+#let digits = forms.digits // a function that names `forms` is slow: all of it is hashed at each call
+#let size = forms.points * 1pt
+// Sarabun at 10.5 pt is as large as TH Sarabun at 16 pt; a line of either is 21.3 pt high.
+#let scaled(share, body) = {
+  set text(size: size * share, top-edge: 12pt * share, bottom-edge: -4pt * share)
+  set par(leading: 1.3pt * share, spacing: 1.3pt * share)
+  body
+}
+#set document(title: forms.title)
+#set text(font: forms.fonts, size: size, lang: "th", top-edge: 12pt, bottom-edge: -4pt)
+#set par(leading: 5.3pt, spacing: 5.3pt)
+#show heading: none
+#show "จังหวัด": box // Typst would break it after "เกษตรจั"
+
+#let qr = if forms.qr != none { image(bytes(forms.qr), format: "png", scaling: "pixelated", width: 17mm) }
+#set page(
+  paper: "a4",
+  margin: (x: 20mm, top: 18mm, bottom: 26mm),
+  header: context align(center, str(here().page()).replace(regex("[0-9]"), it => digits.at(int(it.text)))),
+  footer: scaled(0.75, grid(columns: (1fr, auto), align: horizon, forms.foot.join("\n"), qr)),
+  footer-descent: 2mm,
+  foreground: if forms.mark != none {
+    rotate(-35deg, text(size * 16, fill: rgb(0, 0, 0, 12%), weight: "bold", top-edge: "x-height", forms.mark))
+  },
+)
+
+// A line that begins with a tab is set in.
+#let lines(said) = if "\t" not in said { said } else {
+  for line in said.split("\n") { pad(left: if line.starts-with("\t") { 7mm } else { 0mm }, line.trim("\t")) }
+}
+
+#let cell(one, head: false, wide: false) = table.cell(
+  colspan: one.across,
+  rowspan: one.down,
+  align: if head { center + horizon } else { (left: left, center: center, right: right).at(one.align) },
+  fill: if head { luma(235) } else if one.bold and wide { luma(247) },
+  breakable: not head and one.text.len() > 900,
+  {
+    set text(weight: "bold") if head or one.bold
+    if one.places {
+      show regex("(ตำบล|อำเภอ|[ตอจ]\\.)[ก-๙]{2,18}"): box
+      one.text
+    } else if one.value != none and one.text.clusters().len() > 11 {
+      text(1em * 11 / one.text.clusters().len(), one.text)
+    } else { lines(one.text) }
+  },
+)
+
+// The name of a set of projects is not left alone at the foot of a page.
+#let row(cells, wide: false) = {
+  let made = cells.map(cell.with(wide: wide))
+  let names-a-set = cells.first().across > 1 and cells.first().align == "left"
+  if names-a-set { table.header(level: 2, repeat: false, ..made) } else { made }
+}
+
+#for sheet in forms.sheets {
+  set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if sheet.wide
+  pagebreak(weak: true)
+  heading(sheet.name)
+  align(right, strong(sheet.form))
+  align(center, text(size * 1.125, strong(sheet.title.join("\n"))))
+  v(2mm)
+  for (label, said) in sheet.lines { par(hanging-indent: 7mm, strong(label + ": ") + said) }
+  for one in sheet.tables {
+    block(above: 4mm, scaled(if sheet.wide { 0.8 } else { 1 }, table(
+      columns: one.widths.map(share => share * 1fr),
+      stroke: 0.5pt,
+      inset: (x: if sheet.wide { 3pt } else { 6pt }, y: 3pt),
+      table.header(..one.head.flatten().map(cell.with(head: true))),
+      ..one.rows.map(row.with(wide: sheet.wide)).flatten(),
+    )))
+  }
+}

@@ -1,0 +1,69 @@
+"""What a printer needs of an edition, read once, so that no transaction is open while it prints."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy.orm import Session
+
+from workflows.calendar import day_of
+from workflows.content.sealing import bytes_of
+from workflows.organization.models import Unit
+from workflows.papers.errors import NotPrinted
+from workflows.papers.forms import Format, printed
+from workflows.papers.orders import CODE
+from workflows.papers.sheets import Imprint
+from workflows.papers.style import Style
+from workflows.papers.versions import styles_for
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState
+
+Failed = Callable[[str, NotPrinted], None]
+"""Hears of a version that has failed."""
+
+
+@dataclass(frozen=True, slots=True)
+class Manuscript:
+    """The content of an edition, with the versions of the forms that it may be printed in."""
+
+    file: bytes
+    level: str
+    imprint: Imprint
+    styles: Sequence[Style]
+
+    def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
+        """Return a paper in the first version that does not fail, and that version.
+
+        Raises:
+            NotPrinted: All fail.
+        """
+        for style in self.styles:
+            try:
+                return printed(form, self.file, self.imprint, style), style
+            except NotPrinted as error:
+                failed(style.version, error)
+                if style is self.styles[-1]:
+                    raise
+        raise AssertionError(self.styles)
+
+
+def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
+    """Return that of a file of content: as it was sealed, or of a draft as it stands.
+
+    Raises:
+        SealBroken: It is not what was sealed.
+    """
+    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    code = "" if edition.state == EditionState.DRAFT else file.sha256[:CODE]
+    unit = session.get(Unit, document.unit)
+    imprint = Imprint(
+        title=document.title,
+        unit=unit.name_th if unit is not None else document.unit,
+        edition=edition.number,
+        day=day_of(edition.sealed_at or now),
+        code=code,
+        address=code and f"{site.rstrip('/')}/check/{code}",
+    )
+    return Manuscript(bytes_of(session, file), document.level, imprint, styles_for(session, document))

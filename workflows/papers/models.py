@@ -1,0 +1,83 @@
+"""The tables of papers (paper_*): versions of the forms, fonts of offices, and what is printed for each edition."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+
+from sqlalchemy import ForeignKey, LargeBinary
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import Key, Moment, Ref, Txt
+
+
+class PrintState(StrEnum):
+    """How far the papers of an edition are."""
+
+    WAITING = "waiting"
+    PRINTING = "printing"
+    READY = "ready"
+    FAILED = "failed"
+    WAIVED = "waived"  # its writers let it go on without them
+
+
+class Template(Base):
+    """A version of the forms that an installation has made; append-only by trigger."""
+
+    __tablename__ = "paper_template"
+
+    id: Mapped[Key]
+    unit: Mapped[Txt]  # empty: for all
+    from_year: Mapped[int]  # the first fiscal year (BE) whose cycles it is for
+    source: Mapped[Txt]  # empty: the template that comes with the product
+    digits: Mapped[Txt]
+    money: Mapped[Txt]
+    font: Mapped[Txt]
+    note: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
+class Font(Base):
+    """The file of a font that an office has brought; append-only by trigger."""
+
+    __tablename__ = "paper_font"
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)
+    family: Mapped[Txt]
+    body: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    at: Mapped[Moment]
+
+
+class Printing(Base):
+    """The job that makes the papers of one sealed file of content."""
+
+    __tablename__ = "paper_printing"
+
+    file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), primary_key=True, autoincrement=False)
+    code: Mapped[Txt] = mapped_column(index=True)  # the start of the content's hash: the page that checks a paper
+    state: Mapped[Txt]
+    due_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker's question; of one in hand when it is lost
+    attempts: Mapped[int]  # since somebody has asked for it
+    turn: Mapped[int]  # how often it was taken: only who took it last may end it
+    made: Mapped[int]  # papers so far
+    version: Mapped[Txt]  # of the forms
+    troubles: Mapped[Txt]  # JSON: each version that failed, why, and in which line
+    reason: Mapped[Txt]  # why it goes on without papers, and who has said so
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    changed_at: Mapped[Moment]
+
+
+class Paper(Base):
+    """A paper beside a sealed edition; append-only by trigger."""
+
+    __tablename__ = "paper_file"
+
+    file_id: Mapped[Ref] = mapped_column(ForeignKey("paper_printing.file_id"), primary_key=True)
+    format: Mapped[Txt] = mapped_column(primary_key=True)
+    name: Mapped[Txt]
+    sha256: Mapped[Txt]
+    size: Mapped[int]
+    body: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)

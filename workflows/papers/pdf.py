@@ -1,0 +1,117 @@
+"""Forms as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
+
+from __future__ import annotations
+
+import calendar
+import io
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+from collections.abc import Mapping, Sequence
+from pathlib import Path
+from typing import Any, Final
+
+import orjson
+
+from workflows.papers.errors import FontRefused, NotPrinted, Trouble
+from workflows.papers.sheets import DRAFT, Forms
+from workflows.papers.style import BUNDLED_FONT, Style, points_of
+
+SECONDS: Final = 30
+"""Of the processor, for every 500 projects; on a busy machine it may take four times as long by the clock."""
+MEMORY: Final = 2 * 1024**3
+_PROJECTS_AT_ONCE: Final = 500
+_PATIENCE: Final = 4
+_HERE: Final = Path(__file__).parent
+_IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
+_LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
+_LONGEST_SAID: Final = 300
+
+
+def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
+    """Return both forms as one PDF.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    if found := _IMPORTS.search(style.source):
+        line = style.source.count("\n", 0, found.start()) + 1
+        raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
+    data = {
+        "title": forms.imprint.title,
+        "foot": forms.foot,
+        "mark": DRAFT if forms.is_draft else None,
+        "qr": None if forms.is_draft else list(qr_code(forms.imprint.address)),
+        "fonts": [style.font, BUNDLED_FONT],
+        "points": points_of(style.font),
+        "digits": list(style.number("0123456789")),
+        "sheets": [*forms.summary, *forms.briefs],
+    }
+    order = {
+        "source": style.source,
+        "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
+        "at": calendar.timegm(forms.imprint.day.timetuple()),
+    }
+    fonts = [*style.font_files, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
+    said, made = _typeset(order, fonts, SECONDS * (1 + len(forms.briefs) // _PROJECTS_AT_ONCE))
+    if "error" in said:
+        where = _LINE.search(said["where"])
+        raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
+    return made
+
+
+def family_of(font: bytes) -> str:
+    """Return the name of the font in a file.
+
+    Raises:
+        FontRefused: It holds none.
+    """
+    try:
+        families: list[str] = _typeset({}, [font], SECONDS)[0]["families"]
+    except NotPrinted as error:
+        raise FontRefused from error
+    if not families or not families[0].isprintable():
+        raise FontRefused
+    return families[0]
+
+
+def qr_code(address: str) -> bytes:
+    """Return the QR code of an address as PNG."""
+    import segno
+
+    file = io.BytesIO()
+    segno.make(address, error="m", micro=False).save(file, kind="png", scale=8, border=2, light="#fff")
+    return file.getvalue()
+
+
+def _typeset(order: Mapping[str, object], fonts: Sequence[bytes], seconds: int) -> tuple[dict[str, Any], bytes]:
+    try:
+        with tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
+            folder = Path(name)
+            (folder / "fonts").mkdir()
+            for number, font in enumerate(fonts):
+                (folder / "fonts" / f"{number}.ttf").write_bytes(font)
+            (folder / "order.json").write_bytes(orjson.dumps(order))
+            ran = subprocess.run(  # noqa: S603 (our own file; what people wrote is in the folder)
+                [sys.executable, "-I", str(_HERE / "typesetter.py"), name, str(seconds), str(MEMORY)],
+                env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},  # and none of the installation's secrets
+                cwd=folder,
+                stdin=subprocess.DEVNULL,
+                capture_output=True,
+                timeout=seconds * _PATIENCE,
+                check=False,
+            )
+    except subprocess.TimeoutExpired as error:
+        raise NotPrinted(Trouble.TIME, f"not done after {seconds * _PATIENCE} s") from error
+    except OSError as error:
+        raise NotPrinted(Trouble.MACHINE, error.strerror or type(error).__name__) from error
+    if b"memory allocation" in ran.stderr or b"MemoryError" in ran.stderr:
+        raise NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")
+    if -ran.returncode in {signal.SIGKILL, signal.SIGXCPU}:
+        raise NotPrinted(Trouble.TIME, f"not done after {seconds} s")
+    if ran.returncode:
+        raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {ran.returncode}")
+    said, _break, made = ran.stdout.partition(b"\n")
+    return orjson.loads(said), made

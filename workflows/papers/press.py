@@ -1,0 +1,133 @@
+"""The job that makes papers: it takes an order, prints outside of any transaction, and keeps all papers at once."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import logging
+import threading
+from contextlib import suppress
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+import orjson
+from sqlalchemy import select, update
+
+from engine import DatabaseUnavailable
+from workflows.content.errors import SealBroken
+from workflows.papers.errors import NotPrinted, Trouble
+from workflows.papers.forms import Format, paper_name
+from workflows.papers.manuscripts import Failed, manuscript_of
+from workflows.papers.models import Paper, Printing, PrintState
+from workflows.plans.models import PlanFile
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+log = logging.getLogger(__name__)
+
+LEASE: Final = dt.timedelta(minutes=5)
+"""Without a sign of progress for so long, an order is taken by whoever comes next."""
+ATTEMPTS: Final = 3
+"""An order that so many have taken and never ended has failed: it may be what ends them."""
+
+
+class Press:
+    """Makes the papers that are ordered; any number may work on one database."""
+
+    def __init__(self, engine: ProcessEngine, *, site: str) -> None:
+        self._engine, self._site = engine, site
+        self._thread: threading.Thread | None = None
+        self._stopping = threading.Event()
+        self._in_hand: tuple[int, int] | None = None
+
+    def __call__(self, now: dt.datetime) -> None:
+        """Begin what is due in a thread of its own: no timer waits for a printer."""
+        if (self._thread is None or not self._thread.is_alive()) and self._next(now, None) is not None:
+            self._thread = threading.Thread(target=self._run, name="press", daemon=True)
+            self._thread.start()
+
+    def stop(self) -> None:
+        """Take no further order, and give back the one in hand."""
+        self._stopping.set()
+        if (in_hand := self._in_hand) is not None:
+            with suppress(DatabaseUnavailable):
+                due = {"state": PrintState.WAITING, "due_at": self._engine.clock.now(), "attempts": 0}
+                self._note(*in_hand, turn=in_hand[1] + 1, **due)
+
+    def print_due(self, only: int | None = None) -> int:
+        """Make the papers that are due, or `only` those of one file; returns how many orders were taken."""
+        taken = 0
+        while not self._stopping.is_set() and (found := self._next(self._engine.clock.now(), only)) is not None:
+            file_id, turn, attempts = found
+            due = {"state": PrintState.PRINTING, "due_at": self._engine.clock.now() + LEASE, "made": 0}
+            if self._note(file_id, turn, turn=turn + 1, attempts=attempts + 1, **due):
+                self._in_hand = (file_id, turn + 1)
+                try:
+                    self._print(file_id, turn + 1, attempts)
+                finally:
+                    self._in_hand = None
+                taken += 1
+        return taken
+
+    def _run(self) -> None:
+        try:
+            self.print_due()
+        except DatabaseUnavailable:  # the order comes back when its time is over
+            log.warning("printing_without_database")
+
+    def _next(self, now: dt.datetime, only: int | None) -> tuple[int, int, int] | None:
+        due = select(Printing.file_id, Printing.turn, Printing.attempts).where(Printing.due_at <= now)
+        due = due if only is None else due.where(Printing.file_id == only)
+        with self._engine.reading() as read:
+            found = read.session.execute(due.order_by(Printing.due_at).limit(1)).first()
+        return None if found is None else (found.file_id, found.turn, found.attempts)
+
+    def _print(self, file_id: int, turn: int, attempts: int) -> None:
+        troubles: list[dict[str, object]] = []
+
+        def failed(version: str, error: NotPrinted) -> None:
+            troubles.append({"version": version, "trouble": error.trouble, "said": error.said, "line": error.line})
+            log.warning("printing_failed", extra={"reason": error.trouble})
+            self._note(file_id, turn, troubles=orjson.dumps(troubles).decode(), due_at=self._engine.clock.now() + LEASE)
+
+        try:
+            if attempts < ATTEMPTS:
+                self._make(file_id, turn, failed, troubles)
+                return
+            failed("", NotPrinted(Trouble.MACHINE, f"begun {ATTEMPTS} times and never ended"))
+        except NotPrinted:
+            pass  # each version has told why
+        except SealBroken as broken:
+            failed("", NotPrinted(Trouble.SEAL, broken.code))
+        except DatabaseUnavailable:
+            raise
+        except Exception as error:  # whatever it is, people are shown it and have a way out
+            log.warning("printing_failed", exc_info=error)
+            failed("", NotPrinted(Trouble.MACHINE, type(error).__name__))
+        self._note(file_id, turn, state=PrintState.FAILED, due_at=None)
+
+    def _make(self, file_id: int, turn: int, failed: Failed, troubles: list[dict[str, object]]) -> None:
+        with self._engine.reading() as read:
+            file = read.session.get_one(PlanFile, file_id)
+            manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
+        papers = []
+        for form in Format:
+            body, style = manuscript.print(form, failed)
+            manuscript = replace(manuscript, styles=[style])  # all papers are of one version
+            facts = {"name": paper_name(manuscript.level, form), "sha256": hashlib.sha256(body).hexdigest()}
+            papers.append(Paper(file_id=file_id, format=form, size=len(body), body=body, **facts))
+            if len(papers) < len(Format):
+                self._note(file_id, turn, made=len(papers), due_at=self._engine.clock.now() + LEASE)
+        told = {"version": manuscript.styles[0].version, "troubles": orjson.dumps(troubles).decode()}
+        self._note(file_id, turn, *papers, state=PrintState.READY, due_at=None, made=len(papers), **told)
+
+    def _note(self, file_id: int, holder: int, /, *papers: Paper, **values: object) -> bool:
+        """Write how far an order is; False, and nothing is written, where another has taken or ended it."""
+        held = (Printing.file_id == file_id, Printing.turn == holder, Printing.due_at.is_not(None))
+        with self._engine.unit_of_work() as uow:
+            change = update(Printing).where(*held).values(changed_at=uow.now, **values)
+            if uow.session.scalar(change.returning(Printing.file_id)) is None:
+                return False
+            uow.session.add_all(papers)
+        return True

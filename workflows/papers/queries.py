@@ -1,0 +1,74 @@
+"""Reading papers: their bytes, and what anybody may learn who has one in hand."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.content.errors import SealBroken
+from workflows.files.intact import Damage
+from workflows.papers.forms import Format
+from workflows.papers.manuscripts import Manuscript, manuscript_of
+from workflows.papers.models import Paper, Printing
+from workflows.papers.orders import papers_of
+from workflows.plans.models import STANDS, Decision, Document, Edition, PlanFile
+from workflows.plans.sendings import sent_last
+from workflows.plans.verdicts import Verdict, verdicts_on
+
+_MOST_EDITIONS: Final = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Checked:
+    """An edition whose papers bear a code; it names no person."""
+
+    document: Document
+    edition: Edition
+    verdict: Verdict
+    decision: Decision | None  # the last on it
+    newer: int | None  # an edition that was sent on in its place
+    sha256: str  # of its content
+    papers: Sequence[Paper]
+
+
+def paper_or_manuscript(
+    session: Session, file: PlanFile, form: Format, *, site: str, now: dt.datetime
+) -> bytes | Manuscript:
+    """Return a paper of a file of content as it was made; where none was, what it can be printed from.
+
+    Raises:
+        SealBroken: The one or the other is not what its hash names.
+    """
+    paper = session.get(Paper, (file.id, str(form)))
+    if paper is None:
+        return manuscript_of(session, file, site=site, now=now)
+    if hashlib.sha256(paper.body).hexdigest() != paper.sha256:
+        raise SealBroken(sha256=paper.sha256, damage=Damage.ALTERED)
+    return paper.body
+
+
+def checked(session: Session, code: str) -> list[Checked]:
+    """Return the editions with the content that a code names, the newest first."""
+    files = select(PlanFile).join(Printing).where(Printing.code == code).order_by(PlanFile.id.desc())
+    return [_checked(session, file) for file in session.scalars(files.limit(_MOST_EDITIONS)).all()]
+
+
+def _checked(session: Session, file: PlanFile) -> Checked:
+    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    on_it = select(Decision).where(Decision.document_id == document.id, Decision.edition_number == edition.number)
+    last = sent_last(session, document)
+    return Checked(
+        document=document,
+        edition=edition,
+        verdict=verdicts_on(session, document, [edition])[edition.number],
+        decision=session.scalar(on_it.where(STANDS).order_by(Decision.id.desc()).limit(1)),
+        newer=None if last == edition.number else last,
+        sha256=file.sha256,
+        papers=papers_of(session, file.id),
+    )

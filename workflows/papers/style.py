@@ -1,0 +1,77 @@
+"""How a version of the forms looks: its template, font, digits and unit of money."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass, field
+from decimal import ROUND_HALF_UP, Decimal
+from enum import StrEnum
+from pathlib import Path
+from typing import Final
+
+from workflows.thai import BUDDHIST_ERA, MONTHS
+
+SHIPPED: Final = "2571.1"
+"""The version that comes with the product; it changes with `forms.typ` and with what the forms say."""
+BUNDLED_FONT: Final = "Sarabun"
+_THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+
+
+class Digits(StrEnum):
+    """In which digits numbers and dates are printed; codes and typed texts stay as they are."""
+
+    THAI = "thai"
+    ARABIC = "arabic"
+
+
+class MoneyUnit(StrEnum):
+    """What amounts are printed in."""
+
+    BAHT = "baht"
+    MILLIONS = "millions"
+
+
+def shipped_source() -> str:
+    """Return the template that comes with the product."""
+    return Path(__file__).with_name("forms.typ").read_text("utf-8")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Style:
+    """One version of the forms."""
+
+    version: str = SHIPPED
+    source: str = field(default_factory=shipped_source, repr=False)
+    digits: Digits = Digits.THAI
+    money: MoneyUnit = MoneyUnit.BAHT
+    font: str = BUNDLED_FONT
+    font_files: tuple[bytes, ...] = field(default=(), repr=False)
+
+    @property
+    def money_word(self) -> str:
+        """What stands behind an amount."""
+        return "บาท" if self.money is MoneyUnit.BAHT else "ล้านบาท"
+
+    def number(self, value: object) -> str:
+        """Return a number, or a text of ours with numbers in it, in the digits of the form."""
+        text = f"{value:,f}" if isinstance(value, Decimal) else str(value)
+        return text.translate(_THAI) if self.digits is Digits.THAI else text
+
+    def year(self, year: int) -> str:
+        """Return a year of the common era as one of the Buddhist era."""
+        return self.number(year + BUDDHIST_ERA)
+
+    def day(self, day: dt.date) -> str:
+        """Return a day as letters have it."""
+        return f"{self.number(day.day)} {MONTHS[day.month - 1]} {self.year(day.year)}"
+
+    def amount(self, satang: int) -> Decimal:
+        """Return satang in the unit of the form: baht with satang only where there are some, millions to 4 places."""
+        if self.money is MoneyUnit.MILLIONS:
+            return Decimal(satang).scaleb(-8).quantize(Decimal("0.0001"), ROUND_HALF_UP)
+        return Decimal(satang).scaleb(-2) if satang % 100 else Decimal(satang // 100)
+
+
+def points_of(font: str) -> float:
+    """Return the size of a font's text: the national fonts (TH …) are as large at 16 points as others at 10.5."""
+    return 16 if font.upper().startswith("TH") else 10.5

@@ -1,0 +1,95 @@
+"""Versions of the forms and fonts of offices: which are in force for a plan, and how new ones are tried and kept."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Sequence
+from typing import Final
+
+import orjson
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.content.rows import SCHEMA
+from workflows.papers.errors import FontRefused
+from workflows.papers.forms import Format, printed
+from workflows.papers.models import Font, Template
+from workflows.papers.sheets import Imprint
+from workflows.papers.style import BUNDLED_FONT, Digits, MoneyUnit, Style, shipped_source
+from workflows.plans.models import Cycle, Document
+
+LARGEST_FONT: Final = 3 * 1024**2
+MOST_FONTS: Final = 50
+LONGEST_PAGE: Final = 50
+_TRIED: Final = 2
+"""Versions of the installation that are tried before the one that comes with the product."""
+_SAMPLE: Final = (
+    ("issue", None, {"name": "ประเด็นตัวอย่าง"}),
+    ("indicator", "issue", {"name": "ตัวชี้วัดตัวอย่าง", "values": [{"year": 2028, "target": "2.5"}]}),
+    ("project_set", None, {"name": "ชุดโครงการตัวอย่าง"}),
+    ("project", "project_set", {"name": "โครงการตัวอย่าง", "links": [{"kind": "indicator", "uid": "indicator"}]}),
+    ("activity", "project", {"name": "กิจกรรมตัวอย่าง", "money": [{"year": 2028, "satang": 10**8, "stage": "asked"}]}),
+)
+
+
+def styles_for(session: Session, document: Document) -> list[Style]:
+    """Return the version in force for a plan, then those to fall back on; a unit's own come before those for all."""
+    year = session.get_one(Cycle, document.cycle_id).fiscal_year
+    fitting = select(Template).where(Template.unit.in_(("", document.unit)), Template.from_year <= year)
+    newest = fitting.order_by(Template.unit.desc(), Template.from_year.desc(), Template.id.desc()).limit(_TRIED)
+    return [*(style_of(session, one) for one in session.scalars(newest).all()), Style()]
+
+
+def style_of(session: Session, template: Template) -> Style:
+    """Return a version with the files that its font had when it was made."""
+    files = select(Font.body).where(Font.family == template.font, Font.at <= template.at).order_by(Font.sha256)
+    return Style(
+        version=str(template.id or 0),
+        source=template.source or shipped_source(),
+        digits=Digits(template.digits),
+        money=MoneyUnit(template.money),
+        font=template.font,
+        font_files=() if template.font == BUNDLED_FONT else tuple(session.scalars(files)),
+    )
+
+
+def sample_of(style: Style, day: dt.date, *, sealed: bool) -> bytes:
+    """Return a small plan as a version prints it.
+
+    Raises:
+        NotPrinted: Its template fails.
+    """
+    years = {"first_year": 2028, "last_year": 2032, "fiscal_year": 2028}
+    objects = [
+        {"uid": kind, "kind": kind, "parent": parent, "derived_from": None, "body": body}
+        for kind, parent, body in _SAMPLE
+    ]
+    frame = {"plan": "sample", "unit": "sample", "level": "province", **years}
+    code = "0" * sealed
+    imprint = Imprint(title="แผนตัวอย่าง", unit="จังหวัดตัวอย่าง", edition=1, day=day, code=code, address=code)
+    return printed(Format.PDF, orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects}), imprint, style)
+
+
+def versions(session: Session) -> Sequence[Template]:
+    """Return the newest versions of the installation."""
+    return session.scalars(select(Template).order_by(Template.id.desc()).limit(LONGEST_PAGE)).all()
+
+
+def families(session: Session) -> list[str]:
+    """Return the fonts that a version may name, the bundled one first."""
+    return list(dict.fromkeys([BUNDLED_FONT, *session.scalars(select(Font.family).order_by(Font.family))]))
+
+
+def keep_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
+    """Keep the file of a font; nothing is printed in it before a version names it.
+
+    Raises:
+        FontRefused: There are too many.
+    """
+    sha256 = hashlib.sha256(body).hexdigest()
+    if session.get(Font, sha256) is not None:
+        return
+    if (session.scalar(select(func.count()).select_from(Font)) or 0) >= MOST_FONTS:
+        raise FontRefused(f"Expected at most {MOST_FONTS} files of fonts, but there would be more.")
+    session.add(Font(sha256=sha256, family=family, body=body, at=now))
