@@ -212,7 +212,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
         "findings.pin": {"uid": "none", "text": "x"},
-        "findings.align": {"remove": "none:none"},
+        "findings.align": {"node": "none:none"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
         "ladders.save": A_LADDER,
         "substitutes.change": NEW_SUBSTITUTES,

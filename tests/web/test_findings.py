@@ -148,7 +148,9 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
     wrong, _right = at(screener, address, "//*[@data-pin]//button/@value")
     screener.post(address, {"uid": uid, "remove": wrong})
     assert "ระบุพิกัด" not in planner.get(f"{LAMPANG}?tab=all").text
-    drafting.act(CYCLE, "screen", {"observations": ""}, "approve_with_observations")
+    (mark,) = at(screener, f"/tasks/{task}", "//input[@name='shown']/@value")
+    decided = screener.confirm(f"/tasks/{task}/complete", {"v:outcome": "approve_with_observations", "shown": mark})
+    assert decided.status_code == 303, "what is pinned need not be typed again"
 
     with drafting.engine.reading() as read:
         kept = read.session.execute(select(Observation.text, Observation.about)).all()
@@ -156,6 +158,7 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
     assert screener.post(address, {"uid": uid, "text": "ช้าไป"}).status_code == 409
     (link,) = at(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
     assert planner.get(link).location == f"{LAMPANG}/projects/{uid}"
+    assert screener.get(FINDINGS).status_code == 403
 
 
 def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting: Product, tmp_path: Path) -> None:

@@ -68,7 +68,7 @@ class Panels:
     _subjects: list[SubjectFinder] = field(default_factory=list)
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
-    _news: dict[tuple[str, str], News] = field(default_factory=dict)
+    _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
     _row_notes: list[RowNotes] = field(default_factory=list)
 
     def add_panel(self, maker: PanelMaker, *, order: int) -> None:
@@ -90,7 +90,7 @@ class Panels:
 
     def add_news(self, process_id: str, element_id: str, finder: News) -> None:
         """Let the form of a step show what has changed since its task opened."""
-        self._news[process_id, element_id] = finder
+        self._news.setdefault((process_id, element_id), []).append(finder)
 
     def add_row_notes(self, finder: RowNotes) -> None:
         """Tell in the rows of a form what each is about."""
@@ -102,8 +102,9 @@ class Panels:
 
     def variables(self, reading: Any, task: Task) -> Mapping[str, object]:
         """Return what the form of a task reads."""
-        finder = self._news.get((task.process_id, task.element_id))
-        return {**task.variables, **finder(reading, task)} if finder else task.variables
+        finders = self._news.get((task.process_id, task.element_id), ())
+        news = {name: value for finder in finders for name, value in finder(reading, task).items()}
+        return {**task.variables, **news} if news else task.variables
 
     def proposed(self, reading: Any, task: Task) -> dict[str, str]:
         """Return the records that the fields of a task propose, by kind; an empty one says that none is."""

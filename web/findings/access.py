@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Final
 
 from flask_babel import lazy_gettext as _l
@@ -26,7 +27,14 @@ from web.core.access_terms import (
 from web.plans.access import READ_LINES
 
 _WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
-_WRITE: Final = (*written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_WRITE: Final = (
+    *(
+        replace(one, answers={Answer.CHECKED if said is Answer.YES else said: who for said, who in one.answers.items()})
+        for one in written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT)
+    ),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
+"""Their forms name something of the content, which is checked."""
 _TRACE: Final = _l("Who reads a file is written down.")
 
 ROUTES: Final = (

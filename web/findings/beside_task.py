@@ -16,6 +16,7 @@ from web.findings.pins import pinning_body
 from web.findings.shown import Shown, is_own, place_of, shown
 from web.plans.broken_seals import alarm
 from web.plans.files import readable_file
+from web.task_forms.decisions import PINNED
 from workflows.content.blocking import blocking, examined, rules_at
 from workflows.content.errors import SealBroken
 from workflows.content.sealing import files_of_content
@@ -24,7 +25,8 @@ from workflows.plans.documents import find_document, find_edition
 from workflows.plans.enclosures import SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import PlanFile
-from workflows.plans.pins import pending
+from workflows.plans.movers import REVIEW
+from workflows.plans.pins import pending, pinned_in
 from workflows.plans.sendings import stays_in_consultation
 from workflows.plans.states import EditionState
 
@@ -43,6 +45,8 @@ class InTheWay:
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
     panels.add_panel(content_panel, order=4)
+    for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
+        panels.add_news(REVIEW, element, _pinned)
 
 
 @blueprint.app_template_global()
@@ -107,3 +111,8 @@ def _found(read: Reading, file: PlanFile) -> dict[str, object]:
         return {"is_broken": True}
     aside = [one for one in findings if not one.is_open]
     return {"open": len(findings) - len(aside), "aside": shown(read, content, aside)}
+
+
+def _pinned(read: Reading, task: Task) -> dict[str, object]:
+    plans = pinned_in(read.session, task.id)
+    return {PINNED: plans} if plans else {}

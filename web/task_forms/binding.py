@@ -15,7 +15,7 @@ from web.task_forms.answer_checks import Doubter
 from web.task_forms.bound import BoundForm, Control, FormError
 from web.task_forms.checks import Doubt, confirmed, to_confirm
 from web.task_forms.date_limits import Days
-from web.task_forms.decisions import asked_by, needed_for, needs_reason
+from web.task_forms.decisions import asked_by, is_said_beside, needed_for, needs_reason
 from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.reader import read_option
@@ -292,7 +292,9 @@ class TaskForm:
         row = reading.tree.row_of(node)
         answers = reading.by_node.get(row.id) if row else None
         needed = entry.required or entry.outcome
-        needed |= asked_by(entry, answers if isinstance(answers, dict) else {}, outcome.value if outcome else None)
+        said = answers if isinstance(answers, dict) else {}
+        if not is_said_beside(entry, said, reading.variables):
+            needed |= asked_by(entry, said, outcome.value if outcome else None)
         needed |= row is not None and isinstance(answers, dict) and needs_reason(entry, row.field, answers)
         if decides and outcome and outcome.reason_required and entry.key == decides.reason_key and not entry.scope:
             needed = True

@@ -11,6 +11,8 @@ from workflows.plans.states import ASKS_FOR
 LIST: Final = "outcomes"
 DECISION: Final = "decision"
 OBSERVATIONS: Final = "observations"
+PINNED: Final = "plans_with_pinned_remarks"
+"""The variable with the keys of the plans that have observations beside the form."""
 
 
 def is_decision(entry: Field) -> bool:
@@ -29,6 +31,12 @@ def asked_by(entry: Field, row: Mapping[str, object], outcome: object) -> bool:
     if entry.scope:
         return entry.scope.startswith(f"{LIST}:") and ASKS_FOR.get(str(row.get(DECISION))) == entry.key
     return ASKS_FOR.get(str(outcome)) == entry.key
+
+
+def is_said_beside(entry: Field, row: Mapping[str, object], variables: Mapping[str, object]) -> bool:
+    """Tell whether a field asks for observations on a plan to which some are pinned already."""
+    pinned = variables.get(PINNED)
+    return entry.key == OBSERVATIONS and isinstance(pinned, list) and (not entry.scope or row.get("plan_key") in pinned)
 
 
 def needs_reason(entry: Field, parent: Field, row: Mapping[str, object]) -> bool:

@@ -77,10 +77,11 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, wanted: Alignment, *, serves
         NodeRefused: It cannot be chosen.
     """
     with writing(uow, plan_key) as copy:
-        body, named = _body(copy, uid), (wanted.tree, wanted.node)
+        named = wanted.tree, wanted.node
         known = trees_of(uow.session, copy.content(), also=[named]).nodes.get(named)
         if serves and (known is None or known.dropped or not known.selectable):
             raise NodeRefused
+        body = _body(copy, uid)
         others = tuple(one for one in body.alignments if (one.tree, one.node) != named)
         copy.change(uid, replace(body, alignments=(*others, wanted) if serves else others))
 

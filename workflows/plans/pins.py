@@ -48,12 +48,10 @@ def add_pin(session: Session, document: Document, pin: Pin) -> None:
     session.flush()
 
 
-def pinned_in(session: Session, task_id: str, plan_key: str = "") -> str:
-    """Return one of the remarks that were pinned in a task, to this plan if one is named; empty where none was."""
-    wanted = select(Pin.text).where(Pin.task_id == task_id)
-    if plan_key:
-        wanted = wanted.join(Document, Document.id == Pin.document_id).where(Document.plan_key == plan_key)
-    return session.scalar(wanted.limit(1)) or ""
+def pinned_in(session: Session, task_id: str) -> list[str]:
+    """Return the keys of the plans to which remarks were pinned in a task."""
+    plans = select(Document.plan_key).join(Pin, Pin.document_id == Document.id).where(Pin.task_id == task_id)
+    return list(session.scalars(plans.distinct()))
 
 
 def as_remark(pin: Pin) -> str:

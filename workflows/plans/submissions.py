@@ -60,8 +60,9 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
 def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, said: Values) -> None:
     """Refuse a decision without its reason or its remarks; those that were pinned to objects count."""
     if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(said, "observations"):
-        pinned = pinned_in(session, event.task_id, text(said, "plan_key"))
-        said = {**said, "observations": pinned} if pinned else said
+        pinned = pinned_in(session, event.task_id)
+        if pinned and text(said, "plan_key") in {"", *pinned}:
+            return
     ensure_complete(outcome, said)
 
 
