@@ -43,7 +43,7 @@ from workflows.plans.states import EditionState, FileRole
 
 MOST: Final = 6
 """Lines of each list: it is one sheet."""
-_MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE})
+_MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 
 
 @dataclass(frozen=True, slots=True)
