@@ -84,8 +84,13 @@ def start_matter(
             ("governor", "province_strategy") if area.kind == UnitKind.PROVINCE else ("cluster_head", "cluster_office")
         )
         variables |= {"level": area.kind, "convener": group(head, area.code), "secretariat": group(desk, area.code)}
+    return uow.instances.start(matter.process_id, variables, matter_key(subject, whose), idempotency_key=once)
+
+
+def matter_key(subject: str, whose: str) -> str:
+    """Return the business key under which lists show a subject with the name of its unit."""
     short = whose if len(whose) <= _LONGEST_UNIT else f"{whose[:_LONGEST_UNIT]}…"
-    return uow.instances.start(matter.process_id, variables, f"{subject}{_BETWEEN}{short}", idempotency_key=once)
+    return f"{subject}{_BETWEEN}{short}"
 
 
 def is_matter(process_id: str, business_key: str | None) -> bool:

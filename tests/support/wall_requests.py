@@ -149,6 +149,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<form>", "xlsx"
     yield "<mark>", world.mark if known else "0" * 20
     yield "<element_id>", "work"
+    yield "/content/<uid>", f"/content/{UNKNOWN_ID}"  # who may read or write is told that it has been removed
     yield "<int:holiday_id>", 1 if known else UNKNOWN_ID  # the calendar has them since it was made
     yield "<int:revision>", 1 if known else UNKNOWN_ID
     yield "<int:draft_id>", world.draft if known else UNKNOWN_ID
@@ -269,6 +270,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "tasks.complete": {"v:note": "x"},
         "tasks.draft": {"v:note": "x"},
         "tasks.hand_over": {"colleague": f"wall-colleague-{who.role}", "reason": "x"},
+        "writing.add": {"kind": "need", "name": "x"},
     }
     return forms.get(endpoint, {})
 

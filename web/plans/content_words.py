@@ -22,7 +22,7 @@ from workflows.lists.areas import full_name
 
 _Fact = tuple[str | LazyString, str]
 
-_WORDS: Final[Mapping[str | None, LazyString]] = {
+WORDS: Final[Mapping[str | None, LazyString]] = {
     Horizon.TWENTY_YEARS: _l("Twenty years"),
     Horizon.FIVE_YEARS: _l("Five years"),
     Direction.UP: _l("The higher, the better"),
@@ -83,9 +83,9 @@ def _own(body: Body) -> Iterator[_Fact]:
             yield _("Area concerned"), _places([body.place])
             yield _("Rank of urgency"), "" if body.urgency is None else str(body.urgency)
             yield _("Who can act on it"), body.who_can_act
-            yield _("Where it was heard"), str(_WORDS.get(body.source, ""))
+            yield _("Where it was heard"), str(WORDS.get(body.source, ""))
         case Target():
-            yield _("Span of time"), str(_WORDS[body.horizon])
+            yield _("Span of time"), str(WORDS[body.horizon])
         case Issue():
             yield _("Objectives"), body.objectives
         case Indicator():
@@ -101,7 +101,7 @@ def _own(body: Body) -> Iterator[_Fact]:
 def _of_indicator(body: Indicator) -> Iterator[_Fact]:
     yield _("Unit of measure"), body.unit
     yield _("Area concerned"), _places([body.place])
-    yield _("Which way is better"), str(_WORDS.get(body.direction, ""))
+    yield _("Which way is better"), str(WORDS.get(body.direction, ""))
     yield _("How it is computed"), body.formula
     yield _("Source of the data"), body.source
     yield _("Office in charge"), _offices([body.owner] if body.owner else [])

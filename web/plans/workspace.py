@@ -10,12 +10,13 @@ from flask_login import current_user
 
 from web.core.composition import Reading
 from web.plans.page import may_draft, visible_document
-from workflows.content.queries import working_copy
+from workflows.content.assigned import assigned_parts
+from workflows.content.queries import whole_and_parts, working_copy
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import POLICY
 from workflows.plans.cycles import plan_key
-from workflows.plans.documents import last_edition
+from workflows.plans.documents import get_document, last_edition
 from workflows.plans.models import Document
 from workflows.plans.states import FINAL_STATES, EditionState
 
@@ -28,7 +29,8 @@ class Workspace:
     """A working copy, and what the signed-in person may do in it; each command asks the policy again."""
 
     document: Document
-    content: Content
+    content: Content  # what the person sees of it
+    whole: Content  # to reckon with, never to show
     may_write: bool  # all of it
     edition: int  # the number of the edition into which a change goes
     sealed: int | None  # the number of the last edition, where it is sealed and the next one not begun
@@ -44,21 +46,38 @@ class Workspace:
         return _place(self.content)
 
 
-def workspace(read: Reading, cycle: str, unit: str) -> Workspace:
-    """Return the working copy of the plan of an address.
+def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
+    """Return the plan of an address, and whether parts of it are given to the person's office.
+
+    Raises:
+        PlanNotFound: There is no such plan, or the person neither sees it nor has a part of it.
+    """
+    document = get_document(read.session, plan_key(cycle, unit))
+    if not may_draft(current_user, document) and assigned_parts(read, document, to=current_user.actor.groups):
+        return document, True
+    return visible_document(read, current_user, document.plan_key), False
+
+
+def workspace(read: Reading, cycle: str, unit: str, *, or_parts: bool = False) -> Workspace:
+    """Return the working copy of the plan of an address; with `or_parts`, to an office the parts that it was given.
 
     Raises:
         PlanNotFound: There is no such plan, or the person does not see it.
         NotAuthorized: They see the plan, but its working copy is not for them.
     """
-    document = visible_document(read, current_user, plan_key(cycle, unit))
-    # A reading is the system's own, so the query by itself would refuse nobody.
-    POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
-    content, last = working_copy(read, document.plan_key), last_edition(read.session, document)
+    document, has_parts = written_plan(read, cycle, unit)
+    if has_parts and or_parts:
+        whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
+    else:
+        # A reading is the system's own, so the query by itself would refuse nobody.
+        POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
+        whole = content = working_copy(read, document.plan_key)
+    last = last_edition(read.session, document)
     sealed = last.number if last is not None and last.state != EditionState.DRAFT else None
     return Workspace(
         document=document,
         content=content,
+        whole=whole,
         may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
         edition=1 if last is None else last.number + (sealed is not None),
         sealed=sealed,

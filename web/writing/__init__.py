@@ -2,6 +2,15 @@
 
 from __future__ import annotations
 
+from web.core.panels import Panels
+from web.writing import acts  # noqa: F401  # it adds its addresses to the blueprint
+from web.writing.offices import part_panel
 from web.writing.views import blueprint
 
-__all__ = ["blueprint"]
+
+def install_panels(panels: Panels) -> None:
+    """Lead from the task of an office to its part."""
+    panels.add_panel(part_panel, order=2)
+
+
+__all__ = ["blueprint", "install_panels"]

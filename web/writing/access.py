@@ -6,9 +6,43 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import WORKING_COPY_LINES, Route, under
+from web.core.access_terms import (
+    CLUSTER_PLANNERS,
+    NOBODY,
+    PLANNERS,
+    PLANS,
+    SEES,
+    WORKING_COPY_LINES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    line,
+    under,
+    written_lines,
+)
+
+
+def _written(answer: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the lines of what a plan's writers do; an office does so only in the parts that were given to it."""
+    writers = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS}
+    at_work = (Line(it, {answer: who, Answer.FORBIDDEN: SEES[it] - who}, Answer.UNKNOWN) for it, who in writers.items())
+    others = written_lines(
+        {Thing.FINISHED_PLAN: PLANNERS}, *(it for it in PLANS if it not in writers), ends=Answer.CONFLICT
+    )
+    return (*at_work, *others, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+
 
 ROUTES: Final = under(
     "plans",
     Route("GET", "writing.index", _l("The workspace in which a plan is written"), WORKING_COPY_LINES),
+    Route("GET", "writing.part", _l("One part of a plan that is being written"), WORKING_COPY_LINES),
+    Route("POST", "writing.save", _l("Save a part of a plan"), _written(Answer.CONFLICT)),
+    Route("POST", "writing.begin", _l("Begin a plan with chapters, or with last year's"), _written()),
+    Route("POST", "writing.add", _l("Add a part to a plan"), _written()),
+    Route("POST", "writing.arrange", _l("Move a part of a plan"), _written(Answer.UNKNOWN)),
+    Route("POST", "writing.remove", _l("Remove a part of a plan"), _written(Answer.UNKNOWN)),
+    Route("POST", "writing.seen", _l("Say that a part of a plan was looked at"), _written()),
+    Route("POST", "writing.assign", _l("Give a part of a plan to an office"), _written()),
+    Route("POST", "writing.take_back", _l("Take a part of a plan back from an office"), _written()),
 )

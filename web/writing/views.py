@@ -1,20 +1,171 @@
-"""The pages of the workspace."""
+"""The pages of the workspace, and the save of a form in it."""
 
 from __future__ import annotations
 
-from flask import Blueprint, render_template
+from http import HTTPStatus
+from typing import Any
 
-from web.core.composition import reading
+from flask import Blueprint, flash, jsonify, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
-from web.plans.workspace import content_address, workspace
+from web.plans.content_words import name_of
+from web.plans.workspace import content_address, workspace, written_plan
+from web.staffing.paging import AT_ONCE, part_of
+from web.task_forms import BoundForm
+from web.text.content import KINDS
+from web.text.formatting import clock_time
+from web.text.lists import year_words
+from web.writing import fields, paragraphs, saving, words
+from web.writing.chart import chart_of
+from web.writing.forms import short_form, whole_form
+from web.writing.offices import assignment_form
+from web.writing.page import Desk
+from workflows.content.assigning import offices_to_ask
+from workflows.content.copying import can_carry_over
+from workflows.content.kinds import Body, Indicator, Issue, Need, Target
+from workflows.content.queries import last_writer
+from workflows.content.tree import Item
+from workflows.content.values import Kind
+from workflows.content.working_copy import new_uid
+from workflows.lists.areas import names_within
+from workflows.organization.geography import provinces_around
 
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
 blueprint.add_app_template_global(content_address)
+blueprint.add_app_template_filter(year_words)
+
+
+@blueprint.context_processor
+def _for_templates() -> dict[str, Any]:
+    told = {"KINDS": KINDS, "words": words, "name_of": name_of, "differences": paragraphs.differences}
+    return {**told, "Kind": Kind, "part_fields": fields, "once": new_uid()}
 
 
 @blueprint.get("")
 @signed_in
 def index(cycle: str, unit: str) -> str:
-    """Show the parts of a working copy."""
+    """Show what stands directly in a plan, a kind at a time; to an office, its parts."""
     with reading() as read:
-        return render_template("writing/index.html", space=workspace(read, cycle, unit))
+        desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        kind = next((one for one in words.LISTS if one == request.args.get("list")), Kind.SECTION)
+        items = desk.content.parts(None, Body) if desk.is_office else desk.parts(None, kind)
+        paged = part_of("page", len(items))
+        listed = items[paged.skip : paged.skip + AT_ONCE]
+        is_empty = desk.space.may_write and not desk.content.items
+        return render_template(
+            "writing/index.html",
+            desk=desk,
+            kind=kind,
+            items=listed,
+            paged=paged,
+            findings=desk.findings(None),
+            has_last_year=is_empty and can_carry_over(read.session, desk.space.document),
+        )
+
+
+@blueprint.get("/<uid>")
+@signed_in
+def part(cycle: str, unit: str, uid: str) -> Response:
+    """Show one object with what stands below it."""
+    return part_page(cycle, unit, uid)
+
+
+@blueprint.post("/<uid>")
+@signed_in
+@takes_long_form
+def save(cycle: str, unit: str, uid: str) -> Response:
+    """Save a form; the page's script is told how it goes on, a browser without one gets the page."""
+    key, sent = plan_of(cycle, unit), saving.Sent.of(request.form)
+    outcome, now = transact(lambda uow: (saving.save(uow, key, uid, sent), uow.now))
+    is_script = request.accept_mimetypes.best == "application/json"
+    if outcome is None:
+        return _gone(cycle, unit, sent, is_script=is_script)
+    if not is_script and outcome.clashes:
+        return part_page(cycle, unit, uid, refused=outcome, status=HTTPStatus.CONFLICT)
+    if not is_script:
+        flash(_("Saved at %(time)s", time=clock_time(now)), "done")
+        return redirect(url_for(".part", cycle=cycle, unit=unit, uid=request.form.get("page") or uid), code=303)
+    both = ""
+    if outcome.clashes:
+        with reading() as read:
+            who = _rival(read, key, uid)
+            both = render_template("writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=who)
+    return jsonify(
+        values=outcome.values, base=outcome.base, behind=outcome.behind, revision=outcome.revision, clashes=both,
+        said=_("Saved at %(time)s", time=clock_time(now)),
+    )  # fmt: skip
+
+
+def plan_of(cycle: str, unit: str) -> str:
+    """Return the key of the plan of an address; raises PlanNotFound for those who do not know of it."""
+    with reading() as read:
+        return written_plan(read, cycle, unit)[0].plan_key
+
+
+def part_page(
+    cycle: str,
+    unit: str,
+    uid: str,
+    *,
+    refused: saving.Outcome | None = None,
+    assignment: BoundForm | None = None,
+    status: HTTPStatus = HTTPStatus.OK,
+) -> Response:
+    """Return the page of an object; of one that is not there for this person, the way to the others."""
+    with reading() as read:
+        desk = Desk(read, workspace(read, cycle, unit, or_parts=True))
+        content, item = desk.content, desk.content.items.get(uid)
+        if item is None or not desk.is_written_here(item):
+            if item is None:
+                flash(_("This part has been removed, or is not given to your office."), "due")
+            return redirect(content_address(content, uid), code=303)
+        if assignment is None and desk.space.may_write:
+            assignment = assignment_form(read, unit).open({})
+        below = desk.on_page_of(item)
+        page = render_template(
+            "writing/part.html",
+            desk=desk,
+            item=item,
+            form=whole_form(content, desk.space.whole, item, refused),
+            rival=_rival(read, desk.space.key, uid) if refused else "",
+            short={one.uid: short_form(content, one) for one in below[1:]},
+            findings=desk.findings(below),
+            assignment=assignment,
+            chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
+            offered=_offered(read, desk, item),
+            loose=desk.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
+        )
+    return make_response(page, status)
+
+
+def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]]:
+    """Return the names from which a field is filled."""
+    unit = desk.space.document.unit
+    if not isinstance(item.body, Need | Indicator) or not desk.may_change(item):
+        return {}
+    offices = sorted(set(offices_to_ask(read.session, unit, read.now).values()))
+    return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}
+
+
+def _rival(read: Reading, key: str, uid: str) -> str:
+    person = last_writer(read, key, uid, but=current_user.person_id)
+    return directory().names_of(read.session, [person]).get(person, "") if person else ""
+
+
+def _gone(cycle: str, unit: str, sent: saving.Sent, *, is_script: bool) -> Response:
+    """Answer that the object was removed, with all that was typed into it."""
+    told = _("Somebody has removed this part. What you typed is below: copy it into another part.")
+    texts = (
+        paragraphs.as_lines(paragraphs.from_json(text)) if key == fields.BLOCKS else text
+        for key, text in sent.values.items()
+    )
+    typed = "\n".join(filter(None, texts))
+    if is_script:
+        return make_response(jsonify(title=told), HTTPStatus.CONFLICT)
+    back = url_for(".index", cycle=cycle, unit=unit)
+    return make_response(render_template("writing/gone.html", told=told, typed=typed, back=back), HTTPStatus.CONFLICT)

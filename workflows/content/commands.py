@@ -1,7 +1,8 @@
 """What those who write a plan do to its content, each in one unit of work: add, change, move, remove.
 
-Each raises PlanNotFound where plan or object is not there, NotAuthorized for others than the plan's writers, and
-PlanClosed once the plan has come to its end. After a hand-over the first change begins the next edition.
+Each raises PlanNotFound where plan or object is not there, NotAuthorized for others than the plan's writers and
+the office that has the part, and PlanClosed once the plan has come to its end. After a hand-over the first change
+begins the next edition.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from workflows.content.codec import checked
 from workflows.content.errors import ContentHasParts
 from workflows.content.kinds import Body
 from workflows.content.tree import Item
-from workflows.content.working_copy import WorkingCopy, new_uid, writing
+from workflows.content.working_copy import WorkingCopy, new_uid, writing_parts
 from workflows.errors import DomainError
 from workflows.plans.documents import last_edition
 
@@ -53,7 +54,7 @@ def add(uow: UnitOfWork, plan_key: str, body: B, *, parent: str | None = None, b
         ContentTooLarge: The plan is full.
     """
     uid = new_uid()
-    with writing(uow, plan_key) as copy:
+    with writing_parts(uow, plan_key) as copy:
         copy.add(Item(uid=uid, body=body, parent=parent), before=before)
     return cast("Saved[B]", _saved(uow, copy, uid))
 
@@ -65,7 +66,7 @@ def change(uow: UnitOfWork, plan_key: str, uid: str, body: B, *, revision: int) 
         StaleRevision: It was changed or removed since; the error has both versions.
         ContentRefused: A field cannot hold its value, or the object is of another kind.
     """
-    with writing(uow, plan_key) as copy:
+    with writing_parts(uow, plan_key) as copy:
         present = copy.find(uid)
         if present is None or (present.revision != revision and present.body != checked(body)):
             raise StaleRevision(uid, theirs=present, yours=body)
@@ -79,7 +80,7 @@ def move(uow: UnitOfWork, plan_key: str, uid: str, *, parent: str | None, before
     Raises:
         ContentMisplaced: It cannot stand there.
     """
-    with writing(uow, plan_key) as copy:
+    with writing_parts(uow, plan_key) as copy:
         copy.move(uid, parent, before=before)
     return _saved(uow, copy, uid)
 
@@ -91,7 +92,7 @@ def remove(uow: UnitOfWork, plan_key: str, uid: str, *, revision: int, with_part
         StaleRevision: It was changed since.
         ContentHasParts: Others stand below it, and are not to go with it.
     """
-    with writing(uow, plan_key) as copy:
+    with writing_parts(uow, plan_key) as copy:
         present = copy.find(uid)
         if present is not None and present.revision != revision:
             raise StaleRevision(uid, theirs=present, yours=None)
@@ -102,7 +103,7 @@ def remove(uow: UnitOfWork, plan_key: str, uid: str, *, revision: int, with_part
 
 def mark_seen(uow: UnitOfWork, plan_key: str, uid: str) -> None:
     """Say that an object of last year's plan was looked at, and stays as it is."""
-    with writing(uow, plan_key) as copy:
+    with writing_parts(uow, plan_key) as copy:
         copy.mark_seen(uid)
 
 

@@ -5,9 +5,12 @@ from __future__ import annotations
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
+from sqlalchemy.orm import Session
+
 from workflows.content.errors import ContentBegun
 from workflows.content.kinds import Activity, Body, Indicator, Project
 from workflows.content.queries import edition_content
+from workflows.content.sealing import file_of
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Stage, YearValue
 from workflows.content.working_copy import new_uid, writing
@@ -20,6 +23,12 @@ from workflows.plans.visibility import Sight, sees_plan
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
+
+
+def can_carry_over(session: Session, document: Document) -> bool:
+    """Tell whether the unit of a plan has announced an earlier one with content."""
+    last = announced_last(session, document)
+    return last is not None and file_of(session, last) is not None
 
 
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:

@@ -49,6 +49,17 @@ class ContentChange(Base):
     at: Mapped[Moment]
 
 
+class ContentAssignment(Base):
+    """An object that an office is to write; its task says until when, and whether it is done."""
+
+    __tablename__ = "content_assignment"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True)
+    uid: Mapped[Txt] = mapped_column(primary_key=True)
+    position: Mapped[Txt]
+    run: Mapped[Txt]  # the id of the instance that has the task
+
+
 class ContentFile(Base):
     """The bytes of a sealed file of the role `content`, here to commit with the edition; append-only by trigger."""
 

@@ -3,18 +3,21 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, select
 
+from engine import Actor, NotAuthorized
 from workflows.content.alignment import trees_of
+from workflows.content.assigned import assigned_parts
 from workflows.content.findings import Finding, findings_of
+from workflows.content.kinds import Body
 from workflows.content.models import ContentChange
 from workflows.content.rows import frame_of, from_file, item_of, rows_of
 from workflows.content.sealing import bytes_of, file_of
-from workflows.content.tree import Content
-from workflows.content.working_copy import POLICY
+from workflows.content.tree import Content, Item
+from workflows.content.working_copy import POLICY, Act
 from workflows.plans.documents import get_document, get_edition, last_edition
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
@@ -24,6 +27,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 LONGEST_PAGE: Final = 200
+_LATELY: Final = 20
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,6 +49,25 @@ def working_copy(read: UnitOfWork, plan_key: str) -> Content:
     """
     document = _own(read, plan_key)
     return Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document)))
+
+
+def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:
+    """Return a working copy, to reckon with, and what an office sees of it: its parts, as if directly in the plan.
+
+    Raises:
+        PlanNotFound: There is no such plan.
+        NotAuthorized: No part of it is given to the actor.
+    """
+    document = get_document(read.session, plan_key)
+    given = assigned_parts(read, document, to=POLICY.positions(read.session, actor, read.now))
+    if not given:
+        raise NotAuthorized(f"Expected a part of {plan_key} at this office, but it has none.", act="read_working_copy")
+    whole = Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document)))
+    seen: dict[str | None, Item[Body]] = {}
+    for item in whole.items.values():
+        if item.uid in given or item.parent in seen:
+            seen[item.uid] = item if item.parent in seen else replace(item, parent=None)
+    return whole, Content(whole.frame, seen.values())
 
 
 def edition_content(read: UnitOfWork, plan_key: str, number: int | None = None) -> EditionContent:
@@ -91,6 +114,14 @@ def changes(
     if before is not None:
         wanted = wanted.where(ContentChange.id < before)
     return read.session.scalars(wanted.order_by(ContentChange.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
+
+
+def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
+    """Return who else has changed an object last, for somebody who may write it."""
+    own = (ContentChange.document_id == get_document(read.session, plan_key).id, ContentChange.uid == uid)
+    wanted = select(ContentChange.actor).where(*own, ContentChange.act == Act.CHANGED)
+    latest = read.session.scalars(wanted.order_by(ContentChange.id.desc()).limit(_LATELY))
+    return next((person for person in latest if person != but), None)
 
 
 def changed_by(person: str) -> ColumnElement[bool]:

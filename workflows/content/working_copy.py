@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import uuid
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from contextlib import contextmanager
 from enum import StrEnum
 from typing import TYPE_CHECKING, Final
@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Final
 import orjson
 from sqlalchemy import insert
 
+from engine import NotAuthorized
+from workflows.content.assigned import assigned_parts, take_back_parts
 from workflows.content.codec import checked, dumps, plain
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge
 from workflows.content.kinds import BODIES, Body
@@ -30,6 +32,7 @@ if TYPE_CHECKING:
     from engine import UnitOfWork
 
 POLICY: Final = Authority(Directory())
+_REMOVED: Final = "ส่วนนี้ถูกลบออกจากแผน"
 
 
 class Act(StrEnum):
@@ -73,11 +76,30 @@ def writing(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
     copy.save()
 
 
+@contextmanager
+def writing_parts(uow: UnitOfWork, plan_key: str) -> Iterator[WorkingCopy]:
+    """Open the working copy as `writing` does; for an office, the parts whose tasks it has not finished yet."""
+    try:
+        copy = WorkingCopy(uow, writable(uow, plan_key, holds=True))
+    except NotAuthorized:
+        document = get_document(uow.session, plan_key)
+        uow.session.refresh(document, with_for_update=True)
+        given = assigned_parts(uow, document, to=POLICY.positions(uow.session, uow.actor, uow.now))
+        if not (parts := {uid for uid, one in given.items() if one.task is not None}):
+            raise
+        ensure_at_work(document)
+        copy = WorkingCopy(uow, document, only=parts)
+    yield copy
+    copy.save()
+
+
 class WorkingCopy:
     """The rows of one plan, which nobody else writes until the transaction ends."""
 
-    def __init__(self, uow: UnitOfWork, document: Document) -> None:
+    def __init__(self, uow: UnitOfWork, document: Document, *, only: Collection[str] | None = None) -> None:
+        """Read them; with `only`, whatever is outside of these objects raises NotAuthorized."""
         self.document = document
+        self._only = only
         self.frame = frame_of(uow.session, document)
         self._uow = uow
         self._rows = {row.uid: row for row in rows_of(uow.session, document)}
@@ -90,7 +112,7 @@ class WorkingCopy:
 
     def find(self, uid: str) -> Item[Body] | None:
         """Return an object, None where the plan has none with this id."""
-        return item_of(self._rows[uid]) if uid in self._rows else None
+        return item_of(self._row(uid)) if uid in self._rows else None
 
     def has_parts(self, uid: str | None) -> bool:
         """Tell whether anything stands below an object, or in the plan."""
@@ -128,6 +150,7 @@ class WorkingCopy:
     def move(self, uid: str, parent: str | None, *, before: str | None = None) -> None:
         """Let an object stand elsewhere with its parts; its revision stays, so that whoever types in it goes on."""
         row = self._row(uid)
+        self._ensure_reach(row.parent)
         self._ensure_place(row, parent, before)
         alike = [one.uid for one in self._parts[row.parent] if one.kind == row.kind]
         old = {"parent": row.parent, "before": [*alike, None][alike.index(uid) + 1]}
@@ -140,8 +163,11 @@ class WorkingCopy:
     def remove(self, uid: str) -> None:
         """Take an object out with its parts; the log keeps all that they said."""
         row = self._row(uid)
+        self._ensure_reach(row.parent)
         self._parts[row.parent].remove(row)
-        for gone in (row, *walk(self._parts, uid)):
+        leaving = (row, *walk(self._parts, uid))
+        take_back_parts(self._uow, self.document, {one.uid for one in leaving}, reason=_REMOVED)
+        for gone in leaving:
             self._note(gone, Act.REMOVED, old=entry_of(gone))
             self._uow.session.delete(self._rows.pop(gone.uid))
 
@@ -165,9 +191,19 @@ class WorkingCopy:
     def _row(self, uid: str) -> ContentObject:
         if uid not in self._rows:
             raise PlanNotFound(f"Expected an object {uid!r} in {self.frame.plan}, but there is none.", uid=uid)
+        self._ensure_reach(uid)
         return self._rows[uid]
 
+    def _ensure_reach(self, uid: str | None) -> None:
+        while self._only is not None and uid not in self._only:
+            if uid is None or uid not in self._rows:
+                raise NotAuthorized(
+                    "Expected a part that is given to this office, but got another.", act="write_content"
+                )
+            uid = self._rows[uid].parent
+
     def _ensure_place(self, row: ContentObject, parent: str | None, before: str | None) -> None:
+        self._ensure_reach(parent)
         above = Kind(self._row(parent).kind) if parent is not None else None
         allowed = BODIES[Kind(row.kind)].below
         if above not in allowed:

@@ -32,6 +32,11 @@ def ready_piece(name: str) -> dict[str, bytes]:
     return _files(_FOLDER / "pieces", name)
 
 
+def part_of_a_plan() -> dict[str, bytes]:
+    """Return the files of the process by which an office writes a part; it is deployed when it is first needed."""
+    return _files(_FOLDER / "parts", "plan-part")
+
+
 @cache
 def messages() -> frozenset[str]:
     """Return the names of the messages between the shipped processes, which are deployed one by one."""

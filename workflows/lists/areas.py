@@ -140,6 +140,19 @@ def full_name(code: str) -> str:
     return " ".join([*tambons, *names]) or code
 
 
+def names_within(provinces: Collection[str]) -> list[str]:
+    """Return the districts of some provinces, each followed by its tambons, as an address has them."""
+    from geothai import districts, subdistricts
+
+    names = []
+    for province in sorted(provinces):
+        where = f" {full_name(province)}" if len(provinces) > 1 else ""
+        for district in districts(province.removeprefix("TH-")):
+            own = f"อ.{district.name_th}{where}"
+            names += [own, *(f"ต.{one.name_th} {own}" for one in subdistricts(district.code))]
+    return names
+
+
 def _listed(words: str, names: Names) -> tuple[list[str], Code | None]:
     """Return the areas with which words begin, `งาว เถิน และแม่ทะ`, and the doubt about the first."""
     first, *others = (plain_heading(word) for word in _BETWEEN.split(words))

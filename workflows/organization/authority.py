@@ -231,6 +231,10 @@ class Authority:
                 capacity=actor.capacity,
             )
 
+    def positions(self, session: Session, actor: Actor, at: dt.datetime) -> frozenset[str]:
+        """Return the positions whose work is somebody's in this capacity, such as the parts of a plan given to them."""
+        return self._directory.groups_of(session, actor, at)
+
     def may_staff(
         self, session: Session, position: str, actor: Actor, at: dt.datetime, *, delegating: bool = False
     ) -> bool:

@@ -1,0 +1,112 @@
+"""The workspace in a browser: the editor, pasting, saving while typing, a cut line, and two at one paragraph."""
+
+from __future__ import annotations
+
+import re
+from decimal import Decimal
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.browser import Complaints, look, served, sign_in
+from tests.support.drafting import open_drafting, prepare_drafting
+from tests.support.writing import DESK, WRITERS, added, chapter, content_of, texts_of
+from workflows.content.kinds import Guideline, Indicator, Issue, Need
+from workflows.content.values import Baseline, BlockKind, Direction, YearValue
+
+pytestmark = pytest.mark.browser
+
+FROM_WORD = (
+    "<style>p{color:red}</style><h1>หัวเรื่อง</h1><p style='color:red'><span style='font-weight:700'>กํานัน</span></p>"
+    "<p style='mso-list:l0 level1'><span style='mso-list:Ignore'>1.</span>ข้อแรก</p><ul><li><p>จุด</p></li></ul>"
+    "<table><tr><td><p>ข้าว</p></td><td>12</td></tr></table>"
+)
+PASTE = """(editor, html) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/html", html);
+  editor.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+}"""
+
+
+def _type_after(page: Page, paragraph: int, text: str) -> None:
+    page.locator("#blocks > *").nth(paragraph).click()
+    page.keyboard.press("End")
+    page.keyboard.type(text)
+
+
+def _save(page: Page, state: str = "บันทึกแล้ว") -> None:
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")  # as on a look at another window
+    expect(page.locator("[data-state]")).to_contain_text(state)
+
+
+def test_nothing_is_lost_of_what_two_write(sqlite_template: Path, tmp_path: Path, desk: Page, phone: Page) -> None:
+    product = open_drafting(prepare_drafting(sqlite_template, tmp_path), tmp_path)
+    uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    issue = added(product, Issue(name="ฝุ่น น้ำ และป่า"))
+    added(product, Need(name="หมอกควันในฤดูแล้ง"))
+    added(product, Guideline(name="ลดการเผาในพื้นที่เกษตร"), issue)
+    years = (
+        YearValue(year=2024, actual=Decimal(74)),
+        *(YearValue(year=y, target=Decimal(2090 - y)) for y in (2029, 2030)),
+    )
+    base = Baseline(value=Decimal(68), year=2025)
+    days = added(
+        product, Indicator(name="วันที่ฝุ่นเกิน", unit="วัน", direction=Direction.DOWN, baseline=base, values=years), issue
+    )
+    complaints = Complaints(desk)
+    with served(product.app) as address:
+        for page in (desk, phone):
+            sign_in(page, address, person=product.holder(WRITERS).actor.id)
+            page.goto(f"{address}{DESK}/{uid}")
+            page.wait_for_selector("#blocks[contenteditable]")
+
+        _type_after(desk, 1, " 25 แห่ง\n")
+        desk.locator("#blocks").evaluate(PASTE, FROM_WORD)
+        expect(desk.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
+        pasted = ["หัวเรื่อง", "กำนัน", "ข้อแรก", "จุด", "ข้าว | 12"]
+        assert texts_of(product, uid)[1:] == ["ชุมชนมีเครื่องมือครบ 25 แห่ง", *pasted]
+        blocks = content_of(product).items[uid].body.blocks
+        assert ({one.kind for one in blocks}, blocks[3].runs[0].bold) == (set(BlockKind), True)
+        expect(desk.locator("[data-table-pasted]")).to_be_visible()
+        look(desk, "writing-chapter")
+
+        _type_after(phone, 0, " ในปี 2568")
+        _type_after(phone, 1, " 22 แห่ง")
+        _save(phone, "โปรดเลือก")
+        expect(phone.locator("mark")).to_have_text(["22", "25"])
+        expect(phone.locator("#blocks")).to_contain_text("ข้าว | 12")
+        look(phone, "writing-both")
+        phone.click("[data-side=yours] button")
+        expect(phone.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
+        assert texts_of(product, uid) == ["ฝุ่นเกินมาตรฐาน 68 วัน ในปี 2568", "ชุมชนมีเครื่องมือครบ 22 แห่ง", *pasted]
+        assert complaints.lines == []
+
+        desk.route("**/content/*", lambda route: route.abort() if route.request.method == "POST" else route.fallback())
+        _type_after(desk, 4, "ที่พิมพ์ตอนสายหลุด")
+        _save(desk, "เก็บไว้ในเครื่องนี้")
+        desk.once("dialog", lambda question: question.accept())
+        desk.goto(f"{address}{DESK}")
+        expect(desk.locator("[data-leftovers] textarea")).to_have_value(re.compile("ตอนสายหลุด"))
+        look(desk, "writing-index")
+        desk.unroute("**/content/*")
+        desk.click("[data-leftovers] a")
+        expect(desk.locator("[data-state]")).to_contain_text("บันทึกแล้ว")
+        assert texts_of(product, uid)[1::3] == ["ชุมชนมีเครื่องมือครบ 22 แห่ง", "ข้อแรกที่พิมพ์ตอนสายหลุด"]
+        assert desk.evaluate("localStorage.length") == 0
+
+        desk.goto(f"{address}{DESK}/{issue}")
+        target = desk.locator("[name='targets.2028']")
+        expect(target).to_have_class(re.compile("has-finding"))
+        target.fill("๑๒๐๐")
+        desk.keyboard.press("Tab")
+        expect(target).to_have_value("1,200")
+        expect(target).not_to_have_class(re.compile("has-finding"))
+        desk.click("text=มอบหมายส่วนนี้ให้หน่วยงาน")
+        look(desk, "writing-issue")
+        target.fill("62")
+        desk.click(f"#part-{days} a")  # it is saved before the page is left
+        expect(desk.locator("[id='targets.2028']")).to_have_value("62")
+        phone.goto(desk.url)
+        look(phone, "writing-indicator")
+    product.close()

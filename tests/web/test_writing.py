@@ -1,0 +1,169 @@
+"""The workspace without scripts: beginning, typing, two at one text, the sealed edition, parts at offices."""
+
+from __future__ import annotations
+
+import json
+from decimal import Decimal
+
+from lxml import html
+
+from engine import TaskFilter
+from tests.support.drafting import LAMPANG
+from tests.support.product import Product
+from tests.support.writing import DESK, WRITERS, added, chapter, content_of, form_in, texts_of, typed
+from tests.web.test_plan_files import send
+from workflows.content.assigning import offices_to_ask
+from workflows.content.kinds import Indicator, Issue, Need, Section
+from workflows.content.values import Baseline, Typed, YearValue
+
+
+def writer(product: Product):
+    return product.browser(product.holder(WRITERS).actor.id)
+
+
+def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(drafting: Product) -> None:
+    planner = writer(drafting)
+    assert DESK in planner.get(f"/plans/{LAMPANG}").text
+    assert 'value="last_year"' not in planner.get(DESK).text
+    assert [planner.post(f"{DESK}/begin", {"from": "template"}).status_code for _twice in "12"] == [303, 422]
+    first, second = content_of(drafting).parts(None, Section)
+    assert (first.body.name, second.body.name) == ("ข้อมูลเพื่อการพัฒนา", "ประเด็นการพัฒนา")
+    assert "ยังไม่ได้ตรวจดู 8 ส่วน" in planner.get(DESK).text
+
+    following = planner.post(f"{DESK}/seen", form_in(planner.get(f"{DESK}/{first.uid}"), "/seen")).location
+    assert "<h1>สภาพทั่วไปของจังหวัด</h1>" in planner.get(following).text
+    assert "ยังไม่ได้ตรวจดู 7 ส่วน" in planner.get(DESK).text
+    new = form_in(planner.get(DESK), "/add") | {"name": "ภาคผนวก"}
+    assert planner.post(f"{DESK}/add", new).location == planner.post(f"{DESK}/add", new).location
+    planner.post(f"{DESK}/arrange", {"uid": second.uid, "before": first.uid})
+    planner.post(f"{DESK}/remove", form_in(planner.get(f"{DESK}/{first.uid}"), "/remove"))
+    assert [one.body.name for one in content_of(drafting).parts(None, Section)] == ["ประเด็นการพัฒนา", "ภาคผนวก"]
+
+
+def test_numbers_are_read_names_are_matched_and_the_rest_is_kept_as_typed(drafting: Product) -> None:
+    planner, need, issue = writer(drafting), added(drafting, Need(name="ฝุ่น")), added(drafting, Issue(name="อากาศ"))
+    uid = added(drafting, Indicator(name="จุดความร้อน"))
+    offered = html.fromstring(planner.get(f"{DESK}/{uid}").text)
+    office, place = (offered.xpath(f"//*[@id='{key}-offered']/option/@value")[1] for key in ("owner", "place"))
+
+    figures = {"baseline": "๙,๘๔๐", "baseline_year": "๒๕๖๘", "targets.2028": "8800.50", "targets.2029": "-"}
+    typed(planner, uid, {**figures, "targets.2030": "ราวแปดพัน", "owner": office, "place": place, "direction": "down"})
+    typed(planner, need, {"urgency": "ด่วน", "place": "บ้านไม่มีจริง", f"link.{issue}": "1"})
+    planner.post(f"{DESK}/arrange", form_in(planner.get(f"{DESK}/{issue}"), "/arrange") | {"uid": uid})
+
+    items = content_of(drafting).items
+    body, page = items[uid].body, planner.get(f"{DESK}/{issue}")
+    assert (items[uid].parent, body.baseline) == (issue, Baseline(value=Decimal(9840), year=2025))
+    assert body.values == (YearValue(year=2028, target=Decimal("8800.5")),)
+    assert body.typed == (Typed(field="targets.2030", text="ราวแปดพัน"),)
+    assert (body.owner.unit.startswith("TH-52"), body.place.area[:4], len(body.place.area)) == (True, "5201", 6)
+    assert [form_in(page, uid)[f"targets.{year}"] for year in (2028, 2029, 2030)] == ["8,800.5", "", "ราวแปดพัน"]
+    assert any(
+        "ราวแปดพัน" in one for one in html.fromstring(page.text).xpath(f"//a[@href='#{uid}-targets.2030']/text()")
+    )
+    body = items[need].body
+    assert (body.place.text, body.place.area, body.typed[0].text) == ("บ้านไม่มีจริง", None, "ด่วน")
+    assert [link.uid for link in body.links] == [issue]
+
+
+def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafting: Product) -> None:
+    planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "หนึ่ง", "สอง", "ครบ 20 แห่ง"))
+    address = f"{DESK}/{uid}"
+    early = form_in(planner.get(address), uid)
+    typed(planner, uid, {"lines": "# **หนึ่ง**\r\nสอง\r\nครบ 25 แห่ง", "name": "ฝุ่นควัน"})
+
+    late = early | {"lines": "หนึ่ง\r\nสอง\r\nครบ 22 แห่ง\r\nกํานัน", "name": "ฝุ่น"}
+    both = [planner.post(address, late) for _twice in "12"][-1]
+
+    page = html.fromstring(both.text)
+    assert (both.status_code, page.xpath("//mark/text()")) == (409, ["22", "25"])
+    assert texts_of(drafting, uid) == ["หนึ่ง", "สอง", "ครบ 25 แห่ง", "กำนัน"]
+    assert form_in(both, uid)["lines"] == "# **หนึ่ง**\nสอง\nครบ 22 แห่ง\nกำนัน"
+    choice = form_in(both, uid) | {"choose": page.xpath("//*[@data-side='yours']/button/@value")[0]}
+    typed(planner, uid, {"lines": "# **หนึ่ง**\nสอง\nครบ 26 แห่ง\nกำนัน"})
+    again = planner.post(address, choice)  # it was made against a version that is no longer there
+    assert html.fromstring(again.text).xpath("//mark/text()") == ["22", "26"]
+    choice["choose"] = html.fromstring(again.text).xpath("//*[@data-side='yours']/button/@value")[0]
+    assert planner.post(address, choice).status_code == 303
+    body = content_of(drafting).items[uid].body
+    assert (body.name, body.blocks[0].kind, body.blocks[0].runs[0].bold) == ("ฝุ่นควัน", "heading", True)
+    assert texts_of(drafting, uid)[2] == "ครบ 22 แห่ง"
+
+    for blocks in (
+        "{",
+        '[{"id":"a","kind":"script"}]',
+        '[{"id":"a"},{"id":"a"}]',
+        '[{"id":"a","runs":[{"href":"x"}]}]',
+    ):
+        assert planner.post(address, early | {"blocks": blocks}).status_code == 422
+    for base in ("[]", '{"name":1}', json.dumps({"writer": ""})):
+        assert planner.post(address, early | {"base": base}).status_code == 422
+    planner.post(f"{DESK}/remove", form_in(planner.get(address), "/remove"))
+    gone = planner.post(address, late)
+    assert (gone.status_code, "ครบ 22 แห่ง" in gone.text) == (409, True)
+
+
+def test_what_is_typed_after_the_seal_goes_into_the_next_edition(drafting: Product) -> None:
+    planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "เดิม"))
+    before = planner.get(f"{DESK}/{uid}")
+    send(planner)
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+
+    after = planner.get(planner.post(f"{DESK}/{uid}", form_in(before, uid) | {"lines": "ใหม่"}).location)
+
+    assert "data-next-edition" not in before.text
+    assert "ฉบับถัดไปเปิดให้เขียนแล้ว สิ่งที่เขียนที่นี่จะอยู่ในฉบับที่ 2" in after.text
+    assert texts_of(drafting, uid) == ["ใหม่"]
+
+
+def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Product) -> None:
+    planner, own = writer(drafting), added(drafting, chapter("เกษตร", "ข้าว"))
+    other, need = added(drafting, chapter("ยังไม่เปิดเผย", "ร่างภายใน")), added(drafting, Need(name="ภัยแล้ง"))
+    with drafting.engine.reading() as read:
+        position = next(iter(offices_to_ask(read.session, "TH-52", read.now)))
+    office = drafting.browser(drafting.holder(position).actor.id, position)
+    assert office.get(DESK).status_code == 403, position
+
+    def give(uid: str, year: str = "2569") -> int:
+        due = {"v:due:day": "20", "v:due:month": "3", "v:due:year": year}
+        return planner.post(
+            f"{DESK}/assign", {"uid": uid, "v:position": position, "v:note": "ขอสองหน้า", **due}
+        ).status_code
+
+    def tasks():
+        with drafting.engine.reading() as read:
+            return read.tasks.find(TaskFilter(process_id="plan-part"))
+
+    assert [give(own, "2560"), give(own), give(own)] == [422, 303, 303]
+    (task,) = tasks()
+    assert (task.candidate_groups, task.due_at.date().isoformat()) == ((position,), "2026-03-20")
+    assert "เกษตร" in office.get("/tasks").text
+    assert all(one in office.get(f"/tasks/{task.id}").text for one in (f"{DESK}/{own}", "ขอสองหน้า"))
+    for address in (DESK, f"{DESK}/{own}", f"{DESK}/{other}"):
+        page = office.get(address, follow_redirects=True).text
+        assert ("เกษตร" in page, "ยังไม่เปิดเผย" in page, "ภัยแล้ง" in page) == (True, False, False)
+    assert typed(office, own, {"lines": "ข้าวและลำไย"}).status_code == 303
+    assert office.post(f"{DESK}/add", {"kind": "section", "parent": own, "name": "ประมง"}).status_code == 303
+    for act, form in (
+        (other, {"base": '{"name":"x"}', "name": "y"}),
+        ("add", {"kind": "section", "name": "x"}),
+        ("add", {"kind": "section", "parent": other, "name": "x"}),
+        ("arrange", {"uid": own, "parent": other}),
+        ("remove", {"uid": own, "revision": "2", "with_parts": "1"}),
+        ("seen", {"uid": other}),
+        ("take-back", {"uid": own}),
+        ("begin", {}),
+    ):
+        refused = office.post(f"{DESK}/{act}", form)
+        assert (refused.status_code, "ยังไม่เปิดเผย" in refused.text) == (403, False), act
+
+    still_open = form_in(office.get(f"{DESK}/{own}"), own)
+    with drafting.engine.unit_of_work(drafting.holder(position).actor) as uow:
+        uow.tasks.complete(task.id, {})
+    assert office.post(f"{DESK}/{own}", still_open | {"lines": "สาย"}).status_code == 403
+    assert "ข้าวและลำไย" in office.get(f"{DESK}/{own}").text
+    assert "หน่วยงานส่งแล้ว" in planner.get(DESK).text
+    assert (give(own), give(need), len(tasks())) == (303, 303, 2)
+    planner.post(f"{DESK}/take-back", {"uid": own})
+    planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})
+    assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])

@@ -1,0 +1,105 @@
+"""What every page of the workspace has: the outline, who has which part, and the findings beside the text."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from functools import cached_property
+
+from flask_login import current_user
+
+from web.core.composition import Reading, directory
+from web.findings.shown import Shown, findings_at
+from web.plans.workspace import OF_PROJECTS, Workspace
+from web.writing import fields
+from workflows.content.assigned import Assigned, assigned_parts
+from workflows.content.kinds import BODIES, Body, Issue, Project, Section, Target
+from workflows.content.tree import Item
+from workflows.content.values import Kind
+from workflows.plans.queries.names import subjects
+from workflows.plans.states import FINAL_STATES
+
+
+class Desk:
+    """A working copy as the pages of one request tell it."""
+
+    def __init__(self, read: Reading, space: Workspace) -> None:
+        self.space, self.content, self.now = space, space.content, read.now
+        self.title = subjects(read.session, [space.key])[space.key].title
+        self.is_office = space.content is not space.whole
+        self.is_closed = space.document.state in FINAL_STATES
+        self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)
+        self.offices = directory().group_titles(read.session, {one.position for one in self.given.values()})
+
+    def is_written_here(self, item: Item[Body]) -> bool:
+        """Tell whether an object has its page in this room, and not among the projects."""
+        return all(one.body.kind not in OF_PROJECTS for one in (item, *self.path(item)))
+
+    def path(self, item: Item[Body]) -> list[Item[Body]]:
+        """Return what an object stands below, from the top."""
+        path = []
+        above = self.content.above(item)
+        while above is not None:
+            path.append(above)
+            above = self.content.above(above)
+        return path[::-1]
+
+    def may_change(self, item: Item[Body] | None) -> bool:
+        """Tell whether the person changes an object and what is below it; for None, the plan itself."""
+        if not self.is_office or self.is_closed or item is None:
+            return self.space.may_write
+        return any(one.task is not None for one in self.given_around(item))
+
+    def given_around(self, item: Item[Body]) -> list[Assigned]:
+        """Return the assignments in which an object lies, the nearest first."""
+        return [self.given[one.uid] for one in (item, *self.path(item)[::-1]) if one.uid in self.given]
+
+    def parts(self, parent: Item[Body] | None, kind: Kind) -> list[Item[Body]]:
+        """Return those of a kind below an object, or directly in the plan."""
+        return self.content.parts(parent.uid if parent else None, BODIES[kind])
+
+    def kinds_below(self, item: Item[Body]) -> list[Kind]:
+        """Return what can be added below an object."""
+        return [kind for kind in fields.OWN if item.body.kind in BODIES[kind].below]
+
+    def homes(self, item: Item[Body]) -> list[Item[Body]]:
+        """Return the other objects below which one may stand."""
+        own = {item.parent, *(one.uid for one in self.content.within(item.uid))}
+        fitting = (one for one in self.content.items.values() if one.body.kind in item.body.below)
+        return [one for one in fitting if one.uid not in own and self.is_written_here(one) and self.may_change(one)]
+
+    def unseen(self, item: Item[Body]) -> bool:
+        """Tell whether nobody has looked yet at an object, or at one that is written on its page."""
+        return any(one.unseen for one in self.on_page_of(item))
+
+    def on_page_of(self, item: Item[Body]) -> list[Item[Body]]:
+        """Return an object with those that are written on its page."""
+        return self.content.within(item.uid) if isinstance(item.body, Issue | Target) else [item]
+
+    def chapters(self) -> Iterator[tuple[str, Item[Body]]]:
+        """Yield the chapters in their order, each with its number."""
+        numbers: dict[str | None, str] = {None: ""}
+        counts: dict[str | None, int] = {}
+        for one in self.content.every(Section):
+            counts[one.parent] = counts.get(one.parent, 0) + 1
+            numbers[one.uid] = f"{numbers[one.parent]}.{counts[one.parent]}".removeprefix(".")
+            yield numbers[one.uid], one
+
+    def serving(self, item: Item[Body]) -> list[Item[Body]]:
+        """Return the objects that name another as what they serve."""
+        return [one for one in self.content.items.values() if any(link.uid == item.uid for link in one.body.links)]
+
+    @cached_property
+    def projects(self) -> tuple[int, int]:
+        """How many projects there are, and their satang."""
+        return len(self.content.every(Project)), sum(self.content.money().values())
+
+    @cached_property
+    def to_look_at(self) -> list[Item[Body]]:
+        """The objects of this room that nobody has looked at yet."""
+        return [one for one in self.content.items.values() if one.unseen and self.is_written_here(one)]
+
+    def findings(self, items: Collection[Item[Body]] | None) -> list[Shown]:
+        """Return the open findings of some objects, else of all that is written here; those that block come first."""
+        wanted = filter(self.is_written_here, self.content.items.values()) if items is None else items
+        uids = {one.uid for one in wanted}
+        return [one for one in findings_at(self.space.whole) if one.finding.uid in uids]

@@ -1,0 +1,49 @@
+"""Which parts of a plan are given to offices: an office reads its part, and changes it while its task is open."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+
+from engine import Task, TaskFilter
+from workflows.content.models import ContentAssignment
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MOST_ASSIGNED: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Assigned:
+    """An object, with all below it, that a position is to write."""
+
+    uid: str
+    position: str
+    task: Task | None  # None: the office has handed it in
+
+
+def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] | None = None) -> dict[str, Assigned]:
+    """Return the parts that are given to offices, or to one of some positions, by their uid."""
+    wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
+    rows = read.session.scalars(wanted if to is None else wanted.where(ContentAssignment.position.in_(to))).all()
+    return {row.uid: Assigned(row.uid, row.position, _open_task(read, row)) for row in rows}
+
+
+def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str], *, reason: str) -> None:
+    """End the tasks of those of some objects that are given to offices; the caller has asked the policy."""
+    wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
+    for row in [row for row in uow.session.scalars(wanted) if row.uid in uids]:
+        if _open_task(uow, row) is not None:
+            with uow.as_system():
+                uow.instances.cancel(row.run, reason=reason)
+        uow.session.delete(row)
+    uow.session.flush()
+
+
+def _open_task(read: UnitOfWork, row: ContentAssignment) -> Task | None:
+    return next(iter(read.tasks.find(TaskFilter(instance_id=row.run), limit=1)), None)

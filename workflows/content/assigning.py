@@ -1,0 +1,76 @@
+"""Giving a part of a plan to an office as a task with a due date, and taking it back."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.content.assigned import MOST_ASSIGNED, assigned_parts, take_back_parts
+from workflows.content.errors import ContentRefused, ContentTooLarge
+from workflows.content.models import ContentAssignment
+from workflows.content.working_copy import writing
+from workflows.definitions import part_of_a_plan
+from workflows.matters import LONGEST_SUBJECT, matter_key
+from workflows.organization.doers import PART_OF_A_PLAN
+from workflows.organization.roles import group
+from workflows.organization.units import get_unit
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.known_parties import KnownParties
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
+_GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
+
+
+def offices_to_ask(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
+    """Return by their position the names of the offices of a province or cluster at which somebody would answer."""
+    return {
+        group(one.role, one.unit): one.name for one in KnownParties().of_consultation(session, unit, at) if one.unit
+    }
+
+
+def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> None:
+    """Give an object with all below it to an office; whoever had it has it no longer. The same twice is done once.
+
+    Raises:
+        NotAuthorized: The actor is none of the plan's writers.
+        PlanNotFound: The plan has no such object.
+        ContentRefused: The position is none of `offices_to_ask`.
+        ContentTooLarge: As many parts are given away as can be.
+    """
+    with writing(uow, plan_key) as copy:
+        document, item = copy.document, copy.find(uid)
+        if item is None:
+            raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
+        if position not in offices_to_ask(uow.session, document.unit, uow.now):
+            raise ContentRefused(f"Expected an office of {document.unit}, but got {position!r}.", field="position")
+        given = assigned_parts(uow, document)
+        had = given.pop(uid, None)
+        asked = {"position": position, "due": due.isoformat(), "request": note}
+        if had and had.task and asked.items() <= uow.tasks.get(had.task.id).variables.items():
+            return
+        if len(given) >= MOST_ASSIGNED:
+            raise ContentTooLarge(f"Expected at most {MOST_ASSIGNED} parts at offices, but there would be more.")
+        take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
+        subject = " ".join(item.body.name.split())[:LONGEST_SUBJECT] or plan_key
+        variables = {"plan": plan_key, "part": uid, "unit": document.unit, **asked}
+        with uow.as_system():
+            if not uow.deployments.find(process_id=PART_OF_A_PLAN, limit=1):
+                uow.deployments.deploy(part_of_a_plan())
+            key = matter_key(subject, get_unit(uow.session, document.unit).name_th)
+            run = uow.instances.start(PART_OF_A_PLAN, variables, key)
+        uow.session.add(ContentAssignment(document_id=document.id, uid=uid, position=position, run=run.id))
+
+
+def take_back(uow: UnitOfWork, plan_key: str, uid: str) -> None:
+    """Let an office have a part no longer; what it wrote stays.
+
+    Raises:
+        NotAuthorized: The actor is none of the plan's writers.
+    """
+    with writing(uow, plan_key) as copy:
+        take_back_parts(uow, copy.document, {uid}, reason=_TAKEN_BACK)

@@ -1,0 +1,42 @@
+"""The chapters with which a plan begins: the dated table `chapters.csv`, by fiscal year and level."""
+
+from __future__ import annotations
+
+import csv
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from workflows.content.errors import ContentBegun
+from workflows.content.kinds import Section
+from workflows.content.tree import Frame, Item
+from workflows.content.working_copy import new_uid, writing
+from workflows.thai import BUDDHIST_ERA
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def chapters_for(frame: Frame) -> dict[str, str]:
+    """Return the titles by their numbers, as they hold in a plan's fiscal year; before the first date, the first."""
+    table = Path(__file__).with_suffix(".csv").read_text("utf-8").splitlines()
+    rows = [row for row in csv.DictReader(table) if row["level"] == frame.level]
+    dates = [int(row["since"]) for row in rows]
+    since = max((year for year in dates if year <= frame.fiscal_year + BUDDHIST_ERA), default=min(dates))
+    return {row["number"]: row["title"] for row in rows if int(row["since"]) == since}
+
+
+def begin_with_chapters(uow: UnitOfWork, plan_key: str) -> int:
+    """Give a plan the chapters of its year, each unseen; returns how many there are.
+
+    Raises:
+        ContentBegun: It has chapters already.
+    """
+    with writing(uow, plan_key) as copy:
+        if copy.content().every(Section):
+            raise ContentBegun(plan=plan_key)
+        uids: dict[str, str] = {}
+        for number, title in chapters_for(copy.frame).items():
+            uids[number] = new_uid()
+            above = uids.get(number.rpartition(".")[0])
+            copy.add(Item(uid=uids[number], body=Section(name=title), parent=above, unseen=True))
+    return len(uids)

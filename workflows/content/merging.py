@@ -1,0 +1,73 @@
+"""Two people's changes to one object come together: by field, and in a text by the ids of its paragraphs."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Generic, TypeVar
+
+from workflows.content.values import Block
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True, slots=True)
+class Clash(Generic[T]):
+    """A field or paragraph that both have changed, each otherwise; None where one has removed it."""
+
+    key: str
+    yours: T | None
+    theirs: T | None
+
+    def choice(self, side: str) -> str:
+        """Return the word that chooses `yours` or `theirs`; it holds only against the version that was seen."""
+        return f"{side}.{hashlib.sha256(repr((self.key, self.theirs)).encode()).hexdigest()[:16]}"
+
+
+@dataclass(frozen=True, slots=True)
+class Merged(Generic[T]):
+    """What is to be kept; where there is a clash that is still theirs."""
+
+    kept: dict[str, T]
+    clashes: list[Clash[T]]
+
+
+def merge(
+    base: Mapping[str, T], yours: Mapping[str, T], theirs: Mapping[str, T], chosen: Collection[str] = ()
+) -> Merged[T]:
+    """Return what stands now with the changes that somebody has made to `base`, and where both have changed."""
+    kept: dict[str, T] = {}
+    clashes: list[Clash[T]] = []
+    for key in dict.fromkeys((*theirs, *yours)):
+        was, mine, value = base.get(key), yours.get(key), theirs.get(key)
+        if mine not in (was, value):
+            clash = Clash(key, mine, value)
+            if value == was or clash.choice("yours") in chosen:
+                value = mine
+            elif clash.choice("theirs") not in chosen:
+                clashes.append(clash)
+        if value is not None:
+            kept[key] = value
+    return Merged(kept, clashes)
+
+
+def by_id(blocks: Iterable[Block]) -> dict[str, Block]:
+    """Return paragraphs by their ids, in their order."""
+    return {block.id: block for block in blocks}
+
+
+def merged_order(base: Sequence[str], yours: Sequence[str], theirs: Sequence[str]) -> list[str]:
+    """Return the ids of both in their order, or in yours where you have moved one; each new one follows its own."""
+    common = {*base} & {*yours}
+    has_moved = [one for one in base if one in common] != [one for one in yours if one in common]
+    leading, other = (yours, theirs) if has_moved else (theirs, yours)
+    known = set(leading)
+    following: dict[str | None, list[str]] = {}
+    last = None
+    for one in other:
+        if one in known:
+            last = one
+        else:
+            following.setdefault(last, []).append(one)
+    return [*following.get(None, ()), *(each for one in leading for each in (one, *following.get(one, ())))]

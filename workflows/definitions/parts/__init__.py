@@ -1,0 +1,1 @@
+"""The process by which an office writes a part of a plan."""
