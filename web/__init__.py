@@ -101,10 +101,11 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     for shared in (places, picking):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
-    for room in (findings, papers, plans, processes, writing):
+    of_content = (findings, papers, writing)
+    for room in (*of_content, plans, processes):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, findings, papers, writing, *rooms, audit, rights, privacy, first_steps, healthz, metrics):
+    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
     for part in (second_person, signers, confirm_effects, refused):
