@@ -14,6 +14,8 @@ from tests.support.command import Command
 from tests.support.drafting import LAMPANG as PLAN
 from tests.support.product import Product
 from tests.unit.papers.test_forms import FONT
+from tests.web.for_two.conftest import SECOND
+from tests.web.for_two.test_ways_round import approve
 from tests.web.test_plan_files import files_of, send
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
@@ -63,7 +65,7 @@ def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody
     assert (tmp_path / "out").read_bytes() == paper
 
 
-def test_a_version_is_tried_first_and_prints_in_the_font_of_an_office(drafting: Product) -> None:
+def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_office(drafting: Product) -> None:
     admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
     font = FONT.read_bytes()
     for encoding in ("ascii", "utf-16-be"):
@@ -76,7 +78,9 @@ def test_a_version_is_tried_first_and_prints_in_the_font_of_an_office(drafting: 
 
     refused = admin.post("/forms", form | {"source": "ก\r\n#ผิด"})
     assert (refused.status_code, "แม่แบบบรรทัดที่ 2" in refused.text, "#ผิด" in refused.text) == (422, True, True)
+    drafting.for_two()
     assert admin.post("/forms", form).status_code == 303
+    assert "TH Test" in approve(drafting, drafting.browser(SECOND), "forms")
 
     with drafting.engine.reading() as read:
         assert read.session.scalars(select(Template.source)).all() == [""]

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.content.sealing import bytes_of
 from workflows.content.sums import totals_of
 from workflows.content.working_copy import POLICY
 from workflows.papers.errors import PapersNotReady, PapersSettled
@@ -42,9 +43,11 @@ class Orders:
 
         Raises:
             PapersNotReady: They are.
+            SealBroken: They never will come.
         """
         state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
         if state is not None and state not in SETTLED:
+            bytes_of(session, file)  # for what is broken nobody shall wait
             raise PapersNotReady(state=state)
 
     def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
