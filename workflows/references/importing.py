@@ -75,9 +75,8 @@ def read_nodes(file: bytes) -> list[Node]:
     except orjson.JSONDecodeError as error:
         raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is none: {error.msg}.") from error
     nodes: dict[str, Node] = {}
-    waiting: list[tuple[object, str | None]] = [(one, None) for one in (said if isinstance(said, list) else [said])][
-        ::-1
-    ]
+    tops = said if isinstance(said, list) else [said]
+    waiting: list[tuple[object, str | None]] = [(one, None) for one in reversed(tops)]
     while waiting:
         node, children = _node(*waiting.pop())
         if node.code in nodes:
