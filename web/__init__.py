@@ -34,6 +34,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         plans,
         privacy,
         processes,
+        projects,
         refused,
         rights,
         staffing,
@@ -98,14 +99,14 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
-    for shared in (places, picking):
+    for shared in (places, picking, projects.sealed):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, papers, writing)
     for room in (*of_content, plans, processes):
         room.install_panels(parts.panels)
     rooms = (processes, operations, cycles, holidays, deadlines, clocks, ladders, enclosures, staffing, substitutes)
-    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content):
+    for room in (tasks, plans, *rooms, audit, rights, privacy, first_steps, healthz, metrics, *of_content, projects):
         app.register_blueprint(room.blueprint)
     notifications.install_notifications(app)
     for part in (second_person, signers, confirm_effects, refused):

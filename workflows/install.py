@@ -28,8 +28,8 @@ from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.content.blocking import objections
+from workflows.content.project_index import seal_and_index
 from workflows.content.queries import changed_by
-from workflows.content.sealing import seal_content
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
@@ -187,7 +187,7 @@ def open_with(
     from engine import ProcessEngine
 
     keep_words()
-    written_by(FileRole.CONTENT, seal_content)
+    written_by(FileRole.CONTENT, seal_and_index)
     examined_by(FileRole.CONTENT, objections)
     printed_by(Orders())
     handlers = Handlers(parties).table()

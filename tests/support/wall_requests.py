@@ -142,6 +142,8 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         found = {"own_record": who.name, "foreign_record": another(who)}.get(thing, "")
         yield "<int:message_id>", world.messages.get(found, UNKNOWN_ID)
     yield "<int:clock_id>", world.deadlines.get(PLANS.get(thing, ""), UNKNOWN_ID)
+    yield "<int:sent_id>", UNKNOWN_ID
+    yield "/projects/<uid>", "/projects/none"
     yield "<code>", CYCLES.get(thing, "")
     yield "<int:account_id>", world.account if known else UNKNOWN_ID
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID

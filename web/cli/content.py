@@ -109,6 +109,24 @@ def carry_over(*, plan: str, language: str | None) -> None:
         say(_("Parts that were copied from the last plan: %(count)s", count=count))
 
 
+@command.command()
+@language_option
+def reindex(*, language: str | None) -> None:
+    """Make anew, from the sealed editions, what the search over projects and the map read."""
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.output import say
+    from workflows.content.project_index import rebuild
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        count, broken = rebuild(uow.session)
+    with speaking(language):
+        say(_("Projects of sealed editions that can be found: %(count)s", count=count))
+    if broken:
+        raise click.ClickException(f"Expected what was sealed, but these differ; restore a backup: {' '.join(broken)}")
+
+
 def _content(plan: str, edition: int | None) -> EditionContent:
     from web.cli.context import opened
     from workflows.content.queries import edition_content

@@ -42,9 +42,18 @@ class Sheet:
 
 def as_file(sheet: Sheet, kind: str) -> Response:
     """Return a table as a file, `csv` (written while it is sent) or `xlsx`."""
-    content, mimetype = (_csv(sheet), "text/csv") if kind == "csv" else (as_workbook([sheet]), XLSX)
-    answer = Response(content, mimetype=mimetype)
-    answer.headers["Content-Disposition"] = f"attachment; filename*=UTF-8''{quote(f'{sheet.name}.{kind}')}"
+    if kind != "csv":
+        return workbook_file([sheet], sheet.name)
+    return _named(Response(_csv(sheet), mimetype="text/csv"), f"{sheet.name}.csv")
+
+
+def workbook_file(sheets: Iterable[Sheet], name: str) -> Response:
+    """Return tables as one XLSX file of a name."""
+    return _named(Response(as_workbook(sheets), mimetype=XLSX), f"{name}.xlsx")
+
+
+def _named(answer: Response, name: str) -> Response:
+    answer.headers["Content-Disposition"] = f"attachment; filename*=UTF-8''{quote(name, safe='')}"
     return answer
 
 

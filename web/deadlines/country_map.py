@@ -71,9 +71,14 @@ def kind_of(row: Row | None) -> str:
     return "month" if row.worst <= MONTH else "longer"
 
 
+def outline_of(code: str) -> str:
+    """Return what the drawing calls a province."""
+    return re.sub(r"[^a-z]", "", provinces()[code].name_en.lower())
+
+
 def _shape(code: str, extent: Extent, rows: Mapping[str, Row]) -> Shape:
     province = provinces()[code]
-    outline = re.sub(r"[^a-z]", "", province.name_en.lower())
+    outline = outline_of(code)
     name = province.name_en if select_locale() == "en" else province.name_th
     if not _is_inside(code, extent.places):
         return Shape(outline, "outside", name, "")

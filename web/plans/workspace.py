@@ -7,6 +7,7 @@ from typing import Any, Final
 
 from flask import url_for
 from flask_login import current_user
+from sqlalchemy import ColumnElement
 
 from web.core.composition import Reading
 from web.plans.page import may_draft, visible_document
@@ -58,7 +59,7 @@ def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
     return visible_document(read, current_user, document.plan_key), False
 
 
-def workspace(read: Reading, cycle: str, unit: str, *, or_parts: bool = False) -> Workspace:
+def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], or_parts: bool = False) -> Workspace:
     """Return the working copy of the plan of an address; with `or_parts`, to an office the parts that it was given.
 
     Raises:
@@ -71,7 +72,7 @@ def workspace(read: Reading, cycle: str, unit: str, *, or_parts: bool = False) -
     else:
         # A reading is the system's own, so the query by itself would refuse nobody.
         POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
-        whole = content = working_copy(read, document.plan_key)
+        whole = content = working_copy(read, document.plan_key, *only)
     last = last_edition(read.session, document)
     sealed = last.number if last is not None and last.state != EditionState.DRAFT else None
     return Workspace(

@@ -49,6 +49,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("note_notification", "created_at", now - settings.keep_notifications),
         _rule("note_delivery", "created_at", now - settings.keep_notifications),
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
+        _rule("web_content_list", "changed_at", now - KEPT_FOR),
         _rule("web_staff_list", "changed_at", now - KEPT_FOR),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("trial_run", "changed_at", now - settings.keep_drafts),

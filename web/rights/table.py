@@ -28,6 +28,7 @@ from web.papers import access as papers
 from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
+from web.projects import access as projects
 from web.rights import access as rights
 from web.rights.words import HEADINGS
 from web.staffing import access as staffing
@@ -39,6 +40,7 @@ _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     findings,
     papers,
+    projects,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

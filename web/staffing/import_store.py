@@ -49,7 +49,7 @@ def latest_of(session: Session, province: str) -> Sequence[KeptList]:
 def content_of(kept: KeptList) -> StaffList:
     """Return what was read."""
     said = json.loads(kept.content)
-    return StaffList([_line(line) for line in said["lines"]], [_finding(finding) for finding in said["findings"]])
+    return StaffList([_line(line) for line in said["lines"]], [finding_of(finding) for finding in said["findings"]])
 
 
 def choice_of(kept: KeptList) -> Choice:
@@ -102,6 +102,7 @@ def _line(said: Mapping[str, Any]) -> StaffLine:
     return StaffLine(**{**said, **days, "at": Place(**said["at"])})
 
 
-def _finding(said: Mapping[str, Any]) -> Finding:
+def finding_of(said: Mapping[str, Any]) -> Finding:
+    """Return a finding of the reader as it was kept."""
     places = {name: Place(**said[name]) if said[name] else None for name in ("at", "other")}
     return Finding(**{**said, **places, "code": Code(said["code"])})

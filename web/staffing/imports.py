@@ -218,11 +218,16 @@ def _read(content: bytes, province: str, name: str) -> tuple[StaffList | None, S
         read = read_staff(content, province=province, name=name)
     except FileUnreadable as error:
         return None, refusal_words(error, name)
-    count = len(read.lines)
+    wrong = too_long(len(read.lines))
+    return (None if wrong else read), wrong
+
+
+def too_long(count: int) -> list[str]:
+    """Return why a list of so many lines is not taken; nothing where it is."""
     if count <= MOST_LINES:
-        return read, ()
+        return []
     most = {"count": f"{count:,}", "most": f"{MOST_LINES:,}"}
-    return None, [_("The list has %(count)s lines; %(most)s are taken at a time. Send it in several files.", **most)]
+    return [_("The list has %(count)s lines; %(most)s are taken at a time. Send it in several files.", **most)]
 
 
 def _form(read: Reading, province: str, wrong: Sequence[str] = ()) -> str:

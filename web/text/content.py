@@ -15,6 +15,7 @@ from workflows.content.findings import Finding, Gap
 from workflows.content.imports.lines import TARGETS, Doubt, ListKind, State, Value
 from workflows.content.imports.proposal import Cell
 from workflows.content.values import Kind, Likeness
+from workflows.lists.areas import full_name
 
 KINDS: Final[Mapping[str, LazyString]] = {
     Kind.SECTION: _l("Chapter"),
@@ -101,11 +102,15 @@ def gap_words(finding: Finding) -> str:
 
 def cell_words(cell: Cell, kind: ListKind) -> str:
     """Return what is doubtful about a cell, else how it changes."""
-    field = _("Unit of measure") if (kind, cell.field) == (ListKind.INDICATORS, "unit") else field_title(cell.field)
-    old, new = _value(cell.old), _value(cell.new)
+    field, old, new = cell_title(cell.field, kind), value_words(cell.old), value_words(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
-    return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": cell.taken_for}
+    return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": full_name(cell.taken_for)}
+
+
+def cell_title(field: str, kind: ListKind) -> str:
+    """Return what a column of a list is called."""
+    return str(_("Unit of measure")) if (kind, field) == (ListKind.INDICATORS, "unit") else field_title(field)
 
 
 def field_title(field: str) -> str:
@@ -114,7 +119,8 @@ def field_title(field: str) -> str:
     return str(_("Target of %(year)s", year=words)) if field.startswith(f"{TARGETS}.") else words
 
 
-def _value(value: Value) -> str:
+def value_words(value: Value) -> str:
+    """Return a cell in one line, money in baht."""
     if isinstance(value, Decimal):
         return f"{value.normalize():,f}"
     return baht(value) if isinstance(value, int) else " ".join((value or "-").split())

@@ -98,9 +98,9 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, out
     for key, text in merged.kept.items():
         if text != theirs[key]:
             body = fields.taken(body, key, text, around)
-    outcome.values |= _but(merged.kept, yours, merged.clashes)
-    outcome.base |= _but(merged.kept, base, merged.clashes)
-    outcome.behind |= _but(yours, base, merged.clashes)
+    outcome.values |= but(merged.kept, yours, merged.clashes)
+    outcome.base |= but(merged.kept, base, merged.clashes)
+    outcome.behind |= but(yours, base, merged.clashes)
     outcome.clashes += merged.clashes
     return body
 
@@ -113,15 +113,15 @@ def _with_text(body: Section, sent: Sent, outcome: Outcome) -> Section:
     def ordered(blocks: Mapping[str, Block], ids: Sequence[str] = order) -> tuple[Block, ...]:
         return tuple(blocks[one] for one in dict.fromkeys((*ids, *blocks)) if one in blocks)
 
-    outcome.values[BLOCKS] = paragraphs.as_json(ordered(_but(merged.kept, yours, merged.clashes)))
-    outcome.base[BLOCKS] = paragraphs.as_json(ordered(_but(merged.kept, base, merged.clashes)))
-    outcome.behind[BLOCKS] = paragraphs.as_json(ordered(_but(yours, base, merged.clashes), [*yours]))
+    outcome.values[BLOCKS] = paragraphs.as_json(ordered(but(merged.kept, yours, merged.clashes)))
+    outcome.base[BLOCKS] = paragraphs.as_json(ordered(but(merged.kept, base, merged.clashes)))
+    outcome.behind[BLOCKS] = paragraphs.as_json(ordered(but(yours, base, merged.clashes), [*yours]))
     outcome.clashes += merged.clashes
     kept = ordered(merged.kept)
     return body if kept == tuple(theirs.values()) else replace(body, blocks=kept)
 
 
-def _but(usual: Mapping[str, T], instead: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
+def but(usual: Mapping[str, T], instead: Mapping[str, T], clashes: Sequence[Clash[T]]) -> dict[str, T]:
     """Return one side, with the other where they clash."""
     keys = {one.key for one in clashes}
     return {key: one for key, one in usual.items() if key not in keys} | {k: instead[k] for k in keys if k in instead}

@@ -84,7 +84,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     outcome, now = transact(lambda uow: (saving.save(uow, key, uid, sent), uow.now))
     is_script = request.accept_mimetypes.best == "application/json"
     if outcome is None:
-        return _gone(cycle, unit, sent, is_script=is_script)
+        return gone(cycle, unit, sent, is_script=is_script)
     if not is_script and outcome.clashes:
         return part_page(cycle, unit, uid, refused=outcome, status=HTTPStatus.CONFLICT)
     if not is_script:
@@ -93,7 +93,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     both = ""
     if outcome.clashes:
         with reading() as read:
-            who = _rival(read, key, uid)
+            who = rival(read, key, uid)
             both = render_template("writing/_clashes.html", clashes=outcome.clashes, kind=outcome.kind, rival=who)
     return jsonify(
         values=outcome.values, base=outcome.base, behind=outcome.behind, revision=outcome.revision, clashes=both,
@@ -132,7 +132,7 @@ def part_page(
             desk=desk,
             item=item,
             form=whole_form(content, desk.space.whole, item, refused),
-            rival=_rival(read, desk.space.key, uid) if refused else "",
+            rival=rival(read, desk.space.key, uid) if refused else "",
             short={one.uid: short_form(content, one) for one in below[1:]},
             findings=desk.findings(below),
             assignment=assignment,
@@ -152,12 +152,13 @@ def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]
     return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}
 
 
-def _rival(read: Reading, key: str, uid: str) -> str:
+def rival(read: Reading, key: str, uid: str) -> str:
+    """Return who else has changed an object last."""
     person = last_writer(read, key, uid, but=current_user.person_id)
     return directory().names_of(read.session, [person]).get(person, "") if person else ""
 
 
-def _gone(cycle: str, unit: str, sent: saving.Sent, *, is_script: bool) -> Response:
+def gone(cycle: str, unit: str, sent: saving.Sent, *, is_script: bool) -> Response:
     """Answer that the object was removed, with all that was typed into it."""
     told = _("Somebody has removed this part. What you typed is below: copy it into another part.")
     texts = (
@@ -167,5 +168,5 @@ def _gone(cycle: str, unit: str, sent: saving.Sent, *, is_script: bool) -> Respo
     typed = "\n".join(filter(None, texts))
     if is_script:
         return make_response(jsonify(title=told), HTTPStatus.CONFLICT)
-    back = url_for(".index", cycle=cycle, unit=unit)
+    back = url_for("writing.index", cycle=cycle, unit=unit)
     return make_response(render_template("writing/gone.html", told=told, typed=typed, back=back), HTTPStatus.CONFLICT)

@@ -83,3 +83,21 @@ class FindingRule(Base):
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
     at: Mapped[Moment]
+
+
+class SealedProject(Base):
+    """A project of a sealed file, to be searched; made from the file, and made anew at any time."""
+
+    __tablename__ = "content_project"
+
+    sha256: Mapped[Txt] = mapped_column(primary_key=True)  # a search names the files that it reads
+    uid: Mapped[Txt] = mapped_column(primary_key=True)
+    position: Mapped[int]
+    name: Mapped[Txt]
+    leads: Mapped[Txt]
+    places: Mapped[Txt]
+    satang: Mapped[Ref]
+    words: Mapped[Txt]
+    offices: Mapped[Txt]  # codes, each between blanks
+    areas: Mapped[Txt]  # the same; provinces by their digits
+    points: Mapped[Txt]  # `latitude,longitude`, with blanks between them

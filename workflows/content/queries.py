@@ -40,7 +40,7 @@ class EditionContent:
     content: Content
 
 
-def working_copy(read: UnitOfWork, plan_key: str) -> Content:
+def working_copy(read: UnitOfWork, plan_key: str, *only: ColumnElement[bool]) -> Content:
     """Return the working copy of a plan with the revisions that changes begin from; empty where it has none.
 
     Raises:
@@ -48,7 +48,7 @@ def working_copy(read: UnitOfWork, plan_key: str) -> Content:
         NotAuthorized: The actor is not of its unit.
     """
     document = _own(read, plan_key)
-    return Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document)))
+    return Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document, *only)))
 
 
 def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:

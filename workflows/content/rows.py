@@ -6,8 +6,8 @@ from collections.abc import Iterable
 from typing import Final
 
 import orjson
-from sqlalchemy import select
-from sqlalchemy.orm import Session
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import Session, aliased
 
 from workflows.content.codec import dumps, plain, read
 from workflows.content.kinds import BODIES, Body
@@ -33,10 +33,18 @@ def frame_of(session: Session, document: Document) -> Frame:
     )  # fmt: skip
 
 
-def rows_of(session: Session, document: Document) -> list[ContentObject]:
-    """Return the working copy of a plan, parents before their parts; it never has more than `MOST_OBJECTS`."""
-    wanted = select(ContentObject).where(ContentObject.document_id == document.id)
+def rows_of(session: Session, document: Document, *only: ColumnElement[bool]) -> list[ContentObject]:
+    """Return the working copy of a plan or some of it, parents before their parts; at most `MOST_OBJECTS`."""
+    wanted = select(ContentObject).where(ContentObject.document_id == document.id, *only)
     return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
+
+
+def around_project(uid: str) -> ColumnElement[bool]:
+    """Return the condition on rows that leaves out chapters, and all projects but that of an id or activity."""
+    row, part = ContentObject, aliased(ContentObject)
+    its = select(part.parent).where(part.document_id == row.document_id, part.uid == uid, part.kind == Kind.ACTIVITY)
+    project = func.coalesce(its.scalar_subquery(), uid)
+    return row.kind.not_in((Kind.SECTION, Kind.PROJECT, Kind.ACTIVITY)) | (row.uid == project) | (row.parent == project)
 
 
 def in_order(rows: Iterable[ContentObject]) -> list[ContentObject]:

@@ -73,19 +73,20 @@ def bytes_of(session: Session, file: PlanFile) -> bytes:
     """
     if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
         return _working_file(session, file)
-    return _sealed(session, file.sha256)
+    return sealed_bytes(session, file.sha256)
 
 
 def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
     """Return what is wrong with sealed content; None where it is intact."""
     try:
-        _sealed(session, sha256)
+        sealed_bytes(session, sha256)
     except SealBroken as broken:
         return Damage(str(broken.facts["damage"]))
     return None
 
 
-def _sealed(session: Session, sha256: str) -> bytes:
+def sealed_bytes(session: Session, sha256: str) -> bytes:
+    """Return sealed content by its hash; raises SealBroken where it is gone or another."""
     body = session.scalar(select(ContentFile.body).where(ContentFile.sha256 == sha256))
     if body is None or hashlib.sha256(body.encode()).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.GONE if body is None else Damage.ALTERED)

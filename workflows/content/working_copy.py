@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Final
 import orjson
 from sqlalchemy import insert
 
-from engine import NotAuthorized
+from engine import Actor, NotAuthorized
 from workflows.content.assigned import assigned_parts, take_back_parts
 from workflows.content.codec import checked, dumps, plain
 from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTooLarge
@@ -49,8 +49,8 @@ def new_uid() -> str:
     return str(uuid.uuid4())
 
 
-def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False) -> Document:
-    """Return a plan that the actor may write; `holds` lets others wait until the transaction ends.
+def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None) -> Document:
+    """Return a plan that the actor, or another, may write; `holds` lets others wait until the transaction ends.
 
     Raises:
         PlanNotFound: There is no such plan.
@@ -58,7 +58,7 @@ def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False) -> Document
         PlanClosed: It has come to its end.
     """
     document = get_document(uow.session, plan_key)
-    POLICY.check_position(uow.session, "write_content", uow.actor, uow.now, position=drafters_of(document))
+    POLICY.check_position(uow.session, "write_content", actor or uow.actor, uow.now, position=drafters_of(document))
     if holds:
         uow.session.refresh(document, with_for_update=True)
     ensure_at_work(document)
@@ -109,6 +109,10 @@ class WorkingCopy:
     def content(self) -> Content:
         """Return all of it as it stands."""
         return Content(self.frame, map(item_of, in_order(self._rows.values())))
+
+    def part(self, uid: str) -> Content:
+        """Return one object with all that is below it."""
+        return Content(self.frame, map(item_of, (self._row(uid), *walk(self._parts, uid))))
 
     def find(self, uid: str) -> Item[Body] | None:
         """Return an object, None where the plan has none with this id."""

@@ -126,6 +126,7 @@ def is_province(name: str) -> bool:
     return plain_heading(name) in _names(PROVINCE, ())
 
 
+@lru_cache(maxsize=10_000)
 def full_name(code: str) -> str:
     """Return a province, district or tambon in Thai, as an address has it; the code where it is none of them."""
     from geothai import districts, provinces, subdistricts

@@ -59,6 +59,7 @@ TABLES: Final = (
     ),
     table("paper_font", Way.NONE, "plain:sha256,family,body", NOTHING),
     table("content_assignment", Way.NONE, "plain:uid,position,run", NOTHING),
+    table("content_project", Way.BY_LAW, "plain:sha256,uid,offices,areas,points text:name,leads,places,words", RECORD),
     table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),
     table("content_finding_rule", Way.BY_LAW, "plain:process_id,element_id,code,demand,capacity person:actor", RECORD),
     table("reference_tree", Way.NONE, "plain:code,title,area,source,sha256", NOTHING),

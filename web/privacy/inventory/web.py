@@ -88,6 +88,12 @@ TABLES: Final = (
         ("what was typed and not sent", OFFICE, "who may do the task", "SAANPHAEN_KEEP_DRAFTS days unchanged"),
     ),
     table(
+        "web_content_list",
+        Way.DELETED,
+        "person:person_id text:name data:content,outcome",
+        ("a list of projects or indicators for a plan", OFFICE, "who writes the plan", "30 days unchanged"),
+    ),
+    table(
         "web_staff_list",
         Way.DELETED,
         "person:person_id plain:province text:name data:content,choice,outcome",

@@ -80,8 +80,8 @@ class _Lines(Protocol):
     def outcome(self, line: Line, known: Item[Any] | None) -> Outcome: ...
 
 
-def propose(content: Content, listed: Listed, around: Surroundings) -> Proposal:
-    """Lay a list beside the content of a plan."""
+def propose(content: Content, listed: Listed, around: Surroundings, *, without: Collection[Place] = ()) -> Proposal:
+    """Lay a list beside the content of a plan; lines that are held back still claim what they mean."""
     kinds: dict[ListKind, _Lines] = {
         ListKind.PROJECTS: ProjectLines(content, around),
         ListKind.INDICATORS: IndicatorLines(content, around),
@@ -98,10 +98,17 @@ def propose(content: Content, listed: Listed, around: Surroundings) -> Proposal:
         of_kind = kinds[line.kind]
         outcome = _by_uid(line, of_kind, content) if line.uid else _by_name(line, of_kind, claimed, owners)
         claimed.add(outcome.uid)
+        if line.at in without:
+            continue
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         lines.append(_proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items))
     after = Content(content.frame, {**content.items, **items}.values())
     return Proposal(lines=lines, findings=listed.findings, items=list(items.values()), after=after)
+
+
+def field_of(finding: Finding, kind: ListKind) -> str:
+    """Return the cell that a finding of the reader is about."""
+    return finding.field or (TOTAL if finding.code in _OF_THE_TOTAL else NAMES[kind])
 
 
 def _owners(content: Content, lines: Sequence[Line]) -> dict[str | None, Line]:
@@ -151,9 +158,7 @@ def _by_uid(line: Line, lines: _Lines, content: Content) -> Outcome:
 
 def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_new: bool) -> ProposedLine:
     name = NAMES[line.kind]
-    odd = {
-        one.field or (TOTAL if one.code in _OF_THE_TOTAL else name) for one in findings if one.code is not Code.JOINED
-    }
+    odd = {field_of(one, line.kind) for one in findings if one.code is not Code.JOINED}
     is_left = not outcome.items and bool(outcome.doubts)
     cells = []
     for field in dict.fromkeys((*line.cells, *outcome.doubts)):

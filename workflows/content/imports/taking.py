@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import TYPE_CHECKING
 
 from workflows.content.imports.lines import Listed
@@ -11,6 +12,7 @@ from workflows.content.queries import working_copy
 from workflows.content.rows import frame_of
 from workflows.content.tree import Frame
 from workflows.content.working_copy import writable, writing
+from workflows.lists.findings import Place
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -27,15 +29,15 @@ def preview(read: UnitOfWork, plan_key: str, listed: Listed) -> Proposal:
     return propose(working_copy(read, plan_key), listed, Surroundings.of(read.session, unit))
 
 
-def take(uow: UnitOfWork, plan_key: str, listed: Listed) -> Proposal:
-    """Take a list in, and return what it did; raises what `writable` raises.
+def take(uow: UnitOfWork, plan_key: str, listed: Listed, *, without: Collection[Place] = ()) -> Proposal:
+    """Take a list in but for some rows, and return what it did; raises what `writable` raises.
 
     Raises:
         ContentTooLarge: The plan would have too many objects.
     """
     with writing(uow, plan_key) as copy:
         before = copy.content()
-        proposal = propose(before, listed, Surroundings.of(uow.session, copy.frame.unit))
+        proposal = propose(before, listed, Surroundings.of(uow.session, copy.frame.unit), without=without)
         for item in proposal.items:
             if item.uid not in before.items:
                 copy.add(item)

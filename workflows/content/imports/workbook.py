@@ -5,7 +5,7 @@ Each line carries its uid and a stamp of its cells, by which it is known on retu
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
@@ -57,6 +57,18 @@ def tables_of(content: Content) -> list[Table]:
     return [_table(ListKind.PROJECTS, projects, content), _table(ListKind.INDICATORS, indicators, content)]
 
 
+def returned_tables(left: Sequence[tuple[Line, str]], *, heading: str) -> list[Table]:
+    """Return lines as they came, each with its reasons under a heading; mended, the workbook can be sent again."""
+    tables = []
+    for kind in ListKind:
+        own = [(line, reasons) for line, reasons in left if line.kind is kind]
+        columns = _columns(kind, {name for line, _reasons in own for name in line.cells})
+        whole = (({**line.cells, _UID: line.uid, _STAMP: line.stamp}, reasons) for line, reasons in own)
+        rows = [[reasons, *(_written(cells.get(name)) for name in columns)] for cells, reasons in whole]
+        tables += [Table(_SHEETS[kind], [heading, *columns.values()], rows)] if rows else []
+    return tables
+
+
 def read_workbook(file: bytes) -> Listed | None:
     """Return the lines of a workbook of ours; None of any other file.
 
@@ -75,14 +87,19 @@ def read_workbook(file: bytes) -> Listed | None:
 def _table(kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content) -> Table:
     used = {name for cells in lines.values() for name in cells}
     used |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
+    columns = _columns(kind, used)
+    whole = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
+    rows = [[_written(cells.get(name)) for name in columns] for cells in whole]
+    return Table(_SHEETS[kind], list(columns.values()), rows)
+
+
+def _columns(kind: ListKind, used: Collection[str]) -> dict[str, str]:
     columns: dict[str, str] = {}
     for name, heading in _HEADINGS[kind].items():
         years = sorted(int(year) for one in used if (year := one.removeprefix(f"{name}.")).isdecimal())
         of_years = {f"{name}.{year}": f"{heading} {year + BUDDHIST_ERA}" for year in years}
         columns |= of_years if name in _YEARLY else {name: heading}
-    whole = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
-    rows = [[_written(cells.get(name)) for name in columns] for cells in whole]
-    return Table(_SHEETS[kind], list(columns.values()), rows)
+    return columns
 
 
 def _written(value: Value) -> Value:

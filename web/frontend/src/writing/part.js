@@ -152,7 +152,12 @@ export class Part {
 
 function fieldOf(input) {
   if (input.type === "checkbox") return { get: () => (input.checked ? input.value : ""), set: (text) => (input.checked = text !== ""), isBusy: () => false };
-  return { get: () => input.value, set: (text) => (input.value = text), isBusy: () => input === document.activeElement };
+  const set = (text) => {
+    // A colleague may have chosen what this page does not offer yet; dropping it would undo their choice.
+    if (input.options && ![...input.options].some(({ value }) => value === text)) input.add(new Option("…", text));
+    input.value = text;
+  };
+  return { get: () => input.value, set, isBusy: () => input === document.activeElement };
 }
 
 async function renewToken() {

@@ -1,0 +1,41 @@
+"""Projects in real Chromium: a list comes in, a project saves itself as one types, and all pages are accessible."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.browser.test_plan_page import PLANNER, prepared, product, site  # noqa: F401
+from tests.support.browser import Complaints, flaws, sign_in
+from tests.support.drafting import LAMPANG
+from tests.support.list_files import workbook
+
+pytestmark = pytest.mark.browser
+
+
+def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+    complaints, file = Complaints(phone), tmp_path / "list.xlsx"
+    file.write_bytes(
+        workbook(("ชื่อโครงการ", "หน่วยงาน", "ปี 2571", "รวม"), ("สร้างฝาย", "ชมรมชาวนา", 2_500_000, 2_600_000))
+    )
+    sign_in(phone, site, PLANNER)
+    phone.goto(f"{site}/plans/{LAMPANG}/import")
+    phone.locator("#file").set_input_files(file)
+    phone.locator("main .btn-primary").click()
+    expect(phone.locator(".has-doubts")).to_have_count(2)
+    found = flaws(phone)
+    phone.get_by_role("button", name="นำเข้าสู่แผน").click()
+    phone.locator("main a.btn-primary").click()
+    phone.get_by_role("link", name="สร้างฝาย").click()
+
+    blank, places = phone.locator("[data-blank]:visible"), phone.locator("#place [list]:visible")
+    expect(blank).to_have_count(1)
+    blank.locator(".amount").first.fill("๑ แสน")
+    places.fill("อ.งาว")
+    expect(phone.locator("#sum-all")).to_have_text("2,600,000")
+    expect(blank.first.locator(".amount").first).to_have_value("100,000")
+    expect(phone.locator("#where circle")).to_have_count(1)
+    assert (blank.count(), places.count(), found + flaws(phone)) == (2, 2, [])
+    assert complaints.serious() == []

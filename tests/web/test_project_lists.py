@@ -1,0 +1,155 @@
+"""Lists of projects and indicators come in on a page, and go out again; sealed projects are found and mapped."""
+
+from __future__ import annotations
+
+import io
+from pathlib import Path
+
+from lxml import html
+from openpyxl import load_workbook
+from sqlalchemy import delete, event
+
+from tests.support.command import Command
+from tests.support.drafting import LAMPANG as PLAN
+from tests.support.list_files import workbook
+from tests.support.product import Product
+from tests.web.test_plan_files import send
+from tests.web.test_plan_pages import LAMPANG, PLANNER
+from web.core.composition import EXTENSION
+from workflows.content import commands
+from workflows.content.kinds import Activity, Project
+from workflows.content.models import SealedProject
+from workflows.content.tree import Item
+from workflows.content.values import Money
+from workflows.content.working_copy import writing
+from workflows.organization.models import Unit
+
+HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571", "ปี 2572", "รวม")
+
+
+def said(answer, path: str) -> list[str]:
+    return [" ".join(" ".join(one.itertext()).split()) for one in html.fromstring(answer.text).xpath(path)]
+
+
+def upload(browser, file: bytes):
+    data = {"file": (io.BytesIO(file), "บัญชี.xlsx")}
+    return browser.post(f"{LAMPANG}/import", data, content_type="multipart/form-data")
+
+
+def take(browser, address: str, act: str = "all", shown=None):
+    (seen,) = html.fromstring((shown or browser.get(address)).text).xpath("//input[@name='seen']/@value")
+    return browser.get(browser.post(address, {"seen": seen, "act": act}).location)
+
+
+def agency(product: Product) -> str:
+    with product.engine.reading() as read:
+        return read.session.get_one(Unit, "TH-52-AGRI").name_th
+
+
+def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_again(drafting: Product) -> None:
+    planner, office = drafting.browser(PLANNER), agency(drafting)
+    weir = ("สร้างฝาย <b>", office, "อ.งาว", "๒,๕๐๐,๐๐๐", "1.5 ล้านบาท", "4,000,000.-")
+    road = ("ถนนลาดยาง", "ชมรมชาวนา", "อ.เถิน", "รอประมาณราคา", 300_000, 400_000)
+    address = upload(planner, workbook(HEADS, weir, road)).location
+    shown = planner.get(address)
+
+    assert said(shown, "//*[@data-line]/h2") == ["สร้างฝาย <b>", "ถนนลาดยาง"]
+    assert said(shown, "//*[contains(@class, 'has-doubts')]/dt")[:2] == ["หน่วยงาน", "พ.ศ. 2571"]
+    assert said(planner.get(f"{address}?show=odd"), "//*[@data-line]/h2") == ["ถนนลาดยาง"]
+    assert "4,300,000" in said(shown, "//*[@data-read]")[0]
+    assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["0 โครงการ รวม 0 บาท"]
+    with drafting.engine.unit_of_work(drafting.holder("province_strategy@TH-52").actor) as uow:
+        commands.add(uow, PLAN, Project(name=weir[0]))
+    assert "มีผู้แก้ไขแผนในระหว่างนี้" in take(planner, address, shown=shown).text
+    shown = planner.get(address)
+    for _twice in range(2):
+        take(planner, address, "sure", shown)
+    assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["1 โครงการ รวม 4,000,000 บาท"]
+
+    book = load_workbook(io.BytesIO(planner.get(f"{address}/returned").data))
+    _heads, row = book.worksheets[0].rows
+    assert ("แถวที่ 3" in row[0].value, "รอประมาณราคา" in row[0].value, "ชมรมชาวนา" in row[0].value) == (True,) * 3
+    next(cell for cell in row if cell.value == "รอประมาณราคา").value = 100_000
+    book.save(mended := io.BytesIO())
+    take(planner, upload(planner, mended.getvalue()).location)
+    listed = planner.get(f"{LAMPANG}/projects")
+    assert said(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
+
+    figures = workbook(("ตัวชี้วัด", "หน่วย", "2568", "2569"), ("พื้นที่ป่า", "ไร่", 12.5, 13))
+    take(planner, upload(planner, figures).location)
+    again = planner.get(upload(planner, planner.get(f"{LAMPANG}/export").data).location)
+    assert html.fromstring(again.text).xpath("//@data-line") == ["unchanged"] * 3
+    assert "12.5" in again.text
+    assert [upload(planner, file).status_code for file in (b"", b"%PDF-1.7", workbook(("ก",), ("ข",)))] == [422] * 3
+    assert drafting.browser(drafting.holder("governor@TH-52").actor.id).get(address).status_code == 403
+    assert drafting.browser(drafting.holder("province_strategy@TH-51").actor.id).get(address.replace("TH-52", "TH-51")).status_code == 404  # fmt: skip
+
+
+def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(drafting: Product) -> None:
+    with drafting.engine.unit_of_work() as uow, writing(uow, PLAN) as copy:
+        for number in range(120):
+            copy.add(Item(uid=f"p{number}", body=Project(name=f"ฝายที่ {number}")))
+            copy.add(Item(uid=f"a{number}", parent=f"p{number}", body=Activity(money=(Money(year=2028, satang=100),))))
+    planner, statements = drafting.browser(PLANNER), []
+    planner.get(f"{LAMPANG}/projects")
+    with drafting.engine.reading() as read:
+        event.listen(
+            read.session.connection().engine, "before_cursor_execute", lambda *said: statements.append(said[3])
+        )
+
+    last = planner.get(f"{LAMPANG}/projects?page=99")
+    assert (said(last, "//*[@data-holds]"), len(said(last, "//*[@data-row-link]"))) == (["120 โครงการ รวม 120 บาท"], 20)
+    assert ("project_set" in str(statements), "'activity'" in str(statements)) == (True, False)
+    assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
+    own = planner.post(f"{LAMPANG}/projects", {"name": "น้ำ", "kind": "project_set"}).location
+    uid = own.rpartition("=")[2]
+    planner.post(f"{LAMPANG}/projects", {"name": "อ่าง", "kind": "project", "set": uid})
+    planner.post(f"{LAMPANG}/project-sets", {"uid": uid, "revision": "1", "name": "น้ำเพื่อเกษตร"})
+    page = planner.get(own)
+    assert (said(page, "//*[@data-row-link]"), said(page, "//*[@id='set']/*[@selected]")) == (["อ่าง"], ["น้ำเพื่อเกษตร"])
+
+
+def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(drafting: Product, tmp_path: Path) -> None:
+    planner, office = drafting.browser(PLANNER), agency(drafting)
+    guest, neighbour, nation = (
+        drafting.browser(drafting.holder(one).actor.id)
+        for one in ("agency@TH-52-AGRI", "province_strategy@TH-51", "nesdc@TH")
+    )
+    rows = (
+        ("สร้างฝาย", office, "ต.ปงแสนทอง อ.เมือง", 2_500_000, None, None),
+        ("ถนน 100%", "แขวง", "อ.งาว", 9_000_000, None, None),
+        ("อบรม", "แขวง", None, 50_000, None, None),
+    )
+    take(planner, upload(planner, workbook(HEADS, *rows)).location)
+
+    def found(browser, query: str = "") -> list[str]:
+        return said(browser.get(f"/projects?{query}"), "//*[@data-row-link]")
+
+    assert found(planner) == [], "a working copy is not searched"
+    send(planner)
+    drafting.act(PLAN, "draft", {"edition": 1})
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(PLAN, "plan_meeting", meeting)
+    planner.post(f"{LAMPANG}/projects", {"name": "ยังไม่เสนอ", "kind": "project"})
+
+    assert found(planner) == ["ถนน 100%", "สร้างฝาย", "อบรม"]
+    for query, names in (
+        ("q=ฝาย", ["สร้างฝาย"]), ("q=เมืองลำปาง", ["สร้างฝาย"]), ("q=%25", ["ถนน 100%"]), ("area=5205", ["ถนน 100%"]),
+        ("least=๑ ล้าน&most=2,500,000.-", ["สร้างฝาย"]), ("area=51", []), ("cycle=none", []),
+        ("area=52&least=มาก&most=9999999999999999999999", ["ถนน 100%", "สร้างฝาย", "อบรม"]),
+    ):  # fmt: skip
+        assert found(planner, query) == names, query
+    assert (found(guest), len(found(guest, "whose=all")), found(neighbour), found(nation)) == (["สร้างฝาย"], 3, [], [])
+    address, anchor = html.fromstring(guest.get("/projects").text).xpath("//*[@data-row-link]/@href")[0].split("#")
+    assert "สร้างฝาย" in said(guest.get(address), f"//*[@id='{anchor}']")[0]
+    mapped = planner.get("/projects/map")
+    assert sorted(said(mapped, "//*[@data-areas]/tbody/tr")) == [
+        "อ.งาว 1 9,000,000", "อ.เมืองลำปาง 1 2,500,000", "ไม่ได้ระบุพื้นที่ในระดับนี้ 1 50,000",
+    ]  # fmt: skip
+    assert (len(said(mapped, "//figure//circle")), "CC BY 4.0" in mapped.text) == (2, True)
+
+    with drafting.engine.unit_of_work() as uow:
+        uow.session.execute(delete(SealedProject))
+    assert "content reindex" in said(planner.get("/projects"), "//*[@data-missing]")[0]
+    Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)("content", "reindex")
+    assert len(found(planner)) == 3

@@ -1,0 +1,8 @@
+"""Projects: those of a working copy with their pages and lists; the search and the map over sealed plans."""
+
+from __future__ import annotations
+
+from web.projects import imports, project, saving, search, views  # noqa: F401  # each adds its pages
+from web.projects.blueprint import blueprint, sealed
+
+__all__ = ["blueprint", "sealed"]

@@ -1,0 +1,59 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.access_terms import (
+    CLUSTER,
+    CLUSTER_PLANNERS,
+    NOBODY,
+    PLANNERS,
+    PLANS,
+    PROVINCE,
+    SEES,
+    SIGNED_IN,
+    WORKING_COPY_LINES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+)
+
+_WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
+_READERS: Final = {Thing.OWN_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER, Thing.FINISHED_PLAN: PROVINCE}
+
+
+def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
+    """Return the lines of what the writers or readers of a working copy are answered; a finished plan is over."""
+    lines = []
+    for thing in PLANS:
+        own = (_WRITERS if writes else _READERS).get(thing, NOBODY)
+        said = Answer.CONFLICT if writes and thing is Thing.FINISHED_PLAN else answer
+        lines.append(Line(thing, {said: own, Answer.FORBIDDEN: SEES[thing] - own}, Answer.UNKNOWN))
+    return (*lines, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+
+
+ROUTES: Final = under(
+    "plans",
+    Route("GET", "project_search.index", _l("The projects of sealed plans that one reads"), page_lines(SIGNED_IN)),
+    Route("GET", "project_search.on_map", _l("Map of projects"), page_lines(SIGNED_IN)),
+    Route("GET", "projects.index", _l("The projects of a working copy"), WORKING_COPY_LINES),
+    Route("GET", "projects.list_export", _l("Projects and indicators as Excel"), WORKING_COPY_LINES),
+    Route("GET", "projects.show", _l("The page of a project"), _lines(Answer.UNKNOWN, writes=False)),
+    Route("POST", "projects.save", _l("Save a project"), _lines(Answer.CONFLICT)),
+    Route("GET", "projects.remove_form", _l("Remove this project"), _lines(Answer.UNKNOWN)),
+    Route("POST", "projects.remove", _l("Remove this project"), _lines(Answer.UNKNOWN)),
+    Route("POST", "projects.add", _l("Add a project or a set"), _lines(Answer.YES)),
+    Route("POST", "projects.change_set", _l("Rename or remove a set of projects"), _lines(Answer.UNKNOWN)),
+    Route("GET", "projects.list_form", _l("Take in a list"), _lines(Answer.YES)),
+    Route("POST", "projects.list_submit", _l("Show what the list says"), _lines(Answer.CHECKED)),
+    Route("GET", "projects.list_show", _l("What a list would do to a plan"), _lines(Answer.UNKNOWN)),
+    Route("POST", "projects.list_take", _l("Take it into the plan"), _lines(Answer.UNKNOWN)),
+    Route("GET", "projects.list_returned", _l("Lines to mend, with reasons (Excel)"), _lines(Answer.UNKNOWN)),
+)

@@ -1,0 +1,132 @@
+"""A project with its activities as texts, and what is typed in the same spelling.
+
+A field that lists has an entry a line. Those of an activity are called `<uid>:<field>`. Empty ones are left out.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from decimal import Decimal
+from typing import Final
+
+from web.projects.choices import read_amount
+from web.text.lists import baht
+from workflows.content.codec import clean, plain
+from workflows.content.imports.lines import MONEY, TOTAL
+from workflows.content.imports.project_money import SOURCE
+from workflows.content.kinds import Activity, Project
+from workflows.content.tree import Content, Item
+from workflows.content.values import YEARS, Kind, Link, Part, Party, Place, Stage
+from workflows.lists.amounts import says_nothing
+from workflows.lists.areas import full_name
+from workflows.lists.years import read_year
+from workflows.thai import BUDDHIST_ERA, canonical
+
+TEXTS: Final = ("reason", "objectives", "output", "outcome", "target_group")
+PERIOD: Final = ("first_year", "last_year")
+LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
+PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
+PLACE, SET = "place", "set"
+AS_TYPED: Final = "?"
+"""Stands before the name of a link that leads to nothing yet."""
+
+_AT: Final = " @ "
+_OF_BOTH: Final = ("name", PLACE, *PARTIES)
+_OF_PROJECT: Final = frozenset({*_OF_BOTH, *TEXTS, *PERIOD, *LINKED, SET, TOTAL})
+_OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH)}|{SOURCE}|{MONEY}\.(?P<year>[0-9]{{4}}))")
+_DEGREES: Final = r"(-?[0-9]{1,3}(?:\.[0-9]{1,20})?)°? ?"
+_POINT: Final = re.compile(rf"\(?{_DEGREES}N?[ ,;]+{_DEGREES}E?\)?")
+
+
+def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
+    """Return all fields; money that a list gave and nobody could read stands at the first activity, else at `blank`."""
+    body = project.body
+    said = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
+    said |= {name: str(year + BUDDHIST_ERA) for name in PERIOD if (year := getattr(body, name))}
+    said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
+    said |= {SET: project.parent or "", TOTAL: baht(body.stated_total)}
+    activities = content.parts(project.uid, Activity)
+    for activity in activities:
+        said |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
+    first = activities[0].uid if activities else blank
+    said |= {one.field if one.field in _OF_PROJECT else f"{first}:{one.field}": one.text for one in body.typed}
+    return {name: spelt(name, text.split("\n")) for name, text in said.items() if text and is_field(name)}
+
+
+def is_field(name: str) -> bool:
+    """Tell whether a project or an activity has a field of this name."""
+    found = _OF_ACTIVITY.fullmatch(name)
+    return name in _OF_PROJECT or (found is not None and (not found["year"] or int(found["year"]) in YEARS))
+
+
+def spelt(name: str, entries: Iterable[str]) -> str:
+    """Return what was typed as it is shown back: money in baht, years in the Buddhist era, the rest as it is."""
+    field, texts = name.rpartition(":")[2], [clean(entry) for entry in entries]
+    if field in TEXTS:
+        return "\n".join(texts).strip()
+    texts = [" ".join(text.split()) for text in texts]
+    if field == TOTAL or field.startswith(MONEY):
+        amounts = ["" if says_nothing(text) else baht(read_amount(text)) or text for text in texts]
+        return "\n".join(amount or "0" for amount in amounts) if any(amounts) else ""
+    if field in PERIOD:
+        return _lines(str(year + BUDDHIST_ERA) if (year := read_year(text)) else text for text in texts)
+    if field == PLACE:
+        return _lines(place_line(place_in(text)) for text in texts)
+    return " ".join(filter(None, texts)) if field in ("name", SOURCE) else _lines(texts)
+
+
+def token_of(link: Link) -> str:
+    """Return the entry of a link."""
+    return link.uid or AS_TYPED + " ".join(link.typed.split())
+
+
+def party_line(party: Party) -> str:
+    """Return the entry of an office."""
+    return " ".join((party.name or party.unit or "").split())
+
+
+def place_line(place: Place) -> str:
+    """Return the entry of a place, its coordinates behind its name."""
+    name = " ".join((place.text or full_name(place.area or "")).split())
+    if place.latitude is None or place.longitude is None:
+        return name
+    return f"{name}{_AT}{plain(place.latitude)}, {plain(place.longitude)}".strip()
+
+
+def joined_place(name: str, point: str) -> str:
+    """Return the entry of a place from its two inputs."""
+    return f"{name}{_AT}{point}" if point.strip() else name
+
+
+def halves(line: str) -> tuple[str, str]:
+    """Return the name of a place, and what was typed as its coordinates."""
+    name, _at, point = f" {line}".partition(_AT)
+    return name.strip(), point
+
+
+def place_in(line: str) -> Place:
+    """Return the place of an entry, without its area; coordinates that are none stay in its text."""
+    name, point = halves(line)
+    found = _POINT.fullmatch(canonical(point))
+    return Place(text=name, latitude=Decimal(found[1]), longitude=Decimal(found[2])) if found else Place(text=line)
+
+
+def _of_both(body: Project | Activity) -> dict[str, str]:
+    parties = {
+        name: _lines(party_line(one) for one in body.parties if one.part is part) for name, part in PARTIES.items()
+    }
+    return {"name": body.name, PLACE: _lines(map(place_line, body.places)), **parties}
+
+
+def _of_activity(body: Activity) -> Mapping[str, str]:
+    asked = [one for one in body.money if one.stage is Stage.ASKED]
+    money = {
+        f"{MONEY}.{one.year}": "\n".join(baht(its.satang) for its in asked if its.year == one.year) for one in asked
+    }
+    source = " · ".join(dict.fromkeys(one.source for one in asked if one.source))
+    return _of_both(body) | money | {SOURCE: source} | {one.field: one.text for one in body.typed}
+
+
+def _lines(entries: Iterable[str]) -> str:
+    return "\n".join(dict.fromkeys(filter(None, entries)))

@@ -1,0 +1,101 @@
+"""What the preview of a list shows: each line with what becomes of it, and every doubt at its cell."""
+
+from __future__ import annotations
+
+import hashlib
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from web.text.content import cell_title, cell_words, value_words
+from web.text.lists import finding_words, place_words
+from workflows.content.imports.lines import MONEY, Doubt, State
+from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
+from workflows.lists.findings import Code, Finding, Place
+
+ODD: Final = "odd"
+"""Doubtful for more than a name that is still to be matched: most lines of a first list have such a name."""
+SHOWN: Final = (State.LEFT, ODD, State.DOUBTFUL, State.NEW, State.CHANGED, State.UNCHANGED)
+
+
+@dataclass(frozen=True, slots=True)
+class ShownCell:
+    """One cell in words."""
+
+    title: str
+    state: State
+    old: str  # empty unless it gives way to another value
+    new: str
+    doubts: Sequence[str]
+    is_unmatched: bool = False  # and nothing else is doubtful about it
+
+
+class Review:
+    """A proposal with the reader's findings at their lines."""
+
+    def __init__(self, proposal: Proposal) -> None:
+        self.proposal = proposal
+        self._odd: defaultdict[Place | None, list[Finding]] = defaultdict(list)
+        places = {line.at for line in proposal.lines}
+        for finding in proposal.findings:
+            self._odd[finding.at if finding.at in places and finding.code is not Code.JOINED else None].append(finding)
+
+    def lines(self, state: str = "") -> list[ProposedLine]:
+        """Return the lines that are in a state, or have a cell that is doubtful or left; all for none."""
+        if state == ODD:
+            return [line for line in self.proposal.lines if self._odd[line.at] or any(map(_is_odd, line.cells))]
+        if state in (State.DOUBTFUL, State.LEFT):
+            return [line for line in self.proposal.lines if any(cell.state == state for cell in line.cells)]
+        return [line for line in self.proposal.lines if state in ("", line.state)]
+
+    def counts(self) -> Mapping[str, int]:
+        """Return how many lines each state has."""
+        return {state: len(self.lines(state)) for state in SHOWN}
+
+    def satang(self) -> int:
+        """Return the money that the list names in its years."""
+        cells = (cell for line in self.proposal.lines for cell in line.cells if cell.field.startswith(f"{MONEY}."))
+        return sum(cell.new for cell in cells if isinstance(cell.new, int))
+
+    def notices(self) -> list[str]:
+        """Return what was found outside of the lines: rows, columns and sheets that were not read, wrong totals."""
+        where = ((place_words(one.at) if one.at else one.sheet, finding_words(one)) for one in self._odd[None])
+        return [f"{place}: {words}" if place else words for place, words in where]
+
+    def cells(self, line: ProposedLine) -> list[ShownCell]:
+        """Return the cells of a line."""
+        shown = [self._cell(line, cell) for cell in line.cells]
+        known = {cell.field for cell in line.cells}
+        others = (one for one in self._odd[line.at] if field_of(one, line.kind) not in known)
+        return shown + [
+            ShownCell(cell_title(field_of(one, line.kind), line.kind), State.DOUBTFUL, "", "", [finding_words(one)])
+            for one in others
+        ]
+
+    def reasons(self, line: ProposedLine) -> str:
+        """Return where a line stood, and all its doubts."""
+        return "\n".join([place_words(line.at), *(words for cell in self.cells(line) for words in cell.doubts)])
+
+    def stamp(self) -> str:
+        """Return what tells whether the list still does what was shown."""
+        said = [(line.state, [(cell.state, cell.old, cell.taken_for) for cell in line.cells]) for line in self.lines()]
+        return hashlib.sha256(ascii(said).encode()).hexdigest()
+
+    def done(self) -> Mapping[str, int]:
+        """Return how many lines are new, changed and as they were."""
+        return Counter(str(line.state) for line in self.proposal.lines)
+
+    def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
+        doubts = [cell_words(cell, line.kind)] if cell.doubt else []
+        doubts += [finding_words(one) for one in self._odd[line.at] if field_of(one, line.kind) == cell.field]
+        old, new = value_words(cell.old), value_words(cell.new)
+        if cell.state is State.UNCHANGED:  # an empty text says nothing
+            return ShownCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)
+        plain = cell.doubt is Doubt.KEPT_AS_TYPED and len(doubts) == 1
+        gives_way = bool(cell.old) and old != new and cell.state is not State.LEFT
+        return ShownCell(cell_title(cell.field, line.kind), cell.state, old if gives_way else "", new, doubts, plain)
+
+
+def _is_odd(cell: Cell) -> bool:
+    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED)

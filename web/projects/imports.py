@@ -1,0 +1,187 @@
+"""Lists of projects and indicators: all is shown before it is taken, and what is not taken comes back with reasons."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.request_limits import takes_files
+from web.core.route_guards import signed_in
+from web.core.spreadsheet_writer import Sheet, workbook_file
+from web.plans.page import visible_document
+from web.plans.workspace import workspace
+from web.projects.blueprint import blueprint
+from web.projects.import_page import SHOWN, Review
+from web.projects.import_store import content_of, latest_of, written
+from web.projects.models import SentList
+from web.staffing.import_store import KEPT_FOR
+from web.staffing.imports import MOST_LINES, too_long
+from web.staffing.paging import AT_ONCE, part_of
+from web.text.content import STATES
+from web.text.lists import place_words, refusal_words
+from workflows.content.codec import clean
+from workflows.content.imports.lines import Line, Listed, ListKind, State
+from workflows.content.imports.reading import read_list
+from workflows.content.imports.taking import frame_for_list, preview, take
+from workflows.content.imports.workbook import Table, returned_tables, tables_of
+from workflows.content.working_copy import writable
+from workflows.lists.errors import FileUnreadable
+from workflows.lists.sheets import LARGEST
+from workflows.plans.cycles import plan_key
+from workflows.plans.models import Document
+
+_LONGEST_NAME: Final = 200
+
+
+@blueprint.get("/import")
+@signed_in
+def list_form(cycle: str, unit: str) -> str:
+    """Ask for a list."""
+    with reading() as read:
+        return _form(read, _plan(read, cycle, unit))
+
+
+@blueprint.post("/import")
+@signed_in
+@takes_files
+def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
+    """Read a list, and keep it until it is taken."""
+    with reading() as read:
+        frame = frame_for_list(read, _plan(read, cycle, unit).plan_key)
+    file, kind = request.files.get("file"), next((one for one in ListKind if one == request.form.get("kind")), None)
+    name = clean(file.filename or "")[:_LONGEST_NAME] if file is not None else ""
+    listed, wrong = Listed(()), [_("Choose a file first.")]
+    if file is not None and name:
+        try:
+            listed = read_list(file.stream.read(LARGEST + 1), frame, kind)
+        except FileUnreadable as error:
+            wrong = refusal_words(error, name)
+        else:
+            wrong = too_long(len(listed.lines)) if listed.lines else [_("The file has no line of this kind.")]
+    if wrong:
+        with reading() as read:
+            return _form(read, _plan(read, cycle, unit), wrong), 422
+
+    def keep(uow: UnitOfWork) -> int:
+        sent = SentList(
+            document_id=_plan(uow, cycle, unit).id, person_id=uow.actor.id, name=name, content=written(listed),
+            changed_at=uow.now,
+        )  # fmt: skip
+        uow.session.add(sent)
+        uow.session.flush()
+        return sent.id
+
+    return redirect(url_for("projects.list_show", cycle=cycle, unit=unit, sent_id=transact(keep)), code=303)
+
+
+@blueprint.get("/import/<int:sent_id>")
+@signed_in
+def list_show(cycle: str, unit: str, sent_id: int) -> str:
+    """Show what a list would do, or what it has done."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        sent = _sent(read, document, sent_id)
+        about = {"document": document, "sent": sent, "place": {"cycle": cycle, "unit": unit}, "states": STATES}
+        about["place_words"] = place_words
+        if sent.outcome is not None:
+            return render_template("projects/list_taken.html", outcome=json.loads(sent.outcome), **about)
+        review = Review(preview(read, document.plan_key, content_of(sent)))
+        show = next((state for state in SHOWN if state == request.args.get("show")), "")
+        lines = review.lines(show)
+        part = part_of("page", len(lines))
+        lines = lines[part.skip : part.skip + AT_ONCE]
+        return render_template("projects/list_review.html", review=review, show=show, part=part, lines=lines, **about)
+
+
+@blueprint.post("/import/<int:sent_id>")
+@signed_in
+def list_take(cycle: str, unit: str, sent_id: int) -> Response:
+    """Take a list as it was shown, or only its lines without doubts; a second click finds it taken."""
+
+    def act(uow: UnitOfWork) -> bool:
+        document = writable(uow, _plan(uow, cycle, unit).plan_key, holds=True)
+        sent = _sent(uow, document, sent_id)
+        if sent.outcome is not None:
+            return True
+        listed = content_of(sent)
+        review = Review(preview(uow, document.plan_key, listed))
+        if review.stamp() != request.form.get("seen"):
+            return False
+        held = {line.at for line in review.lines(State.DOUBTFUL)} if request.form.get("act") == "sure" else set()
+        taken = Review(take(uow, document.plan_key, listed, without=held))
+        left = _left(listed, review, also=State.DOUBTFUL if held else State.LEFT)
+        sent.content, sent.changed_at = written(replace(listed, lines=[line for line, _why in left])), uow.now
+        outcome = {"done": taken.done(), "reasons": [why for _line, why in left], "notices": review.notices()}
+        sent.outcome = json.dumps(outcome, ensure_ascii=False)
+        return True
+
+    if not transact(act):
+        flash(_("The plan has changed meanwhile. Look at the list again, then take it."), "due")
+    return redirect(url_for("projects.list_show", cycle=cycle, unit=unit, sent_id=sent_id), code=303)
+
+
+@blueprint.get("/import/<int:sent_id>/returned")
+@signed_in
+def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
+    """Give back the lines that are not taken, or before that all with a doubt, with the reasons as a workbook."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        sent = _sent(read, document, sent_id)
+        listed = content_of(sent)
+        if sent.outcome is None:
+            review = Review(preview(read, document.plan_key, listed))
+            left, notices = _left(listed, review, also=State.DOUBTFUL), review.notices()
+        else:
+            outcome = json.loads(sent.outcome)
+            left, notices = list(zip(listed.lines, outcome["reasons"], strict=True)), outcome["notices"]
+    tables = returned_tables(left, heading=_("What to check"))
+    if notices or not tables:
+        tables.append(Table(_("About the file"), [_("What to check")], [[words] for words in notices]))
+    return _file(tables, _("to mend %(file)s", file=sent.name.rpartition(".")[0] or sent.name))
+
+
+@blueprint.get("/export")
+@signed_in
+def list_export(cycle: str, unit: str) -> Response:
+    """Give the projects and indicators of the working copy as a workbook that can come back."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        return _file(tables_of(space.content), space.document.title)
+
+
+def _plan(read: Reading, cycle: str, unit: str) -> Document:
+    """A reading is the system's own, so the policy is asked for the person."""
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    return writable(read, document.plan_key, actor=current_user.actor)
+
+
+def _sent(read: Reading, document: Document, sent_id: int) -> SentList:
+    sent = read.session.get(SentList, sent_id)
+    if sent is None or sent.document_id != document.id:
+        abort(404)
+    return sent
+
+
+def _left(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, str]]:
+    back = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
+    pairs = zip(listed.lines, review.lines(), strict=True)
+    return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in back]
+
+
+def _file(tables: Sequence[Table], name: str) -> Response:
+    return workbook_file([Sheet(one.name, one.headings, one.rows) for one in tables], name)
+
+
+def _form(read: Reading, document: Document, wrong: Sequence[str] = ()) -> str:
+    lists = latest_of(read.session, document.id)
+    about = {"most": MOST_LINES, "days": KEPT_FOR.days, "place": request.view_args}
+    return render_template("projects/list_form.html", document=document, wrong=wrong, lists=lists, **about)

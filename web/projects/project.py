@@ -1,0 +1,127 @@
+"""The page of a project: its brief, activities, money, places, offices and links, saved as one types."""
+
+from __future__ import annotations
+
+import json
+from typing import Any, Final, cast
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from markupsafe import Markup
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.route_guards import signed_in
+from web.plans.workspace import Workspace, workspace
+from web.projects.blueprint import blueprint
+from web.projects.choices import office_names
+from web.projects.fields import LINKED, TEXTS, fields_of
+from web.projects.page import ClashWords, choices, entry_words, findings_at, label_of, sums_of, whereabouts, years_of
+from web.projects.slots import slots_for, slots_in, spread
+from web.writing.paragraphs import differences
+from web.writing.saving import Outcome
+from web.writing.views import rival
+from workflows.content import commands
+from workflows.content.kinds import Activity, Indicator, Project
+from workflows.content.rows import around_project
+from workflows.content.tree import Item
+from workflows.content.values import Kind
+from workflows.content.working_copy import new_uid, writable
+from workflows.lists.areas import names_within
+from workflows.organization.geography import provinces_around
+from workflows.plans.errors import PlanNotFound
+
+_BLANK: Final = 4
+"""Empty activities of a page; it shows one at a time."""
+
+
+@blueprint.get("/projects/<uid>")
+@signed_in
+def show(cycle: str, unit: str, uid: str) -> str:
+    """Show a project; the address of an activity shows its project with that one open."""
+    with reading() as read:
+        space = workspace(read, cycle, unit, around_project(uid))
+        return page(read, space, project_of(space, uid), focus=uid)
+
+
+@blueprint.get("/projects/<uid>/remove")
+@signed_in
+def remove_form(cycle: str, unit: str, uid: str) -> str:
+    """Ask whether a project or an activity is to go, with all its money."""
+    with reading() as read:
+        space = _to_remove(read, cycle, unit, uid)
+        satang = sum(space.content.money(uid).values())
+        return render_template("projects/remove.html", space=space, item=space.content.items[uid], satang=satang)
+
+
+@blueprint.post("/projects/<uid>/remove")
+@signed_in
+def remove(cycle: str, unit: str, uid: str) -> Response:
+    """Take a project or an activity out; the log keeps what it said."""
+
+    def act(uow: UnitOfWork) -> str:
+        space = _to_remove(uow, cycle, unit, uid)
+        commands.remove(uow, space.key, uid, revision=request.form.get("revision", 0, type=int), with_parts=True)
+        return project_of(space, uid).uid
+
+    project = transact(act)
+    flash(_("It is removed from the plan."), "done")
+    if project == uid:
+        return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
+    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project), code=303)
+
+
+def project_of(space: Workspace, uid: str) -> Item[Project]:
+    """Return a project, or that of an activity; raises PlanNotFound for anything else."""
+    item = space.content.items.get(uid)
+    item = space.content.above(item) if item is not None and isinstance(item.body, Activity) else item
+    if item is None or not isinstance(item.body, Project):
+        raise PlanNotFound(f"Expected a project {uid!r} in {space.key}, but there is none.", uid=uid)
+    return cast("Item[Project]", item)
+
+
+def page(
+    read: Reading,
+    space: Workspace,
+    project: Item[Project],
+    *,
+    focus: str,
+    left: Outcome | None = None,
+    clashes: str = "",
+) -> str:
+    """Return the page; where a save has met another's, with the form as that left it."""
+    content, own = space.content, provinces_around(space.document.unit)
+    if left is None:
+        blank = [new_uid() for _one in range(_BLANK)]
+        fields = fields_of(content, project, blank=blank[0])
+        activities = [*(one.uid for one in content.parts(project.uid, Activity)), *blank]
+        slots = slots_for(fields, activities, years_of(content, fields))
+        values = base = spread(slots, fields)
+    else:
+        slots, values, base = slots_in(left.base), left.values, left.base
+    return render_template(
+        "projects/project.html", space=space, project=project, focus=focus, clashes=Markup(clashes),  # noqa: S704
+        slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
+        activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
+        offered={kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)},
+        measures=[one.body.name for one in content.within(project.uid) if isinstance(one.body, Indicator)],
+        areas=names_within(own), register=office_names(read.session, own), sums=sums_of(content, project),
+        findings=findings_at(content, project), where=whereabouts(content, project), label_of=label_of,
+        entry_words=entry_words,
+    )  # fmt: skip
+
+
+def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[str, Any]:
+    """Return what the workspace's template of two versions gets."""
+    first = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
+    told = {"words": ClashWords(space.content, outcome.clashes), "differences": differences}
+    return {"clashes": outcome.clashes, "kind": outcome.kind, "rival": rival(read, space.key, first), **told}
+
+
+def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
+    space = workspace(read, cycle, unit, around_project(uid))
+    writable(read, space.key, actor=current_user.actor)
+    project_of(space, uid)
+    return space

@@ -1,0 +1,79 @@
+"""One save of a project's page, as the workspace saves its forms: merged by field with what stands now."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import cast
+
+from flask import flash, jsonify, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import reading, transact
+from web.core.request_limits import takes_long_form
+from web.core.route_guards import signed_in
+from web.plans.workspace import workspace
+from web.projects.blueprint import blueprint
+from web.projects.changing import write
+from web.projects.fields import fields_of
+from web.projects.project import clashes_in_words, page, project_of
+from web.projects.slots import gathered, slots_in, spread
+from web.text.formatting import clock_time
+from web.writing.saving import Outcome, Sent, but
+from web.writing.views import gone, plan_of
+from workflows.content.imports.matching import Surroundings
+from workflows.content.kinds import Project
+from workflows.content.merging import merge
+from workflows.content.rows import around_project
+from workflows.content.tree import Item
+from workflows.content.values import Kind
+from workflows.content.working_copy import writing
+
+
+@blueprint.post("/projects/<uid>")
+@signed_in
+@takes_long_form
+def save(cycle: str, unit: str, uid: str) -> Response:
+    """Save the form; the page's script is told how it goes on, a browser without one gets the page."""
+    key, sent = plan_of(cycle, unit), Sent.of(request.form)
+    outcome, now = transact(lambda uow: (_saved(uow, key, uid, sent), uow.now))
+    is_script, said = request.accept_mimetypes.best == "application/json", _("Saved at %(time)s", time=clock_time(now))
+    if outcome is None:
+        return gone(cycle, unit, sent, is_script=is_script)
+    both = ""
+    if outcome.clashes:
+        with reading() as read:
+            space = workspace(read, cycle, unit, around_project(uid))
+            both = render_template("writing/_clashes.html", **clashes_in_words(read, space, outcome))
+            if not is_script:
+                shown = page(read, space, project_of(space, uid), focus=uid, left=outcome, clashes=both)
+                return make_response(shown, HTTPStatus.CONFLICT)
+    if is_script:
+        return jsonify(values=outcome.values, base=outcome.base, behind=outcome.behind, clashes=both, said=said)
+    flash(said, "done")
+    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
+
+
+def _saved(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | None:
+    """Save all that nobody else has changed otherwise; None where the project has been removed."""
+    with writing(uow, plan_key) as copy:
+        item = copy.find(uid)
+        if item is None or not isinstance(item.body, Project):
+            return None
+        project, slots = cast("Item[Project]", item), slots_in(sent.base)
+        content = copy.part(uid)
+        blank = next((name.partition(":")[0] for name in slots if ":" in name), "")
+        theirs = dict.fromkeys(slots, "") | fields_of(content, project, blank=blank)
+        base, yours = gathered(slots, sent.base), gathered(slots, sent.values)
+        merged = merge(base, yours, theirs, sent.chosen)
+        if changed := {name: text for name, text in merged.kept.items() if text != theirs[name]}:
+            write(copy, content, project, changed, Surroundings.of(uow.session, copy.frame.unit))
+    return Outcome(
+        uid,
+        Kind.PROJECT,
+        values=spread(slots, but(merged.kept, yours, merged.clashes), sent.values),
+        base=spread(slots, but(merged.kept, base, merged.clashes), sent.values),
+        behind=spread(slots, but(yours, base, merged.clashes), sent.values),
+        clashes=merged.clashes,
+    )

@@ -1,0 +1,78 @@
+"""A form has one text in each of its inputs: a field that lists stands in several, `place/0`, `place/1`."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from typing import Final
+
+from web.projects.fields import LINKED, PARTIES, PERIOD, PLACE, SET, TEXTS, halves, is_field, joined_place, spelt
+from workflows.content.errors import ContentRefused
+from workflows.content.imports.lines import MONEY, TOTAL
+from workflows.content.imports.project_money import SOURCE
+
+POINT: Final = "/at"
+"""Ends the input for the coordinates of a place."""
+_LISTS: Final = (PLACE, *PARTIES)
+_SPARE: Final = 5
+"""Empty inputs of a list; the page shows one at a time."""
+
+Slots = dict[str, list[str]]
+"""The inputs of each field."""
+
+
+def slots_for(fields: Mapping[str, str], activities: Sequence[str], years: Sequence[int]) -> Slots:
+    """Return the inputs that a new page has."""
+
+    def several(name: str, spare: int) -> list[str]:
+        return [f"{name}/{n}" for n in range(max(1, len(fields.get(name, "").splitlines()) + spare))]
+
+    slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD)}
+    slots |= {str(name): several(name, _SPARE) for name in (*_LISTS, *LINKED)}
+    for uid in activities:
+        slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", SOURCE)}
+        slots |= {f"{uid}:{name}": several(f"{uid}:{name}", _SPARE) for name in _LISTS}
+        slots |= {f"{uid}:{MONEY}.{year}": several(f"{uid}:{MONEY}.{year}", 0) for year in years}
+    return slots
+
+
+def slots_in(keys: Iterable[str]) -> Slots:
+    """Return the inputs that a form has sent.
+
+    Raises:
+        ContentRefused: One is of no field.
+    """
+    slots: defaultdict[str, list[str]] = defaultdict(list)
+    for key in keys:
+        name = key.partition("/")[0]
+        if not is_field(name):
+            raise ContentRefused(f"Expected a field of a project, but got {key[:60]!a}.", field="base")
+        slots[name] += [] if key.endswith(POINT) else [key]
+    return dict(slots)
+
+
+def gathered(slots: Slots, inputs: Mapping[str, str]) -> dict[str, str]:
+    """Return the fields that inputs come to."""
+    return {name: spelt(name, _entries(name, keys, inputs)) for name, keys in slots.items()}
+
+
+def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | None = None) -> dict[str, str]:
+    """Return fields as inputs; a list that says what was `typed` keeps its gaps, so that nothing moves under a hand."""
+    inputs: dict[str, str] = {}
+    for name, keys in slots.items():
+        text, own = fields.get(name, ""), _entries(name, keys, typed or {})
+        entries = [text] if keys == [name] else text.splitlines()
+        if len(keys) > 1 and MONEY not in name and spelt(name, own) == text:
+            entries = [spelt(name, [one]) for one in own]
+        for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
+            inputs |= dict(zip((key, key + POINT), halves(entry), strict=True)) if _is_place(name) else {key: entry}
+    return inputs
+
+
+def _entries(name: str, keys: Sequence[str], inputs: Mapping[str, str]) -> list[str]:
+    points = [inputs.get(key + POINT, "") if _is_place(name) else "" for key in keys]
+    return [joined_place(inputs.get(key, ""), point) for key, point in zip(keys, points, strict=True)]
+
+
+def _is_place(name: str) -> bool:
+    return name.rpartition(":")[2] == PLACE

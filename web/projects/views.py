@@ -1,0 +1,97 @@
+"""The projects of a working copy, a page at a time with their sums; new projects, and the sets that gather them."""
+
+from __future__ import annotations
+
+from collections import Counter
+from dataclasses import replace
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork, sought_words
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.plans.workspace import workspace
+from web.projects.blueprint import blueprint
+from web.staffing.paging import AT_ONCE, part_of
+from web.text.lists import year_words
+from workflows.content import commands
+from workflows.content.kinds import Project, ProjectSet
+from workflows.content.models import ContentObject
+from workflows.content.summaries import working_summaries
+from workflows.content.values import Kind
+from workflows.content.working_copy import writable
+
+_SETS = ContentObject.kind == Kind.PROJECT_SET
+_NONE = "none"
+
+
+@blueprint.get("/projects")
+@signed_in
+def index(cycle: str, unit: str) -> str:
+    """List the projects, of one set or with some words where that is asked; the sums are of those that are listed."""
+    with reading() as read:
+        space = workspace(read, cycle, unit, _SETS)
+        sets = {one.uid: one for one in space.content.every(ProjectSet)}
+        words, chosen = sought_words(request.args.get("q", "")), request.args.get("set", "")
+        found = [
+            one
+            for one in working_summaries(read.session, space.document)
+            if chosen in ("", one.parent or _NONE) and all(word in one.words for word in words)
+        ]
+        by_year: Counter[int] = Counter(dict.fromkeys(space.content.frame.years, 0))
+        by_set: Counter[str | None] = Counter()
+        for one in found:
+            for year, satang in one.money.items():
+                by_year[year] += satang
+                by_set[one.parent] += satang
+        part, of_sets = part_of("page", len(found)), part_of("sets", len(by_set))
+        shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
+        return render_template(
+            "projects/index.html", space=space, sets=sets, chosen=chosen, part=part, satang=by_year.total(),
+            lines=found[part.skip : part.skip + AT_ONCE], is_narrowed=bool(words or chosen), of_sets=of_sets,
+            by_year=[(year_words(year), by_year[year]) for year in sorted(by_year)],
+            by_set=shares[of_sets.skip : of_sets.skip + AT_ONCE] if sets and not chosen else (),
+        )  # fmt: skip
+
+
+@blueprint.post("/projects")
+@signed_in
+def add(cycle: str, unit: str) -> Response:
+    """Add a project and go on to its page, or add a set."""
+    name, is_set = request.form.get("name", "").strip(), request.form.get("kind") == Kind.PROJECT_SET
+
+    def act(uow: UnitOfWork) -> str:
+        space = workspace(uow, cycle, unit, _SETS)
+        if is_set:
+            return commands.add(uow, space.key, ProjectSet(name=name)).item.uid
+        parent = request.form.get("set") if request.form.get("set") in space.content.items else None
+        return commands.add(uow, space.key, Project(name=name), parent=parent).item.uid
+
+    uid = transact(act)
+    if is_set:
+        return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=uid), code=303)
+    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
+
+
+@blueprint.post("/project-sets")
+@signed_in
+def change_set(cycle: str, unit: str) -> Response:
+    """Give a set another name, or remove one that has no projects."""
+    uid, revision = request.form.get("uid", ""), request.form.get("revision", 0, type=int)
+    removes = request.form.get("act") == "remove"
+
+    def act(uow: UnitOfWork) -> None:
+        space = workspace(uow, cycle, unit, _SETS)
+        writable(uow, space.key)
+        item = space.content.items.get(uid) or abort(404)
+        if removes:
+            commands.remove(uow, space.key, uid, revision=revision)
+        else:
+            body = replace(item.body, name=request.form.get("name", "").strip())
+            commands.change(uow, space.key, uid, body, revision=revision)
+
+    transact(act)
+    flash(_("The set is removed.") if removes else _("The set has its new name."), "done")
+    return redirect(url_for("projects.index", cycle=cycle, unit=unit, set=None if removes else uid), code=303)

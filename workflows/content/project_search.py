@@ -1,0 +1,149 @@
+"""Finds projects by name, place, office and money in the newest sealed edition that somebody reads of each unit."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import ColumnElement, and_, func, select
+from sqlalchemy.orm import Session
+
+from engine import sought_words
+from workflows.content.models import SealedProject
+from workflows.content.sums import totals_of
+from workflows.lists.areas import DISTRICT, PROVINCE
+from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
+from workflows.plans.reach import READS, Reached, reader_of
+from workflows.plans.states import EditionState, FileRole
+from workflows.plans.visibility import Sight
+
+MOST_POINTS: Final = 2_000
+_MOST_WORDS: Final = 8
+_OF_ITS_UNIT: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """An edition whose projects are searched."""
+
+    document: Document
+    edition: int
+    file_id: int
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Wish:
+    """What is sought; what is empty does not narrow."""
+
+    text: str = ""
+    area: str = ""  # the digits of a province, district or tambon
+    office: str = ""
+    least: int | None = None
+    most: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Tally:
+    """How many projects, and what they ask for."""
+
+    projects: int
+    satang: int
+
+
+def cycles_with_content(session: Session, sight: Sight) -> list[tuple[str, str]]:
+    """Return code and name of the cycles in which a plan that is seen has content, the newest first."""
+    has = select(Document.cycle_id).join(PlanFile, PlanFile.document_id == Document.id).join(CycleUnit, _OF_ITS_UNIT)
+    wanted = select(Cycle.code, Cycle.name).where(
+        Cycle.id.in_(has.where(PlanFile.role == FileRole.CONTENT, sight.of_units()))
+    )
+    return [(code, name) for code, name in session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()))]
+
+
+def sources(session: Session, sight: Sight, capacity: str, *, cycle: str = "") -> dict[str, Source]:
+    """Return one edition of each unit by the hash of its content, so that no project counts twice."""
+    consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
+    wanted = (
+        select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery())
+        .select_from(Document)
+        .join(CycleUnit, _OF_ITS_UNIT)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .join(Edition, Edition.document_id == Document.id)
+        .join(PlanFile, PlanFile.edition_id == Edition.id)
+        .where(PlanFile.role == FileRole.CONTENT, Edition.state != EditionState.DRAFT, sight.of_units())
+        .where(*([Cycle.code == cycle] if cycle else []))
+        .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
+    )
+    found: dict[str, tuple[str, Source]] = {}
+    for document, edition, file_id, sha256, first in session.execute(wanted):
+        stage = Reached(first, document.submitted_at).stage_of(edition)
+        if document.unit not in found and reader_of(capacity, document) in READS[stage]:
+            found[document.unit] = (sha256, Source(document, edition.number, file_id))
+    return dict(found.values())
+
+
+def not_indexed(session: Session, among: Mapping[str, Source]) -> list[Source]:
+    """Return the editions that have projects and no rows: they were sealed before there was an index."""
+    has = set(session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(among)).distinct()))
+    totals = {sha256: totals_of(session, among[sha256].file_id, sha256) for sha256 in among.keys() - has}
+    return [among[sha256] for sha256, its in totals.items() if its is None or its.projects]
+
+
+class Search:
+    """The projects of some editions that fit a wish."""
+
+    def __init__(self, session: Session, among: Mapping[str, Source], wish: Wish) -> None:
+        self._session = session
+        self._among = among
+        self._fits = [SealedProject.sha256.in_(among), *_conditions(wish)]
+        wanted = select(SealedProject.sha256, SealedProject.areas, func.count(), func.sum(SealedProject.satang))
+        self._groups = session.execute(
+            wanted.where(*self._fits).group_by(SealedProject.sha256, SealedProject.areas)
+        ).all()
+
+    def total(self) -> Tally:
+        """Return what all of them come to."""
+        return Tally(sum(group[2] for group in self._groups), sum(int(group[3]) for group in self._groups))
+
+    def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
+        """Return some of them, those that ask for most first."""
+        order = (SealedProject.satang.desc(), SealedProject.sha256, SealedProject.position)
+        wanted = select(SealedProject).where(*self._fits).order_by(*order)
+        return self._session.scalars(wanted.offset(skip).limit(limit)).all()
+
+    def by_area(self, province: str = "") -> dict[str, Tally]:
+        """Return them by province, or by district of one, each in all its areas; under "" those that name none."""
+        digits = DISTRICT if province else PROVINCE
+        counts: Counter[str] = Counter()
+        sums: Counter[str] = Counter()
+        for sha256, areas, count, satang in self._groups:
+            named = areas.split() or [self._among[sha256].document.unit.removeprefix("TH-")]
+            within = (one for one in named if one.isdecimal() and len(one) >= digits and one.startswith(province))
+            for area in {one[:digits] for one in within} or {""}:
+                counts[area] += count
+                sums[area] += int(satang)
+        return {area: Tally(count, sums[area]) for area, count in counts.most_common()}
+
+    def points(self) -> list[tuple[str, float, float]]:
+        """Return name, latitude and longitude of the places that have them, of at most `MOST_POINTS` projects."""
+        wanted = select(SealedProject.name, SealedProject.points).where(*self._fits, SealedProject.points != "")
+        found = self._session.execute(wanted.order_by(SealedProject.satang.desc()).limit(MOST_POINTS))
+        pairs = ((name, point.split(",")) for name, points in found for point in points.split())
+        return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
+
+
+def _conditions(wish: Wish) -> list[ColumnElement[bool]]:
+    fits = [SealedProject.words.contains(word, autoescape=True) for word in sought_words(wish.text)[:_MOST_WORDS]]
+    if wish.area:
+        there = SealedProject.areas.contains(f" {wish.area}", autoescape=True)
+        its_own = select(PlanFile.sha256).join(Document, Document.id == PlanFile.document_id)
+        its_own = its_own.where(Document.unit == f"TH-{wish.area}", PlanFile.role == FileRole.CONTENT)
+        fits.append(there | ((func.trim(SealedProject.areas) == "") & SealedProject.sha256.in_(its_own)))
+    if wish.office:
+        fits.append(SealedProject.offices.contains(f" {wish.office} ", autoescape=True))
+    if wish.least is not None:
+        fits.append(SealedProject.satang >= wish.least)
+    if wish.most is not None:
+        fits.append(SealedProject.satang <= wish.most)
+    return fits

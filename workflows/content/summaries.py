@@ -1,0 +1,112 @@
+"""Each project in one line: what lists, the search and the map need of it, read from JSON without making objects."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final
+
+import orjson
+from sqlalchemy import func, select
+
+from engine import fold
+from workflows.content.models import ContentChange, ContentObject
+from workflows.content.rows import in_order
+from workflows.content.sealing import file_of
+from workflows.content.values import Kind, Part, Stage
+from workflows.lists.areas import full_name
+from workflows.plans.documents import last_edition
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from workflows.plans.models import Document
+
+_Said = Mapping[str, Any]
+_LISTED: Final = (Kind.PROJECT_SET, Kind.PROJECT)
+_MOST_KNOWN: Final = 16
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Summary:
+    """A project with what its activities add to it."""
+
+    uid: str
+    position: int  # among the sets and projects of its plan, from 0
+    parent: str | None
+    name: str
+    leads: str  # the names of the offices in charge
+    places: str
+    money: Mapping[int, int]  # asked for, by year
+    offices: frozenset[str]  # codes of the register, also of those that take part
+    areas: frozenset[str]
+    points: Sequence[tuple[str, str]]  # latitude and longitude
+    words: str  # name, places and offices as they are searched
+
+    @property
+    def satang(self) -> int:
+        """What it asks for in all years."""
+        return sum(self.money.values())
+
+
+_known: dict[tuple[str, int | None], Sequence[Summary]] = {}
+
+
+def summaries(objects: Sequence[_Said]) -> list[Summary]:
+    """Return the projects among the objects of a canonical file, in their order."""
+    activities: defaultdict[str, list[_Said]] = defaultdict(list)
+    for one in objects:
+        if one["kind"] == Kind.ACTIVITY:
+            activities[one["parent"]].append(one["body"])
+    listed = enumerate(one for one in objects if one["kind"] in _LISTED)
+    return [_summary(one, position, activities[one["uid"]]) for position, one in listed if one["kind"] == Kind.PROJECT]
+
+
+def working_summaries(session: Session, document: Document) -> Sequence[Summary]:
+    """Return the projects of a working copy; its rows are read again only when it has changed."""
+    edition = last_edition(session, document)
+    file = file_of(session, edition) if edition is not None else None
+    if file is None:
+        return ()
+    state = (file.sha256, session.scalar(select(func.max(ContentChange.id)).filter_by(document_id=document.id)))
+    if (found := _known.get(state)) is None:
+        wanted = select(ContentObject.__table__).where(
+            ContentObject.document_id == document.id, ContentObject.kind.in_((*_LISTED, Kind.ACTIVITY))
+        )
+        rows: list[Any] = list(session.execute(wanted))
+        found = summaries(
+            [{"uid": r.uid, "kind": r.kind, "parent": r.parent, "body": orjson.loads(r.body)} for r in in_order(rows)]
+        )
+        if len(_known) >= _MOST_KNOWN:
+            _known.clear()
+        _known[state] = found
+    return found
+
+
+def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summary:
+    bodies = (project["body"], *activities)
+    places = [place for body in bodies for place in body.get("places", ())]
+    parties = [party for body in bodies for party in body.get("parties", ())]
+    money: Counter[int] = Counter()
+    for amount in (one for body in activities for one in body.get("money", ()) if one["stage"] == Stage.ASKED):
+        money[amount["year"]] += amount["satang"]
+    name, areas = project["body"].get("name", ""), frozenset(one["area"] for one in places if one.get("area"))
+    called = _joined(one.get("text") or full_name(one.get("area") or "") for one in places)
+    return Summary(
+        uid=project["uid"],
+        position=position,
+        parent=project["parent"],
+        name=name,
+        leads=_joined(one.get("name") or one.get("unit", "") for one in parties if one["part"] == Part.LEADS),
+        places=called,
+        money=money,
+        offices=frozenset(one["unit"] for one in parties if one.get("unit")),
+        areas=areas,
+        points=[(one["latitude"], one["longitude"]) for one in places if "latitude" in one and "longitude" in one],
+        words=fold(" ".join((name, called, *map(full_name, sorted(areas)), *(one.get("name", "") for one in parties)))),
+    )
+
+
+def _joined(names: Iterable[str]) -> str:
+    return " · ".join(dict.fromkeys(filter(None, names)))
