@@ -124,12 +124,12 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
     do, of_cluster = doing(story), doing(story, "NU1")
     issue = do(commands.add, Issue(name="น้ำ")).item
     years = (YearValue(year=2023, target=Decimal(5), actual=Decimal(4)),)
-    indicator = do(commands.add, Indicator(values=years), parent=issue.uid).item
-    gathering = do(commands.add, ProjectSet()).item
+    indicator = do(commands.add, Indicator(name="น้ำ", values=years), parent=issue.uid).item
+    gathering = do(commands.add, ProjectSet(name="น้ำ")).item
     links = (Link(kind=Kind.ISSUE, uid=issue.uid),)
-    project = do(commands.add, Project(first_year=2023, links=links), parent=gathering.uid).item
+    project = do(commands.add, Project(name="ฝาย", first_year=2023, links=links), parent=gathering.uid).item
     money = (Money(year=2023, satang=9), Money(year=2023, satang=8, stage=Stage.SPENT))
-    activity = do(commands.add, Activity(money=money), parent=project.uid).item
+    activity = do(commands.add, Activity(name="ฝาย", money=money), parent=project.uid).item
     origin = Origin(plan=story.key(LAMPANG), edition=1, uid=project.uid)
     with pytest.raises(PlanNotFound):
         of_cluster(copying.derive, origin)
