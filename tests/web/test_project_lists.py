@@ -20,9 +20,11 @@ from workflows.content import commands
 from workflows.content.kinds import Activity, Project
 from workflows.content.models import SealedProject
 from workflows.content.tree import Item
-from workflows.content.values import Money
+from workflows.content.values import Money, Place
 from workflows.content.working_copy import writing
 from workflows.organization.models import Unit
+from workflows.plans.documents import get_document, last_edition, seal
+from workflows.plans.states import EditionState
 
 HEADS = ("ชื่อโครงการ", "หน่วยงาน", "พื้นที่ดำเนินการ", "ปี 2571", "ปี 2572", "รวม")
 
@@ -130,7 +132,8 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
     drafting.act(PLAN, "draft", {"edition": 1})
     meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
     drafting.act(PLAN, "plan_meeting", meeting)
-    planner.post(f"{LAMPANG}/projects", {"name": "ยังไม่เสนอ", "kind": "project"})
+    later = planner.post(f"{LAMPANG}/projects", {"name": "ยังไม่เสนอ", "kind": "project"}).location
+    assert "ฉบับที่ 2" in said(planner.get(later), "//*[@data-next-edition]")[0]
 
     assert found(planner) == ["ถนน 100%", "สร้างฝาย", "อบรม"]
     for query, names in (
@@ -153,3 +156,13 @@ def test_projects_are_found_and_mapped_in_the_sealed_editions_that_one_reads(dra
     assert "content reindex" in said(planner.get("/projects"), "//*[@data-missing]")[0]
     Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)("content", "reindex")
     assert len(found(planner)) == 3
+
+    with drafting.engine.unit_of_work() as uow:
+        key = PLAN.replace("TH-52", "NU1")
+        commands.add(uow, key, Project(name="ท่องเที่ยว", places=(Place(area="5001"), Place(area="TH-52"))))
+        edition = last_edition(uow.session, get_document(uow.session, key))
+        seal(uow.session, edition, EditionState.DECIDED, now=uow.now)
+    mapped = drafting.browser(drafting.holder("cluster_office@NU1").actor.id).get("/projects/map")
+    shades = sorted(html.fromstring(mapped.text).xpath("//figure//use/@class"))
+    assert shades == ["shade-0", "shade-0", "shade-1", "shade-4"]
+    assert said(mapped, "//*[@data-areas]/tbody/tr") == ["ลำปาง 4 11,550,000", "เชียงใหม่ 1 0"]

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import math
 from decimal import Decimal
+from itertools import combinations
 
 import pytest
 from lxml import html
@@ -12,7 +14,7 @@ from tests.support.drafting import LAMPANG as PLAN
 from tests.support.product import Product
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from tests.web.test_project_lists import agency, said
-from web.projects.maps import lies_in, seat_of
+from web.projects.maps import Mark, drawing, lies_in, seat_of
 from workflows.content import queries
 from workflows.content.kinds import Activity, Guideline, Issue, Project, ProjectSet
 from workflows.content.tree import Item
@@ -138,3 +140,9 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
 def test_coordinates_fall_into_their_province_in_every_corner_of_the_drawing(province, latitude, longitude) -> None:
     assert (lies_in([province], latitude, longitude), lies_in(["TH-52"], latitude, longitude)) == (True, False)
     assert seat_of(f"{province[3:]}01") is not None
+
+
+def test_no_district_covers_the_number_of_another() -> None:
+    drawn = drawing({"TH-52": (0, "")}, [Mark(seat_of(str(code)), "", "9", 3) for code in range(5201, 5214)])
+
+    assert min(math.dist(one.at, other.at) for one, other in combinations(drawn.marks, 2)) > 5.7 * drawn.unit

@@ -11,6 +11,7 @@ from web.accounts import models as accounts
 from web.operations import models as operations
 from web.privacy import models as privacy
 from web.processes import models as processes
+from web.projects import models as projects
 from web.staffing import models as staffing
 from web.tasks import models as tasks
 from workflows.calendar import models as calendar
@@ -25,7 +26,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, content, deadlines, notifications,
-    organization, plans, recounts, trials,
+    organization, plans, projects, recounts, trials,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

@@ -10,10 +10,10 @@ import csv
 import math
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 from importlib.resources import files
-from itertools import accumulate, pairwise
+from itertools import accumulate, combinations, pairwise
 from typing import Final
 
 from web.core.assets import DIST, manifest
@@ -29,6 +29,7 @@ _LEEWAY: Final = 20
 """About six kilometres: the outlines are simplified."""
 _MARGIN: Final = 0.08
 _POLE: Final = 85
+_ROUNDS: Final = 12
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +63,9 @@ def drawing(shades: Mapping[str, tuple[int, str]], marks: Sequence[Mark], *, wit
     xs, ys = zip(*points, *(mark.at for mark in marks if with_strays), strict=True)
     margin = _MARGIN * max(max(xs) - min(xs), max(ys) - min(ys))
     box = (min(xs) - margin, min(ys) - margin, max(xs) - min(xs) + 2 * margin, max(ys) - min(ys) + 2 * margin)
-    return Drawing(box, [(outline_of(code), shade, title) for code, (shade, title) in shades.items()], marks)
+    shapes = [(outline_of(code), shade, title) for code, (shade, title) in shades.items()]
+    numbered = _apart([mark for mark in marks if mark.label], max(box[2:]) / 100)
+    return Drawing(box, shapes, [*(mark for mark in marks if not mark.label), *numbered])
 
 
 def point_of(latitude: float, longitude: float) -> Point:
@@ -81,6 +84,18 @@ def lies_in(provinces: Collection[str], latitude: float, longitude: float) -> bo
     at = point_of(latitude, longitude)
     rings = [ring for code in provinces for ring in _rings(code)]
     return any(_holds(ring, at) or any(math.dist(at, corner) <= _LEEWAY for corner in ring) for ring in rings)
+
+
+def _apart(marks: Sequence[Mark], unit: float) -> list[Mark]:
+    """Return dots moved just so far that none covers the number of another."""
+    at = [complex(*mark.at) for mark in marks]
+    for _round in range(_ROUNDS):
+        for one, other in combinations(range(len(marks)), 2):
+            way = at[other] - at[one] or 1
+            if (lacking := (marks[one].size + marks[other].size) * unit - abs(way)) > 0:
+                step = way / abs(way) * lacking / 2
+                at[one], at[other] = at[one] - step, at[other] + step
+    return [replace(mark, at=(round(to.real, 1), round(to.imag, 1))) for mark, to in zip(marks, at, strict=True)]
 
 
 def _holds(ring: Sequence[Point], at: Point) -> bool:

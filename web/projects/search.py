@@ -103,7 +103,7 @@ def _drawing(found: Found, tallies: Mapping[str, Tally]) -> Drawing:
             {code: (math.ceil(_SHADES * n / most), f"{area_name(code)}: {n}") for code, n in counts.items()}, marks
         )
     seats = [
-        Mark(at, f"{_name(area)}: {tally.projects}", str(tally.projects), 2.2 + 2.3 * math.sqrt(tally.projects / most))
+        Mark(at, f"{_name(area)}: {tally.projects}", str(tally.projects), 1.8 + 1.2 * math.sqrt(tally.projects / most))
         for area, tally in tallies.items()
         if (at := seat_of(area)) is not None
     ]

@@ -1,0 +1,54 @@
+"""Sealed projects are found across plans, each plan once, by those who may read that edition; on both databases."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+
+from tests.acceptance.story import Story
+from workflows.content import queries
+from workflows.content.kinds import Activity, Project
+from workflows.content.project_index import rebuild
+from workflows.content.project_search import Search, Tally, Wish, cycles_with_content, not_indexed, sources
+from workflows.content.rows import around_project
+from workflows.content.summaries import working_summaries
+from workflows.content.tree import Item
+from workflows.content.values import Money, Place
+from workflows.content.working_copy import writing
+from workflows.plans.documents import get_document, last_edition, seal
+from workflows.plans.states import EditionState
+from workflows.plans.visibility import Sight
+
+PLACES = {
+    "TH-52": (Place(area="520108", latitude=Decimal("18.29"), longitude=Decimal("99.49")), Place(area="5205")),
+    "TH-50": (),
+}
+
+
+def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> None:
+    story.open_cycle(*PLACES)
+    with story.engine.unit_of_work() as uow:
+        session = uow.session
+        for unit, places in PLACES.items():
+            document = get_document(session, story.key(unit))
+            for uid in "ab":
+                with writing(uow, document.plan_key) as copy:
+                    copy.add(Item(uid=uid, body=Project(name=f"ฝาย {uid.upper()}", places=places)))
+                    copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
+                seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
+        assert sources(session, Sight("TH"), "nesdc@TH") == {}, "not before they are submitted"
+        for unit in PLACES:
+            get_document(session, story.key(unit)).submitted_at = uow.now
+        session.flush()
+
+        assert rebuild(session) == (6, [])
+        among = sources(session, Sight("TH"), "nesdc@TH")
+        every = Search(session, among, Wish())
+        assert (every.total(), not_indexed(session, among)) == (Tally(4, 4 * 10**12), [])
+        assert every.by_area() == dict.fromkeys(("50", "52"), Tally(2, 2 * 10**12))
+        assert sorted(Search(session, among, Wish(area="52")).by_area("52")) == ["5201", "5205"]
+        assert sorted(every.points()) == [("ฝาย A", 18.29, 99.49), ("ฝาย B", 18.29, 99.49)]
+        found = Search(session, among, Wish(text="b", area="50", least=10**12)).page(skip=0, limit=9)
+        assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝาย B", "TH-50")]
+        assert len(cycles_with_content(session, Sight("TH-52"))) == 1
+        assert [one.uid for one in working_summaries(session, document)] == ["a", "b"]
+        assert list(queries.working_copy(uow, document.plan_key, around_project("b1")).items) == ["b", "b1"]
