@@ -6,6 +6,7 @@ import json
 from decimal import Decimal
 
 from lxml import html
+from sqlalchemy import update
 
 from engine import TaskFilter
 from tests.support.drafting import LAMPANG
@@ -15,6 +16,7 @@ from tests.web.test_plan_files import send
 from workflows.content.assigning import offices_to_ask
 from workflows.content.kinds import Indicator, Issue, Need, Section
 from workflows.content.values import Baseline, Typed, YearValue
+from workflows.plans.models import Document, Edition
 
 
 def writer(product: Product):
@@ -103,7 +105,7 @@ def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafti
     assert (gone.status_code, "ครบ 22 แห่ง" in gone.text) == (409, True)
 
 
-def test_what_is_typed_after_the_seal_goes_into_the_next_edition(drafting: Product) -> None:
+def test_what_is_typed_after_the_seal_goes_into_the_next_edition_and_the_sealed_into_next_year(drafting: Product) -> None:
     planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "เดิม"))
     before = planner.get(f"{DESK}/{uid}")
     send(planner)
@@ -114,6 +116,16 @@ def test_what_is_typed_after_the_seal_goes_into_the_next_edition(drafting: Produ
     assert "data-next-edition" not in before.text
     assert "ฉบับถัดไปเปิดให้เขียนแล้ว สิ่งที่เขียนที่นี่จะอยู่ในฉบับที่ 2" in after.text
     assert texts_of(drafting, uid) == ["ใหม่"]
+
+    with drafting.engine.unit_of_work() as uow:
+        uow.session.execute(update(Edition).where(Edition.sealed_at.is_not(None)).values(state="decided"))
+        uow.session.execute(update(Document).where(Document.plan_key == LAMPANG).values(state="announced"))
+    assert "อ่านเนื้อหาได้อย่างเดียว" in planner.get(f"{DESK}/{uid}").text
+    later = f"/plans/{drafting.open_cycle(['TH-52'], fiscal_year=2572)}/TH-52/content"
+    assert 'value="last_year"' in planner.get(later).text
+    planner.post(f"{later}/begin", {"from": "last_year"})
+    carried = planner.get(f"{later}/{uid}")
+    assert (form_in(carried, uid)["lines"], "data-unseen" in carried.text) == ("เดิม", True)
 
 
 def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Product) -> None:
