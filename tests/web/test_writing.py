@@ -105,7 +105,9 @@ def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafti
     assert (gone.status_code, "ครบ 22 แห่ง" in gone.text) == (409, True)
 
 
-def test_what_is_typed_after_the_seal_goes_into_the_next_edition_and_the_sealed_into_next_year(drafting: Product) -> None:
+def test_what_is_typed_after_the_seal_goes_into_the_next_edition_and_the_sealed_into_next_year(
+    drafting: Product,
+) -> None:
     planner, uid = writer(drafting), added(drafting, chapter("ฝุ่น", "เดิม"))
     before = planner.get(f"{DESK}/{uid}")
     send(planner)

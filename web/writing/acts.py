@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import datetime as dt
-import uuid
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
@@ -24,7 +23,7 @@ from workflows.content.errors import ContentRefused
 from workflows.content.kinds import BODIES
 from workflows.content.tree import Item
 from workflows.content.values import Kind
-from workflows.content.working_copy import new_uid, writable, writing_parts
+from workflows.content.working_copy import uid_of, writable, writing_parts
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -47,7 +46,7 @@ def add(cycle: str, unit: str) -> Response:
     key, form = plan_of(cycle, unit), request.form
     kind, parent = next((one for one in fields.OWN if one == form.get("kind")), None), form.get("parent") or None
     name = fields.normal("name", form.get("name", ""))
-    uid = str(uuid.uuid5(uuid.NAMESPACE_OID, repr((key, form.get("once") or new_uid(), kind, parent, name))))
+    uid = uid_of(key, form.get("ticket"), kind, parent, name)
 
     def add_once(uow: UnitOfWork) -> None:
         with writing_parts(uow, key) as copy:

@@ -43,7 +43,7 @@ blueprint.add_app_template_filter(year_words)
 @blueprint.context_processor
 def _for_templates() -> dict[str, Any]:
     told = {"KINDS": KINDS, "words": words, "name_of": name_of, "differences": paragraphs.differences}
-    return {**told, "Kind": Kind, "part_fields": fields, "once": new_uid()}
+    return {**told, "Kind": Kind, "part_fields": fields, "ticket": new_uid()}
 
 
 @blueprint.get("")

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from workflows.content.errors import ContentBegun
 from workflows.content.kinds import Section
 from workflows.content.tree import Frame, Item
-from workflows.content.working_copy import new_uid, writing
+from workflows.content.working_copy import uid_of, writing
 from workflows.thai import BUDDHIST_ERA
 
 if TYPE_CHECKING:
@@ -36,7 +36,7 @@ def begin_with_chapters(uow: UnitOfWork, plan_key: str) -> int:
             raise ContentBegun(plan=plan_key)
         uids: dict[str, str] = {}
         for number, title in chapters_for(copy.frame).items():
-            uids[number] = new_uid()
+            uids[number] = uid_of(plan_key, number)
             above = uids.get(number.rpartition(".")[0])
             copy.add(Item(uid=uids[number], body=Section(name=title), parent=above, unseen=True))
     return len(uids)

@@ -49,6 +49,11 @@ def new_uid() -> str:
     return str(uuid.uuid4())
 
 
+def uid_of(*facts: object) -> str:
+    """Return the id of an object that the same act, done twice, is to make once."""
+    return str(uuid.uuid5(uuid.NAMESPACE_OID, repr(facts)))
+
+
 def writable(uow: UnitOfWork, plan_key: str, *, holds: bool = False, actor: Actor | None = None) -> Document:
     """Return a plan that the actor, or another, may write; `holds` lets others wait until the transaction ends.
 
