@@ -173,10 +173,10 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
 
     still_open = form_in(office.get(f"{DESK}/{own}"), own)
     with drafting.engine.unit_of_work(drafting.holder(position).actor) as uow:
-        uow.tasks.complete(task.id, {})
+        uow.tasks.complete(task.id, {"comment": "ตัวเลขปี 2568 ยังไม่มา"})
     assert office.post(f"{DESK}/{own}", still_open | {"lines": "สาย"}).status_code == 403
     assert "ข้าวและลำไย" in office.get(f"{DESK}/{own}").text
-    assert "หน่วยงานส่งแล้ว" in planner.get(DESK).text
+    assert all(one in planner.get(f"{DESK}/{own}").text for one in ("หน่วยงานส่งแล้ว", "ตัวเลขปี 2568 ยังไม่มา"))
     assert (give(own), give(need), len(tasks())) == (303, 303, 2)
     planner.post(f"{DESK}/take-back", {"uid": own})
     planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})

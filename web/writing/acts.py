@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
+from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
@@ -100,8 +101,8 @@ def seen(cycle: str, unit: str) -> Response:
 def assign(cycle: str, unit: str) -> Response:
     """Give a part to an office."""
     key, uid = plan_of(cycle, unit), request.form.get("uid", "")
-    transact(lambda uow: writable(uow, key))  # who may not is told so, whatever the form says
     with reading() as read:
+        writable(read, key, actor=current_user.actor)  # who may not is told so, whatever the form says
         bound = assignment_form(read, unit).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
         return part_page(cycle, unit, uid, assignment=bound, status=HTTPStatus.UNPROCESSABLE_ENTITY)

@@ -13,6 +13,7 @@ from web.core.page_forms import choice_field, choices, date_field, page_form, sc
 from web.core.panels import Panel
 from web.task_forms import TaskForm
 from web.task_forms.date_limits import TODAY
+from workflows.content.assigned import Assigned
 from workflows.content.assigning import offices_to_ask
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.plans.documents import find_document
@@ -31,6 +32,11 @@ def assignment_form(read: Reading, unit: str) -> TaskForm:
         {**note, "type": "textarea"},
     )
     return page_form(read, schema("assignment", *asked))
+
+
+def said_on_handing_in(read: Reading, given: Assigned | None) -> str:
+    """Return what an office has written to the plan's writers with its part."""
+    return (text(read.instances.get(given.run).variables, "comment") or "") if given and not given.task else ""
 
 
 def part_panel(read: Reading, task: Task) -> Panel | None:

@@ -28,6 +28,7 @@ class Desk:
         self.is_office = space.content is not space.whole
         self.is_closed = space.document.state in FINAL_STATES
         self.given = assigned_parts(read, space.document, to=current_user.actor.groups if self.is_office else None)
+        self.working_days = directory().day_counter(read.session, read.now)
         self.offices = directory().group_titles(read.session, {one.position for one in self.given.values()})
 
     def is_written_here(self, item: Item[Body]) -> bool:

@@ -23,7 +23,7 @@ from web.text.lists import year_words
 from web.writing import fields, paragraphs, saving, words
 from web.writing.chart import chart_of
 from web.writing.forms import short_form, whole_form
-from web.writing.offices import assignment_form
+from web.writing.offices import assignment_form, said_on_handing_in
 from web.writing.page import Desk
 from workflows.content.assigning import offices_to_ask
 from workflows.content.copying import can_carry_over
@@ -136,6 +136,7 @@ def part_page(
             short={one.uid: short_form(content, one) for one in below[1:]},
             findings=desk.findings(below),
             assignment=assignment,
+            said=said_on_handing_in(read, desk.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
             offered=_offered(read, desk, item),
             loose=desk.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],

@@ -24,6 +24,7 @@ class Assigned:
 
     uid: str
     position: str
+    run: str
     task: Task | None  # None: the office has handed it in
 
 
@@ -31,7 +32,7 @@ def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] 
     """Return the parts that are given to offices, or to one of some positions, by their uid."""
     wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
     rows = read.session.scalars(wanted if to is None else wanted.where(ContentAssignment.position.in_(to))).all()
-    return {row.uid: Assigned(row.uid, row.position, _open_task(read, row)) for row in rows}
+    return {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
 
 
 def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str], *, reason: str) -> None:
