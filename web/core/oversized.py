@@ -79,15 +79,22 @@ def _of_parts(first: bytes, last: bytes, between: bytes, *, is_whole: bool) -> R
     for part in early[1:]:
         _read_part(part, found)
     is_in_a_file = _read_part(cut, found, is_cut=True)
-    for part in last.rsplit(between, _MOST_ENTRIES)[1:-1]:
+    rest, *late = last.rsplit(between, _MOST_ENTRIES)
+    for part in late[:-1]:
         _read_part(part, found)
-    found.lacks_text = not (cut.startswith(b"--") if is_whole else is_in_a_file and bool(last))
+    found.lacks_text = not (cut.startswith(b"--") if is_whole else is_in_a_file and not _may_be_text(rest))
     return found
+
+
+def _may_be_text(rest: bytes) -> bool:
+    """Tell whether the part with which the last end begins may be typed text; its first letter may be cut."""
+    return "\ufffd" not in rest.decode(errors="replace").lstrip("\ufffd")
 
 
 def _read_part(part: bytes, found: Remains, *, is_cut: bool = False) -> bool:
     """Note the text of a part unless it is cut, or the name of its file; tells whether it is a file."""
-    head, ends, _rest = part[:_LONGEST_HEAD].partition(b"\r\n\r\n")
+    whole = part[:_LONGEST_HEAD] + (b"" if is_cut else b"\r\n")  # an empty text may come without its empty line
+    head, ends, _rest = whole.partition(b"\r\n\r\n")
     said = _DISPOSITION.search(head.decode(errors="replace")) if ends else None
     options = parse_options_header(said[1].strip())[1] if said else {}
     name = options.get("name")

@@ -165,7 +165,7 @@ def test_what_is_typed_before_and_after_too_large_a_file_comes_back(site: Site) 
     part = '--b\r\nContent-Disposition: form-data; name="{}"{}\r\n\r\n'.format
     before = part("first", "") + "ข้อความก่อนไฟล์\r\n" + part("file", '; filename="ใหญ่.pdf"')
     after = "\r\n" + part("last", "") + "ข้อความหลังไฟล์\r\n--b--\r\n"
-    body = before.encode() + b"0" * Settings().upload_limit + after.encode()
+    body = before.encode() + b"0\xff" * (Settings().upload_limit // 2) + after.encode()
     head = f"POST /tasks/1/complete HTTP/1.1\r\nHost: x\r\nReferer: http://x/tasks\r\nCookie: {name}={signed}\r\n"
     head += f"Content-Type: multipart/form-data; boundary=b\r\nContent-Length: {len(body)}\r\n\r\n"
 
