@@ -7,15 +7,14 @@ from collections.abc import Callable
 from functools import lru_cache
 from typing import Final
 
-from flask import Flask
+from flask import Flask, g
 from flask_babel import force_locale, get_locale, get_translations
 from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
-from web.core.proxies import present_globals
-
 _TH: Final = "th"
+_OF_THIS_REQUEST: Final = g._get_current_object  # noqa: SLF001
 _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
 
 
@@ -23,7 +22,7 @@ def language() -> str:
     """Return the code of the language in which this request is answered; Thai outside of one."""
     # Asked some hundred times with each page: flask-babel's own way to what it keeps is four times as long.
     try:
-        kept = present_globals()._flask_babel.babel_locale  # noqa: SLF001
+        kept = _OF_THIS_REQUEST()._flask_babel.babel_locale  # noqa: SLF001
     except (RuntimeError, AttributeError):  # no request, or not chosen yet
         kept = None
     locale = kept or get_locale()
