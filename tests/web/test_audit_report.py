@@ -173,7 +173,7 @@ def test_the_verdict_names_the_last_anchor_and_the_lines_behind_it(drafting: Pro
     for said in (report(drafting)["proof"], words(auditor.get("/audit").text)):
         assert re.search(r"ฉบับล่าสุดจัดทำเมื่อ 11 ", said)
         assert f"มี {newer} รายการที่ยังไม่มีหลักฐาน" in said
-        assert "ฉบับถัดไปถึงกำหนดจัดทำตั้งแต่ 11 มี.ค. 69 10:00" in said
+        assert " หลักฐานฉบับถัดไปถึงกำหนดจัดทำตั้งแต่ 11 มี.ค. 69 10:00" in said
     assert not html.fromstring(auditor.get("/audit").text).xpath('//*[@id="proof"]/*[contains(@class, "notice-done")]')
 
     assert list(drafting.engine.take_anchors(key))

@@ -71,6 +71,7 @@ def test_an_administrator_who_appoints_himself_and_decides_is_marked_in_report_c
         "asked_by": FIRST,
         "approved_by": "",
         "entered": entered.isoformat(),
+        "ways_in": [],
     }
     auditor = product.browser(AUDITOR)
     assert [BY_SELF in line for line in search(auditor, act="edition_decided")] == [True, False, False]
@@ -162,7 +163,8 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         assert sorted(re.findall(r"แผน.pdf · ฉบับที่ (\d)", listed)) == ["1", "2"]
     assert "ก.บ.จ. เห็นชอบฉบับที่ 1 ไว้แล้ว" in why
     assert re.search(
-        rf"แจ้งว่าฉบับที่ 2 ไม่มีการแก้ไขสาระสำคัญ: 2 มี.ค. 69 [^·]+· {re.escape(name(product, 'demo-th52-planner'))}", why
+        rf"ส่งฉบับที่ 2 โดยไม่ได้ทำเครื่องหมายในช่อง “มีการแก้ไขสาระสำคัญ”: 2 มี.ค. 69 [^·]+· {re.escape(name(product, 'demo-th52-planner'))}",
+        why,
     )
 
     dates, decisions = said(story, "//*[@id='lateness-title']/..", "//*[@id='decisions-title']/..")

@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
 from web.accounts import sessions
+from web.accounts.account_log import opened_by_others
 from web.accounts.address_changes import follow_addresses, follow_names
 from web.accounts.begin import blueprint as beginning
 from web.accounts.first_day import coming_of
@@ -40,6 +41,7 @@ from workflows.notifications import ask_unread_ahead, unread_count
 from workflows.organization.closed_accounts import know_closed
 from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.successions import has_moved, written_since
+from workflows.plans.ways_in import know_openings
 
 log = structlog.get_logger("web.accounts")
 _STAFFING: Final = "staffing"
@@ -67,6 +69,7 @@ def install_accounts(app: Flask) -> None:
     parts.owner_finders.append(owners_among)
     keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))
     know_closed(parts.engine, whose_is_closed())
+    know_openings(parts.engine, opened_by_others())
     app.after_request(_work_on)
 
 

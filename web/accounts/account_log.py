@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import os
 import pwd
 from collections.abc import Collection
@@ -9,8 +10,10 @@ from contextlib import suppress
 from enum import StrEnum
 from typing import Final
 
+from sqlalchemy import Select, select
+
 from engine import SYSTEM, UnitOfWork
-from web.accounts.models import AccountAct
+from web.accounts.models import Account, AccountAct, OneTimeLink
 from workflows.notifications.kinds import WayIn
 
 LONGEST_REASON: Final = 1_000
@@ -25,6 +28,12 @@ class Deed(StrEnum):
     INVITED_BY_SLIP = "invited_by_slip"  # whoever made it has seen the link
     SIGNED_OUT = "signed_out"
     LINK_SENT = "link_sent"  # by mail, to the address in the register
+    SLIP_USED = "slip_used"  # under the names of those who made the slip: nobody knows who has typed its code
+    INVITATION_USED = "invitation_used"  # the same of a slip with a first invitation
+
+
+USE_OF: Final[dict[str, Deed]] = {WayIn.SLIP: Deed.SLIP_USED, Deed.INVITED_BY_SLIP: Deed.INVITATION_USED}
+_OPENING: Final = (*USE_OF.values(), Deed.MADE, WayIn.PASSWORD, WayIn.ADDRESS, WayIn.SECOND_STEP, WayIn.OFFICE_ACCOUNT)
 
 
 def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, by: str, reason: str = "") -> None:
@@ -36,6 +45,24 @@ def keep_acts(uow: UnitOfWork, persons: Collection[str], what: WayIn | Deed, *, 
         )
         for one in sorted(set(persons))
     )
+
+
+def keep_use(uow: UnitOfWork, account: Account, link_id: int) -> None:
+    """Keep that a link was used, where it stood on a slip: the link's own row goes after a while."""
+    made_at = select(OneTimeLink.created_at).where(OneTimeLink.id == link_id).scalar_subquery()
+    acts = select(AccountAct).where(AccountAct.person_id == account.person_id, AccountAct.at == made_at)
+    acts = acts.where(AccountAct.kind.in_([*USE_OF, Deed.INVITED, Deed.LINK_SENT]))
+    made = uow.session.scalar(acts.order_by(AccountAct.id.desc()).limit(1))
+    if made is not None and made.kind in USE_OF:
+        by = {"actor": made.actor, "approved_by": made.approved_by, "operator": made.operator}
+        uow.session.add(AccountAct(person_id=made.person_id, kind=USE_OF[made.kind], reason="", at=uow.now, **by))
+
+
+def opened_by_others() -> Select[str, str, str, str, dt.datetime]:
+    """Return the question for the acts by which somebody else than its owner could have got into an account."""
+    acts = select(AccountAct.person_id, AccountAct.kind, AccountAct.actor, AccountAct.approved_by, AccountAct.at)
+    by_another = (AccountAct.actor != AccountAct.person_id) | (AccountAct.approved_by != AccountAct.person_id)
+    return acts.where(AccountAct.kind.in_(_OPENING), by_another)
 
 
 def operator_name() -> str:

@@ -10,6 +10,7 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.accounts import links, open_session, service, throttle
+from web.accounts.account_log import keep_use
 from web.accounts.forms import own_words, problems_of, same_as_before
 from web.accounts.identities import may_use_password
 from web.accounts.links import Standing
@@ -97,6 +98,7 @@ def _set_password(uow: UnitOfWork, link_id: int, account_id: int, hashed: str) -
     account = service.get_account(uow.session, account_id)
     if account is None or not links.use_link(uow.session, link_id, now=uow.now):
         return None
+    keep_use(uow, account, link_id)
     service.change_password(uow.session, account, hashed, now=uow.now)
     throttle.clear(uow.session, account_id=account.id)
     return open_session.open_entrance(uow, account)

@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.accounts import identities, links, open_session, provider_client, sessions
+from web.accounts.account_log import keep_use
 from web.accounts.forgotten import whom_to_ask
 from web.accounts.identities import Visitor
 from web.accounts.link_mail import has_mail
@@ -200,6 +201,7 @@ def _account(uow: UnitOfWork, provider: Provider, errand: Mapping[str, Any], vis
         account = uow.session.get_one(Account, link.account_id)
         if not identities.tie(uow.session, account, visitor, now=uow.now):
             raise _OpensAnother
+        keep_use(uow, account, link.id)
         links.end_links(uow.session, [account.id], now=uow.now)
         return account
     found = identities.account_of(uow.session, visitor, now=uow.now)

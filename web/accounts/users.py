@@ -193,6 +193,8 @@ def send_link(account_id: int) -> str | Response:
         if by_mail:
             post(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
             keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
+        elif not is_used:
+            keep_acts(uow, [account.person_id], Deed.INVITED_BY_SLIP, by=uow.actor.id)
         return admitted
 
     if is_used and not by_mail:

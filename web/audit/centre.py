@@ -17,6 +17,7 @@ from workflows.plans.enclosures import SIGNING, SIGNINGS
 from workflows.plans.models import Document, Step
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.circulars import Circular, circulars_to
+from workflows.plans.queries.registers import last_word
 from workflows.plans.states import SIGNERS, Body, Outcome, StepState
 from workflows.plans.values import mapping
 
@@ -64,6 +65,19 @@ def still_unsigned(page: PlanPage, unsigned: Sequence[Unsigned]) -> Unsigned | N
     """Return the last of these, unless the plan was signed and handed in afterwards."""
     signed = [one.at for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
     return next((one for one in reversed(unsigned) if all(at <= one.skip.at for at in signed)), None)
+
+
+def last_signed(page: PlanPage) -> int | None:
+    """Return the edition that was last signed for the unit."""
+    signed = [one for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
+    return signed[-1].edition if signed else None
+
+
+def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:
+    """Tell whether the screening has let an edition pass that came unsigned."""
+    since = [one for one in page.decisions if one.at >= unsigned.skip.at and one.edition == unsigned.edition]
+    last = last_word(since, {Body.CENTRAL_TEAM})
+    return last is not None and last.consents and last.outcome != Outcome.SKIPPED
 
 
 def missed_intake(read: Reading, document: Document, page: PlanPage) -> MissedIntake | None:

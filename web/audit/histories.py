@@ -14,20 +14,19 @@ from flask_babel import lazy_gettext as _l
 from engine import HistoryEntry, HistoryFilter
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
-from web.audit.signatures import alarms_of
+from web.audit.signatures import alarms_of, recent_ways, way_in_words
 from web.core.composition import Reading, composition
 from web.core.run_words import KINDS, TOLD_KINDS, element_names
 from web.processes.runs.history import RunLine, run_history
 from web.processes.text.run_data import words_in
 from web.text import labels
-from workflows.plans.papers import AUTHORITY, DECIDED, SENT, SUPERSEDED_BY
+from workflows.plans.papers import AUTHORITY, DECIDED, KEPT_CHANGED, SENT, SUPERSEDED_BY
 from workflows.plans.values import mapping, rows, text
 from workflows.plans.warrants import read_warrant
 
-_ACTS: Final = [
-    kind for kind in dict.fromkeys((SENT, DECIDED, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE
-]
-USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, SENT, DECIDED}]
+_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED)
+_ACTS: Final = [kind for kind in dict.fromkeys((*_OF_PAPERS, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE]
+USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_OF_PAPERS}]
 """What is shown until an act is chosen: all but the machine's own book-keeping."""
 _MOST_LINES: Final = 2**31 - 1  # that the column of their numbers holds
 
@@ -65,7 +64,7 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
         said = run_history(read, own, names, words, limit=len(own)).lines
         lines |= {(entry.instance_id, entry.seq): line for entry, line in zip(own, said, strict=True)}
     keys = [
-        (text(entry.details, "plan") if entry.kind in {SENT, DECIDED} else runs[entry.instance_id].business_key) or ""
+        (text(entry.details, "plan") if entry.kind in _OF_PAPERS else runs[entry.instance_id].business_key) or ""
         for entry in entries
     ]
     subjects = composition().panels.subjects(read, sorted(set(keys) - {""}))
@@ -84,20 +83,30 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
                 outcome=line.outcome,
                 comment=line.comment,
                 more=line.more,
-                facts=list(_papers(entry.details)) if entry.kind in {SENT, DECIDED} else (),
-                hashes=list(_hashes(entry.details)) if entry.kind in {SENT, DECIDED} else (),
+                facts=list(_papers(entry)) if entry.kind in _OF_PAPERS else (),
+                hashes=list(_hashes(entry.details)) if entry.kind in _OF_PAPERS else (),
                 proof=f"{where} · SHA-256 {entry.hash}",
             )
         )
     return found
 
 
-def _papers(details: Mapping[str, object]) -> Iterator[str]:
-    """Yield who has decided, and on which edition."""
+def _papers(entry: HistoryEntry) -> Iterator[str]:
+    """Yield who has decided, and on which edition; or which files came and went after that."""
+    details = entry.details
+    if after := mapping(details.get("after")):
+        body = text(after, "body")
+        said = f"{labels.label(labels.BODIES, body)} · {labels.word_of(body, text(after, 'outcome'), '')}"
+        yield _("Came after the decision: %(decision)s", decision=f"{said} · {_edition(after)}")
+        yield from (_("File added: %(name)s", name=text(one, "name")) for one in rows(details.get("added")))
+        yield from (_("File taken out: %(name)s", name=text(one, "name")) for one in rows(details.get("removed")))
+        return
     if body := text(details, "body"):
         yield labels.label(labels.BODIES, body)
     yield _edition(details)
-    yield from alarms_of(read_warrant(mapping(details.get(AUTHORITY))))
+    warrant = read_warrant(mapping(details.get(AUTHORITY)))
+    yield from alarms_of(warrant)
+    yield from dict.fromkeys(map(way_in_words, recent_ways(warrant, entry.at)))
 
 
 def _edition(details: Mapping[str, object]) -> str:
@@ -106,7 +115,8 @@ def _edition(details: Mapping[str, object]) -> str:
 
 def _hashes(details: Mapping[str, object]) -> Iterator[str]:
     """Yield the edition and each of its files with their hashes."""
-    yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
+    if "hash" in details:
+        yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
     for name, whose in (("files", ""), ("kept", _("With the plan as a whole"))):
         for file in rows(details.get(name)):
             said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)

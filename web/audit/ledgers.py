@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
@@ -10,15 +11,17 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
 
 from engine import SYSTEM
-from web.accounts.account_log import Deed
-from web.accounts.models import AccountAct
+from web.accounts.account_log import USE_OF, Deed
+from web.accounts.models import Account, AccountAct, OneTimeLink
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, numbers_in
 from web.core.composition import Reading, composition, directory
 from web.core.done_by_two import by_command
 from web.core.former_names import NamesThen
+from web.text.formatting import date_time
 from workflows.notifications.kinds import WayIn
 from workflows.plans.models import Document, FileRead
 from workflows.plans.reading import ReadingWay, editions_holding
@@ -35,6 +38,8 @@ ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
     WayIn.NAME: _l("Name changed"),
     Deed.INVITED: _l("Invited by e-mail"),
     Deed.INVITED_BY_SLIP: _l("Invited by a slip with a link"),
+    Deed.SLIP_USED: _l("Slip with a link used"),
+    Deed.INVITATION_USED: _l("Slip with the first invitation used"),
     Deed.LINK_SENT: _l("Link sent by e-mail"),
     Deed.SIGNED_OUT: _l("Devices signed out"),
     Deed.MADE: _l("Account made with a password"),
@@ -95,15 +100,37 @@ def _account_acts(read: Reading, asked: Asked, before: str, limit: int) -> list[
             about=names.at(one.person_id, one.at) or one.person_id,
             url=url_for("staffing.person", person_id=one.person_id),
             comment=one.reason,
+            facts=[_use_in_words(read.session, one)] if one.kind in USE_OF else (),
         )
         for one in rows
     ]
 
 
+def _use_in_words(session: Session, slip: AccountAct) -> str:
+    at = _used_at(session, slip)
+    return str(_("It was used on %(when)s.", when=date_time(at)) if at else _("No use of it is on record."))
+
+
+def _used_at(session: Session, slip: AccountAct) -> dt.datetime | None:
+    """Return when a slip was used; of one that is older than such records its link tells, as long as that is kept."""
+    later = select(AccountAct).where(AccountAct.person_id == slip.person_id, AccountAct.id > slip.id)
+    later = later.where(AccountAct.kind.in_([slip.kind, USE_OF[slip.kind]]))
+    following = session.scalar(later.order_by(AccountAct.id).limit(1))
+    if following is not None and following.kind != slip.kind:
+        return following.at
+    link = select(OneTimeLink.used_at).join(Account, Account.id == OneTimeLink.account_id)
+    link = link.where(Account.person_id == slip.person_id, OneTimeLink.created_at == slip.at)
+    return session.scalar(link.order_by(OneTimeLink.id).limit(1))
+
+
 def _who(act: AccountAct, names: NamesThen) -> str:
-    if act.actor == SYSTEM.id:
-        return by_command(act.operator)
-    return names.both(act.actor, act.approved_by, act.at)
+    who = by_command(act.operator) if act.actor == SYSTEM.id else names.both(act.actor, act.approved_by, act.at)
+    return as_maker(act.kind, who)
+
+
+def as_maker(kind: str, who: str) -> str:
+    """Return who stands behind an act; of a slip that was used it is only known who made it."""
+    return str(_("The slip was made by: %(who)s", who=who)) if kind in USE_OF.values() else who
 
 
 READINGS: Final = Register(

@@ -9,11 +9,11 @@ from flask import render_template
 from flask_login import current_user
 from sqlalchemy import func, select
 
-from web.audit.centre import missed_intake, still_unsigned, unsigned_submissions
+from web.audit.centre import is_accepted, last_signed, missed_intake, still_unsigned, unsigned_submissions
 from web.audit.comparing import compare
 from web.audit.course import course_of
 from web.audit.proof import proof_of
-from web.audit.signatures import people_in, rights_of, shortcut_to, signed_at
+from web.audit.signatures import decided_before, people_in, rights_of, shortcut_to, signed_at
 from web.audit.views import blueprint
 from web.core.composition import directory, reading
 from web.core.route_guards import requires_role
@@ -58,6 +58,9 @@ def report(cycle: str, unit: str) -> str:
             course=course,
             unsigned=unsigned,
             still_unsigned=still_unsigned(view.page, unsigned),
+            last_signed=last_signed(view.page),
+            is_accepted=partial(is_accepted, view.page),
+            decided_before=partial(decided_before, view.page),
             missed=missed_intake(read, document, view.page),
             unresolved=unresolved,
             shortcut=shortcut_to(view.page, unresolved, compared.done),

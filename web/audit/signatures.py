@@ -10,7 +10,11 @@ from typing import Final, TypeAlias
 from flask_babel import gettext as _
 
 from engine import SYSTEM, Actor, HistoryEntry
+from web.accounts.account_log import Deed
+from web.audit.ledgers import ACCOUNT_ACTS, as_maker
+from web.audit.terms import operators_then
 from web.core.composition import Reading
+from web.core.done_by_two import by_command
 from web.core.former_names import NamesThen
 from web.plans.edition_panel import last_resolution
 from web.text.formatting import date_time
@@ -21,11 +25,13 @@ from workflows.plans.queries.registers import DecisionView, FileView, SendingVie
 from workflows.plans.states import Outcome
 from workflows.plans.values import mapping
 from workflows.plans.warrants import Given, Warrant, read_warrant, warrant_of
+from workflows.plans.ways_in import RECENT, Opening
 
 Act: TypeAlias = tuple[str, str, dt.datetime]
 """Who, in which capacity, and when."""
 
 _CORRECTING: Final = "correct"
+_FIRST: Final = (Deed.INVITATION_USED, Deed.MADE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +40,35 @@ class Right:
 
     warrant: Warrant
     is_attested: bool
+    at: dt.datetime  # of the act
+    operators: Mapping[dt.datetime, str]  # who ran the commands that the warrant names
+
+    @property
+    def is_opened(self) -> bool:
+        """Whether somebody else could lately have got into an account that was in use."""
+        return any(one.kind not in _FIRST for one in recent_ways(self.warrant, self.at))
+
+    def ways_in(self, names: NamesThen) -> list[tuple[str, str]]:
+        """Return the recent ways into the account, each with its mark; else the last one, unless it is the first."""
+        recent = recent_ways(self.warrant, self.at)
+        shown = recent or [one for one in self.warrant.ways_in[:1] if one.kind not in _FIRST]
+        return [
+            (
+                way_in_words(one) if recent else "",
+                " · ".join((str(ACCOUNT_ACTS[one.kind]), date_time(one.at), self._by(one, names))),
+            )
+            for one in shown
+        ]
+
+    def _by(self, one: Opening, names: NamesThen) -> str:
+        return as_maker(one.kind, self._who(one.asked_by, one.approved_by, one.at, names))
+
+    def _who(self, asker: str, approver: str, at: dt.datetime, names: NamesThen) -> str:
+        if asker != SYSTEM.id:
+            return names.both(asker, approver or asker, at)
+        if at in self.operators:
+            return f"{by_command(self.operators[at])} · {_('Done alone, without a second person')}"
+        return str(_("The system or a command of the operator, without a second person"))
 
     @property
     def alarms(self) -> list[str]:
@@ -47,9 +82,7 @@ class Right:
             return str(_("The register shows no position or order for this act."))
         if one.given is Given.BY_TWO:
             return ""
-        who = _("The system or a command of the operator, without a second person")
-        if one.given is not Given.BY_SYSTEM:
-            who = names.both(one.asked_by, one.approved_by or one.asked_by, one.entered)
+        who = self._who(one.asked_by, one.approved_by, one.entered, names)
         return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(one.entered), who=who))
 
 
@@ -80,22 +113,39 @@ def alarms_of(warrant: Warrant) -> Iterator[str]:
         yield _("asked for or approved their own position or order")
 
 
+def recent_ways(warrant: Warrant, at: dt.datetime) -> list[Opening]:
+    """Return the ways into an account that others have had a hand in shortly before an act."""
+    return [one for one in warrant.ways_in if at - one.at <= RECENT]
+
+
+def way_in_words(one: Opening) -> str:
+    """Return the mark of a recent one."""
+    if one.kind in _FIRST:
+        return str(_("new account, first opened through another's hands"))
+    return str(_("another person could get into this account shortly before"))
+
+
 def rights_of(read: Reading, acts: Iterable[Act], lines: Sequence[HistoryEntry]) -> dict[Act, Right]:
     """Return by what right each act of a person was done; `lines` are those about decided papers."""
     attested = {(one.actor, one.capacity, one.at): mapping(one.details.get(AUTHORITY)) for one in lines}
-    found = {}
+    found: dict[Act, tuple[Warrant, bool]] = {}
     for act in dict.fromkeys(acts):
         person, capacity, at = act
         if kept := attested.get(act):
-            found[act] = Right(read_warrant(kept), is_attested=True)
+            found[act] = read_warrant(kept), True
         elif person not in {"", SYSTEM.id}:
-            found[act] = Right(warrant_of(read.session, Actor(person, capacity), at), is_attested=False)
-    return found
+            found[act] = warrant_of(read.session, Actor(person, capacity), at), False
+    moments = {one.entered for one, _is in found.values() if one.entered and one.given is Given.BY_SYSTEM}
+    moments |= {way.at for one, _is in found.values() for way in one.ways_in if way.asked_by == SYSTEM.id}
+    operators = operators_then(read.session, moments)
+    return {act: Right(warrant, is_attested, act[2], operators) for act, (warrant, is_attested) in found.items()}
 
 
 def people_in(rights: Mapping[Act, Right]) -> set[str]:
     """Return who has asked for or approved any of them."""
-    return {who for one in rights.values() for who in (one.warrant.asked_by, one.warrant.approved_by) if who}
+    given: list[Warrant | Opening] = [one.warrant for one in rights.values()]
+    given += [way for one in rights.values() for way in one.warrant.ways_in]
+    return {who for one in given for who in (one.asked_by, one.approved_by) if who}
 
 
 def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> Signed:
@@ -105,6 +155,12 @@ def signed_at(page: PlanPage, edition: int | None, at: dt.datetime) -> Signed:
     gone = [file for file in there if any(not one.came_after(at) for one in file.superseded_by)]
     later = [file for file in page.files if file.came_after(at)]
     return Signed([*own, *(file for file in there if file not in gone)], gone, later)
+
+
+def decided_before(page: PlanPage, file: FileView) -> DecisionView | None:
+    """Return the last decision on an edition that a file of the plan as a whole came after."""
+    before = [one for one in page.decisions if one.edition and not one.correction and file.came_after(one.at)]
+    return max(before, key=lambda one: (one.at, one.id), default=None)
 
 
 def shortcut_to(page: PlanPage, edition: int | None, done: Sequence[HistoryEntry]) -> Shortcut | None:

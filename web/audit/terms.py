@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -27,7 +27,11 @@ def causes_of(session: Session, changes: Iterable[TermChange]) -> dict[int | Non
 
 def operators_of(session: Session, rows: Iterable[Holding | ActingOrder | Correction]) -> dict[dt.datetime, str]:
     """Return by their moments who ran the commands that have written some rows: with an account, or from a list."""
-    moments = {one.recorded_at for one in rows if one.recorded_by == SYSTEM.id}
+    return operators_then(session, {one.recorded_at for one in rows if one.recorded_by == SYSTEM.id})
+
+
+def operators_then(session: Session, moments: Collection[dt.datetime]) -> dict[dt.datetime, str]:
+    """Return the same for some moments at which the system has written."""
     if not moments:
         return {}
     acts = select(AccountAct.at, AccountAct.operator).where(AccountAct.at.in_(moments), AccountAct.operator != "")

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from dataclasses import astuple
+from dataclasses import astuple, replace
 from itertools import islice
 from typing import Final
 from urllib.parse import urlencode
@@ -29,6 +29,7 @@ ON_A_PAGE: Final = 50
 IN_A_SHEET: Final = 10_000
 _AT_ONCE: Final = 500
 _PERSON: Final = "v:person"
+_DAYS: Final = ("v:first", "v:last")
 REGISTERS: Final = (HISTORIES, READINGS, AUTHORITY, ACCOUNTS)
 blueprint = Blueprint("audit", __name__, url_prefix="/audit")
 
@@ -93,6 +94,7 @@ def _search(register: Register) -> ResponseReturnValue:
             is_narrowed=any(astuple(asked)),
             found=found[:ON_A_PAGE],
             searched=searched,
+            elsewhere=_elsewhere(read, register, typed, asked),
             before=before,
             next=found[ON_A_PAGE - 1].place if len(found) > ON_A_PAGE else "",
         )
@@ -103,6 +105,16 @@ def _query(typed: Mapping[str, list[str]], asked: Asked) -> str:
     """Return a search as a part of an address: the person by id, whether chosen or found by the name that was typed."""
     kept = {name: values for name, values in typed.items() if not name.startswith(_PERSON)} | {_PERSON: [asked.person]}
     return urlencode([(name, value) for name, values in kept.items() for value in values if value])
+
+
+def _elsewhere(read: Reading, shown: Register, typed: Mapping[str, list[str]], asked: Asked) -> list[tuple[str, str]]:
+    """Return title and address of the other registers that have lines of the person, in the same days."""
+    if not asked.person:
+        return []
+    wide = replace(asked, unit="", cycle="", act="")
+    query = _query({name: values for name, values in typed.items() if name.startswith(_DAYS)}, wide)
+    others = (one for one in REGISTERS if one is not shown and one.find(read, wide, "", 1))
+    return [(str(one.title), f"{url_for(one.endpoint)}?{query}#lists") for one in others]
 
 
 def _plans(read: Reading, asked: Asked) -> list[tuple[str, str]]:

@@ -123,10 +123,12 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     Raises:
         DatabaseUnavailable: It does not answer, is of another version, or there is none.
     """
+    from web.accounts.account_log import opened_by_others
     from web.accounts.models import who_signs_in, whose_is_closed
     from workflows.install import open_engine
     from workflows.organization.closed_accounts import know_closed
     from workflows.organization.last_administrator import keep_administrator
+    from workflows.plans.ways_in import know_openings
 
     settings = read_settings()
     url = settings.database_url
@@ -136,6 +138,7 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     try:
         keep_administrator(engine, who_signs_in(demo=settings.demo))
         know_closed(engine, whose_is_closed())
+        know_openings(engine, opened_by_others())
         yield engine
     finally:
         engine.close()

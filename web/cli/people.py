@@ -83,6 +83,7 @@ def _import(file: Path, province: str | None, *, dry_run: bool) -> tuple[Proposa
             if taken.readdressed:
                 settings = read_settings(signs=has_mail(read_settings()))
                 readdress(uow.session, taken.readdressed, now=uow.now, settings=settings)
+                tell_owners(uow, owners_among(uow.session, taken.readdressed), WayIn.ADDRESS, by=uow.actor.id)
     return taken.proposal, taken, home
 
 

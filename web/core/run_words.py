@@ -27,6 +27,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "values_erased": _l("A name was taken out, on request"),
     "edition_sent": _l("Papers that were sent on"),
     "edition_decided": _l("Papers that were decided on"),
+    "kept_files_changed": _l("Files kept with the plan changed after a decision"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),
     "message_thrown": _l("Message sent"),

@@ -25,6 +25,7 @@ class Decided:
     explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
     resolution: DecisionView | None  # the committee's last one, where that is on another edition
     unchanged: SendingView | None  # it comes to an added step once more with the very same files
+    unsigned: DecisionView | None  # its signature was skipped
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
 
@@ -42,6 +43,8 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     edition = next((one for one in page.editions if one.number == number), None)
     resolution = resolutions[-1] if leaves_the_unit and resolutions and resolutions[-1].edition != number else None
     explained = [one for one in _last_way(sendings) if one.missing or (one.reason and resolution is not None)]
+    signed = last_word([one for one in decisions if one.edition == number], SIGNERS)
+    is_unsigned = signed is not None and signed.outcome == Outcome.SKIPPED and task.element_id != SIGNING
     return Decided(
         number=number,
         edition=edition,
@@ -49,6 +52,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
         unchanged=_unchanged(page, task) if edition is not None else None,
+        unsigned=signed if is_unsigned and leaves_the_unit else None,
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended,
     )

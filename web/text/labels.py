@@ -4,12 +4,14 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from dataclasses import replace
 
 from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import SYSTEM
+from web.text.template_texts import language
 from workflows.calendar import Unit
 from workflows.plans.agendas import UNITED, WHY_UNITED
 from workflows.plans.cycle_dates import CycleDate
@@ -273,6 +275,12 @@ def decision_word(decision: DecisionView) -> str:
     if decision.is_receipt:
         return str(_("receipt recorded by the system"))
     return word_of(decision.body if decision.subject == "plan" else "", decision.outcome, decision.word)
+
+
+def decision_words(decision: DecisionView) -> str:
+    """Return the same; to readers of English the outcome in their language, with the chosen word behind it."""
+    chosen, usual = decision_word(decision), decision_word(replace(decision, word=""))
+    return chosen if language() == "th" or chosen == usual else f"{usual} ({chosen})"
 
 
 def word_of(body: str, outcome: str, word: str) -> str:

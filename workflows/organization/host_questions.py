@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any, TypeAlias
 from weakref import WeakKeyDictionary
 
 from sqlalchemy import Engine, Select
@@ -12,19 +12,22 @@ from sqlalchemy.orm import Session
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
+Question: TypeAlias = "Select[*tuple[Any, ...]]"
+"""Its first column is the id of a person."""
+
 
 class HostQuestion:
     """A question for ids of people, by installation: one process may hold several, and a demo counts otherwise."""
 
     def __init__(self) -> None:
-        self._asked: WeakKeyDictionary[Engine, Select[str]] = WeakKeyDictionary()
+        self._asked: WeakKeyDictionary[Engine, Question] = WeakKeyDictionary()
 
-    def know(self, engine: ProcessEngine, question: Select[str]) -> None:
+    def know(self, engine: ProcessEngine, question: Question) -> None:
         """From now on ask this question in the database of an engine."""
         with engine.reading() as read:
             self._asked[read.session.connection().engine] = question
 
-    def of(self, session: Session) -> Select[str] | None:
+    def of(self, session: Session) -> Question | None:
         """Return the question; None where the host has left none."""
         return self._asked.get(session.connection().engine)
 

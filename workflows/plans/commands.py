@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from contextlib import nullcontext
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
@@ -20,6 +21,7 @@ from workflows.plans.cycles import NewCycle, get_cycle
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
 from workflows.plans.movers import REVIEW
+from workflows.plans.papers import attesting_kept
 from workflows.plans.postponements import ending_with_last_answer
 from workflows.plans.reissues import following, moves
 from workflows.plans.review import documents_of
@@ -204,10 +206,11 @@ def attach_file(
     place = edition.id if edition is not None else None
     called = clean_name(name, KIND_OF_TYPE[stored.media_type])
     before = {(one.role, one.sha256) for one in files.namesakes(uow.session, document, place, called)}
-    file = files.add_file(
-        uow.session, document, stored, name=name, role=role, edition=edition, supersedes=supersedes,
-        actor=uow.actor, now=uow.now,
-    )  # fmt: skip
+    with nullcontext() if to_edition else attesting_kept(uow, document):
+        file = files.add_file(
+            uow.session, document, stored, name=name, role=role, edition=edition, supersedes=supersedes,
+            actor=uow.actor, now=uow.now,
+        )  # fmt: skip
     beside = files.namesakes(uow.session, document, place, called)
     after = {(one.role, one.sha256) for one in beside}
     doubles = len({(one.role, one.sha256) for one in beside if one.id != file.supersedes}) > 1
@@ -240,7 +243,7 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
             FileRole(named.role), named.name, to_edition=False, supersedes=named.id if stays else named.supersedes
         )
         if not stays:
-            files.remove_file(uow.session, named, now=uow.now)
+            detach_file(uow, named.id)
         return place
     edition = copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
     file = copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
@@ -268,7 +271,10 @@ def detach_file(uow: UnitOfWork, file_id: int) -> None:
         PlanNotFound: There is no such file.
         EditionFrozen: Its edition does not change any more.
     """
-    files.remove_file(uow.session, files.get_file(uow.session, file_id), now=uow.now)
+    file = files.get_file(uow.session, file_id)
+    document = uow.session.get_one(Document, file.document_id)
+    with attesting_kept(uow, document) if file.edition_id is None else nullcontext():
+        files.remove_file(uow.session, file, now=uow.now)
 
 
 def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, edition: int, proof: str) -> None:

@@ -20,6 +20,7 @@ NAMES = {
     FileRole.SURVEY: "รายงานผลการสำรวจ",
     FileRole.ATTACHMENT: "เอกสารประกอบ",
 }
+SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
 ALSO_OF_THE_PLAN = frozenset({FileRole.MINUTES, FileRole.SURVEY})
 """Members that may hang on the plan as a whole instead of on one edition."""
 

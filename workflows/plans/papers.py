@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from typing import Final
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -15,8 +18,12 @@ from workflows.plans.package import kept_with
 from workflows.plans.states import Outcome
 from workflows.plans.warrants import warrant_of
 
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
 SENT: Final = "edition_sent"
 DECIDED: Final = "edition_decided"
+KEPT_CHANGED: Final = "kept_files_changed"
 AUTHORITY: Final = "authority"
 SUPERSEDED_BY: Final = "superseded_by"
 
@@ -47,6 +54,34 @@ def decided_on(session: Session, document: Document, edition: Edition, decision:
 def by_what_right(session: Session, actor: Actor, now: dt.datetime) -> dict[str, object]:
     """Return what the register, which no hash covers, says just now of whoever decides."""
     return {AUTHORITY: warrant_of(session, actor, now).written()}
+
+
+@contextmanager
+def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
+    """Write a line where the files of the plan as a whole change in here, after an edition was decided on."""
+    session = uow.session
+    session.refresh(document, with_for_update=True)
+    before = [_listed(file) for file in kept_with(session, document)]
+    yield
+    decided = select(Decision).where(Decision.document_id == document.id, Decision.edition_number.is_not(None))
+    last = session.scalar(decided.order_by(Decision.id.desc()).limit(1))
+    kept = kept_with(session, document)
+    after = [_listed(file) for file in kept]
+    if last is None or document.process_instance_id is None or before == after:
+        return
+    said = {
+        "plan": document.plan_key,
+        "after": {
+            "decision": last.id,
+            "body": str(last.body),
+            "outcome": str(last.outcome),
+            "edition": last.edition_number,
+        },
+        "added": [one for one in after if after.count(one) > before.count(one)],
+        "removed": [one for one in before if before.count(one) > after.count(one)],
+        "kept": [_listed(file, others) for file, others in with_successors(kept)],
+    }
+    uow.history.attest(str(document.process_instance_id), KEPT_CHANGED, said, element_id=None)
 
 
 def _listed(file: PlanFile, successors: tuple[Upload, ...] = ()) -> dict[str, object]:

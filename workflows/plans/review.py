@@ -16,9 +16,10 @@ from workflows.plans.cycles import units_of
 from workflows.plans.decisions import About, record
 from workflows.plans.documents import get_edition
 from workflows.plans.models import Cycle, Decision, Document, Edition
+from workflows.plans.package import SIGNED_LETTER
 from workflows.plans.results import tell_meeting, tell_objected
 from workflows.plans.standing import DEFERRED, REFUSED, standings_of
-from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage, Subject
+from workflows.plans.states import FORWARD, SIGNERS, Body, DocumentState, Outcome, ReviewStage, Subject
 from workflows.plans.values import code, mapping, number, rows, text
 
 Answers = Callable[[Document], bool]
@@ -86,6 +87,12 @@ def intake_now(session: Session, cycle: Cycle) -> list[dict[str, object]]:
     ]
 
 
+def _came_unsigned(session: Session, document: Document, edition: int | None) -> bool:
+    said = select(Decision.outcome).where(Decision.document_id == document.id, Decision.edition_number == edition)
+    last = said.where(Decision.body.in_(SIGNERS)).order_by(Decision.id.desc()).limit(1)
+    return session.scalar(last) == Outcome.SKIPPED
+
+
 def log_arrival(
     session: Session, cycle: Cycle, document: Document, submission: object, *, actor: Actor, now: dt.datetime
 ) -> dict[str, object]:
@@ -100,10 +107,13 @@ def log_arrival(
         about = About(cycle=cycle, body=Body.CENTRAL_TEAM, subject=Subject.REVIEW, document=document)
         record(session, about, {"outcome": Outcome.NOTE}, actor=actor, now=now)
     session.flush()
-    missing = values.get("missing")
+    named, edition = values.get("missing"), number(values, "edition")
+    missing = list(named) if isinstance(named, Sequence) and not isinstance(named, str) else []
+    if SIGNED_LETTER not in missing and _came_unsigned(session, document, edition):
+        missing.insert(0, SIGNED_LETTER)
     return {
-        "edition": number(values, "edition"),
-        "missing": list(missing) if isinstance(missing, Sequence) and not isinstance(missing, str) else [],
+        "edition": edition,
+        "missing": missing,
         "unchanged": unchanged or ended,  # reviews of earlier versions screen whatever is not
         "settled": unchanged or ended,
         "objection": values.get("objection") is True,

@@ -15,7 +15,8 @@ from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder, Correction, Holding, covers
 from workflows.organization.roles import ADMIN
 from workflows.organization.term_changes import Days, TermHistory, is_change
-from workflows.plans.values import text
+from workflows.plans.values import rows, text
+from workflows.plans.ways_in import Opening, openings_of, read_opening
 from workflows.repairs.authors import authors_of, changers_of
 
 
@@ -39,6 +40,7 @@ class Warrant:
     asked_by: str = ""
     approved_by: str = ""
     entered: dt.datetime | None = None
+    ways_in: tuple[Opening, ...] = ()
 
     def written(self) -> dict[str, object]:
         """Return it as a line of the history keeps it."""
@@ -48,6 +50,7 @@ class Warrant:
             "asked_by": self.asked_by,
             "approved_by": self.approved_by,
             "entered": self.entered.isoformat() if self.entered else "",
+            "ways_in": [one.written() for one in self.ways_in],
         }
 
 
@@ -60,6 +63,7 @@ def read_warrant(kept: Mapping[str, object]) -> Warrant:
         text(kept, "asked_by"),
         text(kept, "approved_by"),
         dt.datetime.fromisoformat(entered) if entered else None,
+        tuple(map(read_opening, rows(kept.get("ways_in")))),
     )
 
 
@@ -87,12 +91,14 @@ def warrant_of(session: Session, actor: Actor, at: dt.datetime) -> Warrant:
     term: Holding | ActingOrder | None = next((one for one in orders if one.id == order), None)
     if order is None:
         term = next((one for one in reversed(held) if one.position == position), None)
+    ways_in = openings_of(session, actor.id, at)
     if term is None:
-        return Warrant(administrator, Given.UNKNOWN)
+        return Warrant(administrator, Given.UNKNOWN, ways_in=ways_in)
     change = _stretched_to(session, term, at)
     ((asker, approver),) = changers_of(session, [change]) if change else authors_of(session, [term])
     entered = change.recorded_at if change else term.recorded_at
-    return Warrant(administrator, how_given(actor.id, asker, approver), asker, second_of(asker, approver), entered)
+    given = how_given(actor.id, asker, approver)
+    return Warrant(administrator, given, asker, second_of(asker, approver), entered, ways_in)
 
 
 def _in_force(kind: type[Holding | ActingOrder], person: str, at: dt.datetime) -> list[ColumnElement[bool]]:

@@ -88,6 +88,7 @@ def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str
     report = html.fromstring(auditor.get(f"/audit/plans/{key}").text)
     parts = {one.get("aria-labelledby"): one.text_content() for one in report.xpath("//main//section")}
     assert deputy in parts["decisions-title"]
+    assert "ผู้ว่าราชการจังหวัด (โดยผู้ปฏิบัติหน้าที่แทน)" in parts["decisions-title"]
     assert not report.xpath('//*[@id="differences"]')
     assert book.sha256 in parts["files-title"]
     assert name(product, GOVERNOR) in parts["readers-title"]
