@@ -143,3 +143,22 @@ def test_invitees_are_not_repeated_without_a_word() -> None:
         "Row 3: “นางอารี · สสจ.ลำพูน” may repeat row 1. Take one out if so.",
         f"“{CIVIL}” stands in row 4 already, and was not added again.",
     ]
+
+
+def test_a_column_of_an_unknown_heading_goes_into_no_field_in_silence() -> None:
+    bound = minutes("opinions", "ที่\tภาคส่วน\tหน่วยงาน\tข้อเสนอ\tการดำเนินการ\n1\tประชาชน\tนายจร\tขอถนน\tรับไว้")
+    assert table(bound, "opinions") == [["citizen", "นายจร", "", "ขอถนน"]]
+    assert remarks(bound) == ["Row 1: there is no column for “รับไว้”."]
+
+    bound = minutes("opinions", "ภาคส่วน\tหน่วยงาน\tเรื่อง\tสิ่งที่ขอ\nประชาชน\tนายจร\tถนน\tขอถนน")
+    assert table(bound, "opinions") == [["citizen", "นายจร", "ถนน", "ขอถนน"]]
+    assert remarks(bound) == ["Column “สิ่งที่ขอ” was taken to mean “ความเห็น”. If it does not, take the paste back."]
+
+
+def test_two_signers_of_one_office_are_told_of_and_a_municipality_has_its_sector() -> None:
+    lines = ["ชื่อ\tหน่วยงาน\tลายมือชื่อ", "นายหนึ่ง ดี\tอบจ.ลำพูน\tหนึ่ง", 'นางสอง ดี\t"\tสอง', "นายกเทศมนตรี\tทต.คลองขุด\tสาม"]
+    bound = minutes("attendance", "\n".join(lines))
+
+    assert table(bound, "uninvited") == [["นายกเทศมนตรี · ทต.คลองขุด", "local"]]
+    names = "“นายหนึ่ง ดี อบจ.ลำพูน”, “นางสอง ดี อบจ.ลำพูน”"
+    assert f"Row 2, “{LOCAL}”, counts once, though several lines name it: {names}." in remarks(bound)

@@ -25,16 +25,20 @@ def choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, f
     in_order = not any(entry.texts(Role.NAME, Role.FACT) or _names_elsewhere(entry, question) for entry in entries)
     meant = _in_order(sheet, question, first, put) if in_order else _by_name(entries, question, put)
     said: dict[int, list[Answer]] = {}
+    people: dict[int, dict[str, None]] = {}
     is_unsure = False  # a line that has found no row may deny what is proposed for one
     for entry, rows in zip(entries, meant, strict=False):
         answer = reader.of(entry, " ".join(question.rows.names[row] for row in rows))
         if len(rows) == 1:
             said.setdefault(rows[0], []).append(answer)
+            if question.usual and answer.code not in {"", question.denial}:
+                people.setdefault(rows[0], {})[short(" ".join(entry.texts(Role.NAME)))] = None
             continue
         is_unsure |= bool(rows) or not answer.code or answer.code != question.usual
         _without_row(entry, rows, answer, question, put, is_list=any(meant))
     for row, answers in sorted(said.items()):
         _answer(node, row, answers, question, now, put=put)
+    put.remarks += [_as_one(row, [*names], question) for row, names in sorted(people.items()) if len(names) > 1]
     if any(answer.by_name_only for answers in said.values() for answer in answers):
         label = question.asked.label
         put.remarks.append(
@@ -46,10 +50,17 @@ def choose(node: Node, lines: Sequence[Line], now: Typed, written: Written, *, f
         _pass_over(node, [*said], question, now, put, empties=(is_whole or is_unsure) and (not in_order or 0 in said))
     elif put.strangers and not any(question.choice(cell) for entry in entries for cell in entry.line.cells):
         put.remarks += filter(None, [accepted_words(question.asked)])
+    for heading in dict.fromkeys(column.guessed for entry in entries for column in entry.columns if column.guessed):
+        put.tell_guessed(heading, question.asked)
     put.tell_joined(sheet.joined)
     put.leave_out_titles(sheet.titles)
     put.remarks += [_("All from “%(text)s” on was left out.", text=short(line.text)) for line in sheet.rest[:1]]
     return put
+
+
+def _as_one(row: int, names: Sequence[str], question: Question) -> str:
+    facts = {"number": row + 1, "name": short(question.rows.names[row]), "names": "”, “".join(names)}
+    return str(_("Row %(number)s, “%(name)s”, counts once, though several lines name it: “%(names)s”.", **facts))
 
 
 def _question(node: Node, written: Written) -> Question:

@@ -57,6 +57,7 @@ class Column:
 
     role: Role = Role.NAME
     code: str = ""
+    guessed: str = ""  # its heading, where only its cells say that it is for the answer
 
 
 @dataclass(frozen=True, slots=True)
@@ -219,7 +220,7 @@ def _columns(headings: Sequence[str], below: Sequence[Line], question: Question)
             columns[at] = Column(Role.REASON)
         elif column.role is Role.OTHER and not roles & {Role.ANSWER, Role.TICK, Role.SIGNATURE}:
             words = (cell for line in below for cell in line.cells[at : at + 1] if len(cell) > 1)  # no ticks
-            columns[at] = Column(Role.ANSWER) if any(map(question.choice, words)) else column
+            columns[at] = Column(Role.ANSWER, guessed=headings[at]) if any(map(question.choice, words)) else column
     return columns
 
 

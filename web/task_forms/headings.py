@@ -40,14 +40,19 @@ def is_heading(cell: str, fields: Sequence[Field]) -> bool:
     return _counts(cell) or bool(parts and parts <= _KNOWN) or any(parts == set(_parts(one.label)) for one in fields)
 
 
+def is_recognised(cell: str, fields: Sequence[Field]) -> bool:
+    """Tell whether a heading says for sure what its column is: as a whole, or by the first of its parts."""
+    return is_heading(cell, fields) or "".join(_parts(cell)[:1]) in _KNOWN
+
+
 def columns_of(cells: Sequence[str], asked: Sequence[Field]) -> list[Field | None]:
-    """Return the field of each column by its heading; one that is worded otherwise is the field in its place."""
+    """Return the field of each column by its heading; an unknown one goes only into a needed field without any."""
     named = [None if _counts(cell) else field_headed(cell, asked) for cell in cells]
     unknown = [place for place, cell in enumerate(cells) if named[place] is None and not is_heading(cell, asked)]
     missing = [entry for entry in asked if entry not in named]
     if len(unknown) == len(missing):
         for place, entry in zip(unknown, missing, strict=True):
-            named[place] = entry
+            named[place] = entry if entry.required else None
     return named
 
 

@@ -9,7 +9,7 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.task_forms.headings import columns_of
+from web.task_forms.headings import field_headed
 from web.task_forms.schema import Field, FieldType
 from web.task_forms.tree import Node
 from web.task_forms.values import Raw
@@ -97,7 +97,7 @@ def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
         if not other.field.fixed_rows or not shown:
             continue
         *facts, naming = shown
-        (by,) = columns_of([naming.label], asked)
+        by = field_headed(naming.label, asked)
         for fact in facts:
             entry = next((one for one in asked if one.label == fact.label), None)
             if entry is not None and by is not None and by is not entry:

@@ -55,6 +55,12 @@ class Put:
         texts = (line.text for line in lines if line.text)
         self.remarks += [_("“%(text)s” stands above the headings and was left out.", text=text) for text in texts]
 
+    def tell_guessed(self, heading: str, entry: Field) -> None:
+        """Say into which field a column went whose heading is not known."""
+        facts = {"heading": short(heading), "label": entry.label}
+        told = _("Column “%(heading)s” was taken to mean “%(label)s”. If it does not, take the paste back.", **facts)
+        self.remarks += [] if told in self.remarks else [told]
+
     def tell_joined(self, lines: Sequence[Line]) -> None:
         """Say which lines were read as part of the row above them."""
         if lines:

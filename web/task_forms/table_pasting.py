@@ -8,11 +8,12 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.task_forms.choice_pasting import choose
-from web.task_forms.headings import columns_of, is_heading
+from web.task_forms.headings import columns_of, is_heading, is_recognised
 from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside
 from web.task_forms.paste_report import Put, Typed, Written, accepted_words, short
 from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
+from web.task_forms.sectors import sectors_by_name
 from web.task_forms.tree import MAX_ROWS, Node, typed_rows
 from workflows.lists.paragraphs import rejoined
 from workflows.lists.pasted import Line, counts
@@ -94,7 +95,7 @@ def add_rows(
     unfit: dict[int, list[tuple[int, str]]] = {}  # by column: row and text
     if lines and _is_heading(lines[0], parent.children, written):
         headings, lines = lines[0].cells, lines[1:]
-        columns = columns_of(headings, _asked(parent))
+        columns = _by_headings(headings, _asked(parent), put)
     else:
         columns = _in_order(lines, _asked(parent), written, first=start[1])
     rows = list(dict.fromkeys([*(row.row for row in node.children), *typed_rows(parent, now)]))  # another paste's too
@@ -127,6 +128,7 @@ def add_rows(
             if cell and not entry and not (place == 0 and column is None and counts(cell)):
                 unfit.setdefault(place, []).append((rows.index(row) + 1, cell))
     taken_over = [told for one in known if (told := _take_over(one, parent, filled, now, written))]
+    taken_over += sectors_by_name(parent, filled, now, written)
     _tell_lacking(parent, columns if headings else _asked(parent), filled, now, put)
     put.remarks += taken_over
     for place, cells in sorted(unfit.items()):
@@ -136,6 +138,15 @@ def add_rows(
             _tell_unfit(cells, [column.in_row(parent, rows[number - 1]) for number, _text in cells], now, put)
     now[f"{parent.name}:row"] = rows
     return put
+
+
+def _by_headings(headings: Sequence[str], asked: Sequence[Field], put: Put) -> list[Field | None]:
+    """Return the field of each column, and tell of those that are only guessed."""
+    columns = columns_of(headings, asked)
+    for heading, column in zip(headings, columns, strict=True):
+        if column is not None and heading and not is_recognised(heading, asked):
+            put.tell_guessed(heading, column)
+    return columns
 
 
 def _repeated(
