@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import io
 from collections.abc import Callable, Iterable
+from functools import partial
 from http import HTTPStatus
 from pathlib import Path
 from typing import Final
@@ -22,7 +23,7 @@ from workflows.organization.capacities import Directory
 from workflows.plans.commands import attach_file
 from workflows.plans.consultations import invite, keep_opinions, open_consultation
 from workflows.plans.documents import get_edition, seal
-from workflows.plans.models import Document, PlanFile
+from workflows.plans.models import DataReturn, Document, PlanFile
 from workflows.plans.states import EditionState, FileRole, Sector
 
 MANUAL: Final = Path(__file__).parents[2] / "docs/organization.md"
@@ -36,6 +37,8 @@ WHO: Final = {
     CLUSTER: {"its unit": ("cluster_office", "cluster_head"), "partners": ("province_strategy", "governor")},
 }
 SPEAKER: Final = "นางสาวผู้พูด สมมติ"
+DATA: Final = "ผลผลิตครั่ง"
+OF_PROVINCES: Final = "other offices' typed data; the analysis, once handed in"  # a cluster asks no offices
 
 
 def read_table() -> dict[str, dict[str, bool]]:
@@ -63,22 +66,22 @@ def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
     document.submitted_at = now
 
 
-def book_of(walls: Walls, plan: str) -> str:
+def book_of(walls: Walls, plan: str, kind: FileRole = FileRole.PLAN) -> str:
     """Return the address of the plan book; the cluster writes its own when it is first asked for."""
     engine = walls.product.engine
     books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
     with engine.reading() as read:
-        book = read.session.scalar(books.where(PlanFile.role == FileRole.PLAN))
+        book = read.session.scalar(books.where(PlanFile.role == kind))
     if book is None:
         stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
         with engine.unit_of_work(SYSTEM) as uow:
-            book = attach_file(uow, plan, stored, name="แผน.pdf", role=FileRole.PLAN).file_id
+            book = attach_file(uow, plan, stored, name=f"{kind}.pdf", role=kind).file_id
     return f"/plans/{plan}/files/{book}"
 
 
-def reads_the_draft(walls: Walls, role: str, plan: str) -> bool:
+def reads_the_draft(walls: Walls, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
     """Ask for the file, and whether the page of the plan leads to it: both say the same."""
-    address = book_of(walls, plan)
+    address = book_of(walls, plan, kind)
     answer = walls.ask(f"home-{role}", "GET", address)
     assert answer.status_code in {200, 404}
     assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}").text) == (answer.status_code == 200)
@@ -89,6 +92,20 @@ def reads_names(walls: Walls, role: str, plan: str) -> bool:
     page = walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
     assert "ขอเพิ่มพื้นที่สีเขียว" in page
     return SPEAKER in page
+
+
+def collect(session: Session, document: Document, now: dt.datetime) -> None:
+    hand_in(session, document, now)
+    said = {"summary": DATA, "needs": "", "source": "", "role": "agency", "returned_at": now}
+    session.add(DataReturn(document_id=document.id, unit="TH-52-OTHER", name="สำนักงานสมมติ", **said))
+
+
+def reads_data(walls: Walls, role: str, _plan: str) -> bool:
+    return DATA in walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=all").text
+
+
+def opens_invitation(walls: Walls, role: str, plan: str) -> bool:
+    return walls.ask(f"home-{role}", "GET", f"/plans/{plan}/invitation").status_code == HTTPStatus.OK
 
 
 def explains(walls: Walls, role: str, plan: str) -> bool:
@@ -117,6 +134,9 @@ LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] 
     "an edition in consultation, and those sent on after it": (consult, reads_the_draft),
     "an edition that was handed in": (hand_in, reads_the_draft),
     "the names of those who came to a consultation and spoke": (consult, reads_names),
+    "minutes that were handed in": (hand_in, partial(reads_the_draft, kind=FileRole.MINUTES)),
+    OF_PROVINCES: (collect, reads_data),
+    "the invitation, without its list": (consult, opens_invitation),
     "saying why a step of the unit is late": (None, explains),
     "versions of processes, repairs, ladders, orders": (None, reads_rules),
 }
@@ -126,11 +146,13 @@ def test_the_table_has_these_lines_and_no_other() -> None:
     assert read_table().keys() == LINES.keys()
 
 
-@pytest.mark.parametrize("plan", WHO)
-@pytest.mark.parametrize("what", LINES)
+@pytest.mark.parametrize(
+    ("what", "plan"), [(what, plan) for what in LINES for plan in WHO if (what, plan) != (OF_PROVINCES, CLUSTER)]
+)
 def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan: str) -> None:
     stage, sees = LINES[what]
     book_of(walls, plan)
+    book_of(walls, plan, FileRole.MINUTES)
     if stage is not None:
         with walls.product.engine.unit_of_work(SYSTEM) as uow:
             document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()

@@ -89,7 +89,8 @@ def test_an_agency_attaches_takes_out_and_sends_and_the_planner_opens(
     with planner.get(address) as answer:
         assert answer.data == A_PDF
     assert other.get(address).status_code == 404
-    assert "ลำไย.pdf" not in other.get(f"/plans/{key}?tab=data").text
+    assert "ลำไย" not in other.get(f"/plans/{key}?tab=all").text
+    assert "ผลผลิตลำไย" in agency.get(f"/plans/{key}?tab=data").text
     with product.engine.reading() as read:
         kept = read.session.scalars(select(ReturnFile.sha256)).one()
         assert read.session.scalars(select(FileRead.name)).all() == ["ลำไย.pdf"]
@@ -222,10 +223,12 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
     (letter,) = words(planner.get(f"/plans/{key}/invitation").text, "//*[@class='letter-sheet']")
     assert letter.startswith("ศาลากลางจังหวัดลำพูน ลงวันที่27 กุมภาพันธ์ 2569")
     assert "ด้วยจังหวัดลำพูนได้จัดทำ" in letter
-    assert f"{when} ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter
+    assert "วันศุกร์ที่ 6 มีนาคม 2569 เวลา 09.30 น. ณ หอประชุม และผ่านสื่ออิเล็กทรอนิกส์" in letter
     assert letter.endswith("สำนักงานจังหวัดลำพูนโทร. 0 5351")
     giver, task = begin(product, key, "give_opinion", product.task(key, "give_opinion").candidate_groups[0])
     assert "เวลา 09:30 น. ณ หอประชุม · ติดต่อ โทร. 0 5351" in words(giver.get(f"/tasks/{task}").text, "//main")[0]
+    theirs = giver.get(f"/plans/{key}/invitation").text
+    assert (words(theirs, "//*[@class='letter-sheet']"), "invited-list" in theirs) == ([letter], False)
     minutes = f"/tasks/{product.task(key, 'hold_meeting').id}"
     assert words(planner.get(minutes).text, "//*[@data-written]") == []
     product.act(

@@ -9,7 +9,6 @@ from flask_babel import lazy_gettext as _l
 from web.core.access_terms import (
     ADMINISTRATORS,
     AUDITORS,
-    CLUSTER,
     CLUSTER_PLANNERS,
     NOBODY,
     NOT_KEPT_LINES,
@@ -59,12 +58,7 @@ ROUTES: Final = (
         Route("GET", "plans.due_sum", _l("Why a step of a plan is due that day"), seen_lines(
             Thing.OWN_PLAN, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN,
         )),
-        Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), (
-            *written_lines(
-                {Thing.OWN_PLAN: PROVINCE, Thing.FINISHED_PLAN: PROVINCE, Thing.CLUSTERS_PLAN: CLUSTER}, *PLANS
-            ),
-            line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
-        )),
+        Route("GET", "plans.invitation", _l("The signed invitation to a plan's consultation"), seen_lines(*PLANS)),
         Route("GET", "plans.files.download", _l("A file of a plan"), _READ,
               trace=_l("Who reads a file is written down.")),
         Route("GET", "plans.content.show", _l("The content of an edition, to read"), _READ,

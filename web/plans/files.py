@@ -50,7 +50,7 @@ from workflows.plans.files import get_file
 from workflows.plans.heard_again import is_answering
 from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
-from workflows.plans.reach import readable, reader_of
+from workflows.plans.reach import readable, reader_of, reads_kind
 from workflows.plans.reading import ReadingWay, keep_reading
 from workflows.plans.showing import offered_of, write_shown
 from workflows.plans.states import WRITTEN
@@ -165,6 +165,8 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
     reader = reader_of(current_user.actor.capacity, document)
     if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
         raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
+    if not reads_kind(reader, file.role):
+        raise PlanNotFound(f"Expected a file for partners, but {file_id} names those who spoke.", file=file_id)
     return document, file
 
 

@@ -10,7 +10,7 @@ from web.core.composition import Reading
 from web.tasks.kept import FINISHED_STEPS
 from workflows.plans.models import Document
 from workflows.plans.queries import PlanPage
-from workflows.plans.reach import READS, Reader, reached, reader_of
+from workflows.plans.reach import KNOWS_MATERIAL, READS, Reader, reached, reader_of
 from workflows.plans.values import mapping, number, text
 
 
@@ -36,7 +36,7 @@ def findings_of(read: Reading, document: Document, page: PlanPage) -> Findings |
         for step in ("analysis", "survey", "consolidate")
     )
     return Findings(
-        text(analysis, "summary"),
+        text(analysis, "summary") if reader in KNOWS_MATERIAL else "",
         text(survey, "summary"),
         number(survey, "respondents"),
         text(merged, "duplicates"),

@@ -10,7 +10,7 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import select
 
-from engine import NotAuthorized, Task, TaskState
+from engine import Task, TaskState
 from web.core.composition import Reading, directory, reading, reading_at_hand
 from web.core.panels import Panel
 from web.core.route_guards import signed_in
@@ -28,7 +28,7 @@ from workflows.plans.enclosures import INVITING, MEETING, MINUTES
 from workflows.plans.models import Step
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
 from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.reach import Reader, reader_of
+from workflows.plans.reach import KNOWS_SPEAKERS, Reader, reader_of
 from workflows.plans.states import Level, Outcome, Sector
 from workflows.plans.values import day, mapping, number, rows, text, time_of_day
 
@@ -39,14 +39,14 @@ _WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
 @blueprint.get("/<cycle>/<unit>/invitation")
 @signed_in
 def invitation(cycle: str, unit: str) -> str:
-    """Show the signed letter of a round, or of the last one, to the people of the plan's unit."""
+    """Show the signed letter of a round, or the last, to whoever sees the plan; to partners without its list."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        if reader_of(current_user.actor.capacity, document) is not Reader.OWN:
-            raise NotAuthorized
         task = invitation_signed_in(read, document, request.args.get("round", type=int))
         panel = letter_panel(read, task) if task is not None else None
-        return render_template("plans/invitation.html", document=document, cycle=cycle, unit=unit, panel=panel)
+        hides_names = reader_of(current_user.actor.capacity, document) not in KNOWS_SPEAKERS
+        facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel, "hides_names": hides_names}
+        return render_template("plans/invitation.html", **facts)
 
 
 @blueprint.app_template_global()

@@ -111,7 +111,6 @@ class PlanView:
     dates: tuple[DueView, ...]  # of the cycle's calendar, as they hold for this unit
     tabs: list[Tab]
     hides_editions: bool  # some are not for this reader yet
-    is_own: bool  # the reader is of the unit that makes the plan
     may_draft: bool
     may_copy: bool  # no draft is begun, and there is an edition to begin it with
     may_see_readers: bool
@@ -222,8 +221,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     """Return what the page of a plan shows to somebody who may see it."""
     session, people = read.session, directory()
     whole = plan_page(session, document.plan_key, now=read.now, working_days=people.working_days)
-    reader = reader_of(user.actor.capacity, document)
-    page = read_by(session, document, whole, reader, lambda: in_hand(read, user, document))
+    page = read_by(session, document, whole, user.actor.capacity, lambda: in_hand(read, user, document))
 
     def days(start: dt.datetime, end: dt.datetime) -> int:
         return people.working_days(session, start, end, document.unit)
@@ -246,7 +244,6 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
         is_answering=may_draft(user, document) and is_answering(session, document),
         hides_editions=len(page.editions) < len(whole.editions),
-        is_own=reader is Reader.OWN,
         may_draft=may_draft(user, document),
         may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),

@@ -11,7 +11,7 @@ from sqlalchemy import func, select
 
 from workflows.organization.roles import ROLES, UnitKind, split_group
 from workflows.plans.models import Consultation, Document, Edition
-from workflows.plans.states import EditionState
+from workflows.plans.states import EditionState, FileRole
 
 if TYPE_CHECKING:
     import datetime as dt
@@ -46,7 +46,10 @@ READS: Final = {
 """Who reads the files of an edition from which stage on."""
 
 KNOWS_SPEAKERS: Final = frozenset(Reader) - {Reader.PARTNER}
-"""Who reads the names of those who came to a consultation and spoke there."""
+"""Who reads the names of those who came to a consultation and spoke there, and the minutes, which hold them."""
+
+KNOWS_MATERIAL: Final = frozenset(Reader) - {Reader.PARTNER}
+"""Who reads what other offices have typed as their data, and the unit's analysis of it."""
 
 _WATCHERS: Final = frozenset({"auditor", "system_admin"})
 
@@ -60,6 +63,11 @@ def reader_of(capacity: str, document: Document) -> Reader:
         return Reader.WATCHER
     known = ROLES.get(role)
     return Reader.REVIEWER if known and known.level in (UnitKind.NATION, UnitKind.REGION) else Reader.PARTNER
+
+
+def reads_kind(reader: Reader, role: str) -> bool:
+    """Tell whether somebody reads such a file of an edition that is open to them."""
+    return role != FileRole.MINUTES or reader in KNOWS_SPEAKERS
 
 
 @dataclass(frozen=True, slots=True)
