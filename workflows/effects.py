@@ -79,6 +79,7 @@ class Effect:
     new_due: dt.datetime | None = None
     owed: Owed | None = None  # what `due` is the date of
     key: str = ""  # tells it from others
+    is_typed: bool = field(default=False, repr=False)  # a task has a draft; typing on does not change the mark
 
 
 @dataclass(frozen=True, slots=True)

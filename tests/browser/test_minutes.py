@@ -8,6 +8,7 @@ from playwright.sync_api import Page, expect
 from tests.support.browser import Complaints, flaws, look, served, sign_in
 from tests.support.clipboards import Flavours, from_excel, from_word, press_paste
 from tests.support.product import Product
+from tests.support.thai_marks import lost_rows
 from tests.web.test_shown_editions import PLANNER, to_the_draft
 
 pytestmark = pytest.mark.browser
@@ -54,6 +55,15 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
     came, said = (page.locator("[data-entry-table]").nth(place).locator("tbody tr") for place in (0, 2))
     with served(product.app) as address:
         sign_in(page, address, person=product.holder(PLANNER).actor.id)
+        page.goto(f"{address}/plans/{key}/invitation")
+        page.emulate_media(media="print")
+        sheet, sender, text = (
+            page.locator(f".letter-{part}").first.bounding_box() for part in ("sheet", "sender", "text")
+        )
+        assert sender["y"] - sheet["y"] == pytest.approx(3 * 96 / 2.54, abs=1), "3 cm for ครุฑ"
+        assert text["width"] == sheet["width"]
+        assert page.pdf(prefer_css_page_size=True).count(b"/Type /Page\n") == 2, "the list has a page of its own"
+        page.emulate_media(media="screen")
         take(product, page, address, key, "hold_meeting")
 
         came.first.locator(":checked").focus()
@@ -116,6 +126,11 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         look(page, "stale")
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
+        expect(said.nth(2).locator(".field-question")).to_contain_text("ซ้ำกับแถวที่ 2")
+        look(page, "twice")
+        page.locator("[name=sure]").press("Space")
+        with page.expect_navigation():
+            page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
 
         take(product, page, address, key, "answer")
         rows = page.locator("[data-entry-table] tbody tr")
@@ -126,6 +141,12 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         with page.expect_navigation():
             keys(page, "Tab", "Tab", "Enter")
         expect(rows.locator("[value=accepted]:checked")).to_have_count(11)
+        page.set_viewport_size({"width": 360, "height": 800})
+        rows.nth(1).scroll_into_view_if_needed()
+        look(page, "answers")
+        lost = lost_rows(page, "[data-entry-table]")
+        assert {cut for kind, cut in lost.items() if "field > label" in kind} == {0}, "labels on a field's edge"
+        page.set_viewport_size({"width": 1280, "height": 800})
         page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
         page.get_by_role("link", name="แถวที่ 3 · ประชาชน · แหล่งน้ำ").press("Enter")
         page.keyboard.insert_text("ซ้ำกับข้อ 2")

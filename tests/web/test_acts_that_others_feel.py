@@ -14,6 +14,7 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_shown_editions import to_the_draft
 from web.core.people_directory import OrganizationDirectory
+from web.tasks.following import about_to_begin
 from workflows.plans.models import Consultation
 
 LAMPHUN = "TH-51"
@@ -89,7 +90,7 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
 
     assert f"/tasks/{task}/take-back" in planner.get(f"/tasks/{task}").text
     back = planner.post(f"/tasks/{task}/take-back", {"reason": "ปิดเร็วไป"})
-    assert len(names_in(back.text)) == len(asked) - 2
+    assert len(names_in(back.text)) == len(asked) - 1, "her own next task ends"
     assert planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text)}).status_code == 303
     assert answered.id not in {one.id for one in product.engine.tasks(business_key=key)}
     assert len(product.open(key)) == len(asked) - 1
@@ -104,18 +105,29 @@ def test_closing_a_collection_names_who_has_not_answered_and_is_taken_back(produ
 @pytest.mark.repeats_sql
 def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(product: Product) -> None:
     key = to_the_draft(product)
-    product.act(key, "draft", {"edition": 1})
+    draft = product.task(key, "draft")
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        uow.tasks.claim(draft.id)
+        uow.tasks.complete(draft.id, {"edition": 1})
+        assert about_to_begin(uow, draft) == "รับฟังความคิดเห็น", "the worker starts it"
     day = product.day(10)
     invited = product.engine.task(product.task(key, "plan_meeting").id).variables["suggested"]
     meeting = {"meeting_date": day, "place": "หอประชุม", "channel": "onsite", "invitations": invited}
     product.act(key, "plan_meeting", meeting)
     product.act(key, "sign_invitation", {}, "sign")
     product.clock.advance(days=10)
-    before = product.open(key)
     planner, task = begin(product, key, "hold_meeting", PLANNER)
-    opinion = {"v:opinions:n0:sector": "civil", "v:opinions:n0:on_what": "แหล่งน้ำ", "v:opinions:n0:text": "ขอให้เร่ง"}
-    said = filled(planner.get(f"/tasks/{task}").text) | opinion | {"v:summary": "สรุปการประชุม"}
+    product.act(key, "give_opinion", {"opinions": [{"text": "ขอฝาย"}]})
+    before = product.open(key)
+    said = filled(planner.get(f"/tasks/{task}").text) | {"v:summary": "สรุปการประชุม"}
+    said |= {"v:opinions:row": ["n0", "n1", "n2"]}
+    for row, text in enumerate(("ขอฝาย", "ขอถนน ๑๒ สาย", "ขอถนน 12 สาย")):
+        said |= {f"v:opinions:n{row}:sector": "civil", f"v:opinions:n{row}:text": text}
 
+    twice = html.fromstring(planner.post(f"/tasks/{task}/complete", said).text)
+    online, digits = (one.text_content() for one in twice.xpath("//td//*[contains(@class, 'field-question')]"))
+    assert ("ส่งความเห็นเดียวกันนี้ผ่านระบบแล้ว" in online, "ซ้ำกับแถวที่ 2" in digits) == (True, True)
+    said["sure"] = twice.xpath("//input[@name='sure']/@value")[0]
     question = planner.post(f"/tasks/{task}/complete", said)
     assert question.status_code == 200, html.fromstring(question.text).xpath('string(//*[@class="error-summary"])')
     assert before.count("give_opinion") == len(names_in(question.text)) > 0
@@ -124,10 +136,40 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     assert product.open(key) == ["answer"]
     assert "สรุปการประชุม" in planner.get(f"/plans/{key}?tab=consultations").text
 
+    planner, old = begin(product, key, "answer", PLANNER)
+    answers = {"v:answers:row": ["s0", "s1", "s2", "s3"], "v:answers:s1:reason": "ซ้ำ"}
+    planner.post(
+        f"/tasks/{old}/draft", answers | {"v:answers:s2:disposition": "partly", "v:answers:s2:reason": "งบน้อย"}
+    )
+
     back = planner.post(f"/tasks/{task}/take-back")
+    assert "มีข้อความที่พิมพ์ค้างไว้" in names_in(back.text)[0]
     planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text)})
     assert product.open(key) == before
     assert "สรุปการประชุม" not in planner.get(f"/plans/{key}?tab=consultations").text
+    assert html.fromstring(planner.get(f"/tasks/{old}").text).xpath("//*[@data-kept]//dt/text()") == [
+        "แถวที่ 2 · ภาคประชาสังคม · ขอฝาย: เหตุผล",
+        "แถวที่ 3 · ภาคประชาสังคม · ขอถนน ๑๒ สาย: ผลการพิจารณา",
+        "แถวที่ 3 · ภาคประชาสังคม · ขอถนน ๑๒ สาย: เหตุผล",
+    ]
+
+    said = filled(planner.get(f"/tasks/{task}").text) | {"v:opinions:row": ["n1"]}
+    question = planner.post(f"/tasks/{task}/complete", said)
+    planner.post(f"/tasks/{task}/complete", said | {"effects": mark_of(question.text)})
+    planner, new = begin(product, key, "answer", PLANNER)
+    page = planner.get(f"/tasks/{new}").text
+    given = {name: text.strip() for name, text in filled(page).items() if name.startswith("v:answers:s")}
+    assert given == {"v:answers:s0:reason": "", "v:answers:s1:disposition": "partly", "v:answers:s1:reason": "งบน้อย"}
+    assert html.fromstring(page).xpath("//*[@data-earlier]//a/@href") == [f"/tasks/{old}"]
+
+    product.act(key, "answer", {"answers": [
+        {"id": one["id"], "disposition": "accepted"} for one in product.engine.task(new).variables["unanswered"]
+    ]})  # fmt: skip
+    planner, amending = begin(product, key, "amend_draft", PLANNER)
+    amended = product.engine.task(amending)
+    with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
+        uow.tasks.complete(amending, {"edition": 1, "note": "คงเดิม"})
+        assert about_to_begin(uow, amended) == "บันทึกมติ ก.บ.จ.", "it lies in the run of the plan"
 
 
 def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) -> None:

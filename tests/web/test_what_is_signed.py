@@ -346,7 +346,7 @@ def test_after_a_return_the_next_stage_is_told_and_the_same_bytes_are_no_correct
 
     to_the_signature(story)
     story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="ครบ")
-    assert following().startswith("ขั้นต่อไป: ประกาศ")
+    assert following().startswith("เมื่อผ่าน อ.ก.น.บ. ภาค ก.น.บ. และคณะรัฐมนตรีแล้ว: ประกาศ")
     story.do("screen", {}, "return", plan=LAMPANG, comment="แก้ตัวชี้วัด")
     assert following() == "ขั้นต่อไป: ส่งแผน (หากแก้สาระสำคัญ ต้องรับฟังความคิดเห็นก่อน)"
 

@@ -283,6 +283,8 @@ def _becomes(one: Effect) -> str:
             new = f"{new} {clock_time(one.new_due)}"  # offices close at another hour
         return str(_("%(old)s → %(new)s", old=due or _("no due date"), new=new or _("no due date")))
     words = str(_BECOMES[one.fate])
+    if one.is_typed:
+        return str(_("%(what)s; what is typed in it is kept on its page", what=words))
     if one.owed is not None:
         words = str(_OWED[one.owed]) % {"what": words}
         return str(_("%(what)s; its unit has until %(date)s", what=words, date=due)) if due else words

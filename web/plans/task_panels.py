@@ -23,10 +23,11 @@ from web.plans.observations_panel import remarks_panel
 from web.plans.page import PlanView, build_view, visible_document
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS, question
+from web.task_forms.said_twice import ON_RECORD, on_record
 from workflows.plans.added_checks import is_sent_back
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
-from workflows.plans.consultations import TAKEN
+from workflows.plans.consultations import TAKEN, opinions_in
 from workflows.plans.cycles import find_cycle
 from workflows.plans.documents import drafters_of, find_document, newest_draft
 from workflows.plans.enclosures import AMENDING, MEETING, MINUTES, SENDING_STEPS, SendingStep
@@ -53,6 +54,7 @@ def register(panels: Panels) -> None:
     panels.add_news(REVIEW, "close_intake", _intake_now)
     panels.add_news("cluster-plan", "settle_addendum", _signed_now)
     panels.add_news("cluster-plan", "consolidate", _missing_now)
+    panels.add_news(*MINUTES, _sent_online)
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):
@@ -77,6 +79,12 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
     """Return who has sent a plan by now: much comes while the intake is open."""
     cycle = find_cycle(read.session, task.business_key or "")
     return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+
+
+def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the opinions that have come by now: the minutes should not repeat them."""
+    said = {one.text: one.speaker for one in opinions_in(read.session, task.instance_id)}
+    return {ON_RECORD: [on_record("opinions", "text", said)]}
 
 
 def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:

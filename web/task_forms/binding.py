@@ -20,6 +20,7 @@ from web.task_forms.for_all import set_for_all
 from web.task_forms.pasting import Filled, fill_in
 from web.task_forms.reader import read_option
 from web.task_forms.records import Lookup, Records, look_up
+from web.task_forms.said_twice import said_twice
 from web.task_forms.schema import Field, FieldType, FormSchema, Option
 from web.task_forms.several import answer_several
 from web.task_forms.tree import MAX_ROWS, Evaluate, Node, Tree
@@ -171,6 +172,7 @@ class TaskForm:
     def _doubts(self, reading: _Reading) -> Iterator[tuple[str, Doubt]]:
         """Yield the answers about which the form asks, or which it refuses, by node."""
         everything = {**reading.variables, **reading.values}
+        yield from said_twice(reading.tree, reading.by_node, reading.variables)
         for node, scope in reading.tree.in_scope(reading.by_node, everything):
             value = reading.by_node.get(node.id)
             if node.row or value is None or node.id in reading.hidden:

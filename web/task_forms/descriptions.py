@@ -6,8 +6,11 @@ import datetime as dt
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
+from flask_babel import gettext as _
+
 from web.task_forms.bound import BoundForm, Control
 from web.task_forms.numbers import with_commas
+from web.task_forms.paste_report import short
 from web.task_forms.schema import FieldType
 from web.text.formatting import long_date
 from workflows.calendar import BUDDHIST_ERA
@@ -28,6 +31,10 @@ class DifferentLine:
 
 def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
     """Return what a form shows as label and text, for keeping and for comparing; what is empty is left out."""
+    return [(label, said) for _control, label, said in _lines(bound, recorded=recorded)]
+
+
+def _lines(bound: BoundForm, *, recorded: bool) -> list[tuple[Control, str, str]]:
     lines = []
     rows = {
         id(child): control for control in bound.walk() if control.row and control.row_name for child in control.children
@@ -41,8 +48,28 @@ def told(bound: BoundForm, *, recorded: bool = False) -> list[tuple[str, str]]:
             continue  # it names the others
         if said := said_in(control, recorded=recorded):
             label = control.field.label or control.field.key
-            lines.append((f"{row.row_name}: {label}" if row is not None else label, said))
+            lines.append((control, f"{row.row_name}: {label}" if row is not None else label, said))
     return lines
+
+
+def told_by_row(bound: BoundForm) -> list[tuple[str, str]]:
+    """Return the same lines for whoever has not the form before them: each of a table says in which row it stands."""
+    called = {
+        id(cell): " · ".join(filter(None, [_("Row %(number)s", number=number), about_row(row)]))
+        for control in bound.walk()
+        if control.field.table and not control.row
+        for number, row in enumerate(control.children, 1)
+        for cell in row.children
+    }
+    return [
+        (f"{called[id(one)]}: {one.field.label}" if id(one) in called else label, said)
+        for one, label, said in _lines(bound, recorded=False)
+    ]
+
+
+def about_row(row: Control) -> str:
+    """Return the name of a row with the beginning of the texts that it shows."""
+    return " · ".join(filter(None, [row.row_name, *(short(one.text) for one in row.row_texts)]))
 
 
 def said_in(control: Control, *, recorded: bool = False) -> str:

@@ -62,8 +62,8 @@ def _put(node: Node, now: dict[str, Sequence[str]]) -> Filled:
             now.pop(name, None)
     now.pop(f"{parent.name}:{TICKED}", None)
     message = ngettext(
-        "The answer now stands in %(num)d row. Nothing is recorded before you have looked.",
-        "The answer now stands in %(num)d rows. Nothing is recorded before you have looked.",
+        "The answer now stands in %(num)d row. It is a draft until you send it.",
+        "The answer now stands in %(num)d rows. It is a draft until you send it.",
         len(meant),
     )
     return Filled(message, ())

@@ -13,6 +13,7 @@ from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
 from web.tasks import drafts
+from web.tasks.draft_rows import rows_of
 from web.tasks.kept import UNSENT, told_end, went_with_it
 from web.tasks.merging import base_of
 from web.tasks.other_window import meet
@@ -38,23 +39,32 @@ def draft(task_id: str) -> Response:
             return make_response("")
         typed = form.keep_declared(request.form.to_dict(flat=False))
         variables = composition().panels.variables(uow, task)
+        bound = form.open(variables, typed)
+        rows = rows_of(bound)
         person, met = current_user.person_id, None
         version = drafts.sent_version(request.form)
         try:
             try:
                 saved = drafts.save_draft(
-                    uow.session, task_id, typed, person_id=person, version=version, force=False, now=uow.now
+                    uow.session, task_id, typed, person_id=person, version=version, force=False, now=uow.now, rows=rows
                 )
             except drafts.StaleDraft as stale:
                 met = meet(uow, task, form, typed, stale.present, keep="mine" if force else "")
                 if met.lines:
                     return make_response(render_template("tasks/_draft_state.html", difference=met, task=task))
                 saved = drafts.save_draft(
-                    uow.session, task_id, met.typed, person_id=person, version=version, force=True, now=uow.now
+                    uow.session,
+                    task_id,
+                    met.typed,
+                    person_id=person,
+                    version=version,
+                    force=True,
+                    now=uow.now,
+                    rows=rows,
                 )
         except drafts.DraftTooLarge:
             abort(413)
-        hidden = form.open(variables, typed).hidden_boxes
+        hidden = bound.hidden_boxes
         now = uow.now
     joined = met if met is not None and met.brings_news else None
     state = {"draft": saved, "joined": joined, "base": base_of(typed)}

@@ -30,8 +30,10 @@ from web.core.request_limits import takes_long_form
 from web.core.route_guards import signed_in
 from web.core.visibility import task_filter, visible_task
 from web.task_forms import BoundForm, TaskForm
+from web.task_forms.descriptions import told_by_row
 from web.tasks import drafts
 from web.tasks.confirmation import LOOKED_AT, confirmation
+from web.tasks.draft_rows import rows_of
 from web.tasks.enclosures import chosen_edition
 from web.tasks.foreseen import foreseen
 from web.tasks.kept import UNSENT, told_end, went_with_it
@@ -40,7 +42,6 @@ from web.tasks.other_window import Met, meet
 from web.tasks.page import (
     TaskPageView,
     build_page,
-    describe_typed,
     read_form,
 )
 from web.tasks.refusals import UNFIT, mark_refusal
@@ -185,7 +186,7 @@ def _not_finished(
 ) -> str:
     """Show the form as it was sent, with what is in the way or what it would do to others; it is the draft now."""
     if bound and bound.typed:
-        version = _keep(task_id, bound.typed, version)
+        version = _keep(task_id, bound.typed, version, rows_of(bound))
     with reading() as read:
         page = build_page(read, current_user, visible_task(read, current_user, task_id), back=back_sent(), bound=bound)
         page.draft_version, page.in_the_way = version, in_the_way
@@ -194,7 +195,7 @@ def _not_finished(
         return _render_whole(read, page)
 
 
-def _keep(task_id: str, typed: drafts.Typed, version: int) -> int:
+def _keep(task_id: str, typed: drafts.Typed, version: int, rows: drafts.Typed | None = None) -> int:
     """Keep what the holder of a task has sent; returns the version that the page knows from now on."""
     # What another window has saved since is not written over unseen: the next save of this page shows both.
     with suppress(drafts.StaleDraft, drafts.DraftTooLarge, NotAuthorized, StateConflict), unit_of_work() as uow:
@@ -202,7 +203,7 @@ def _keep(task_id: str, typed: drafts.Typed, version: int) -> int:
         if task.assignee == current_user.person_id:
             uow.tasks.check("save_draft", task)
             by = {"person_id": current_user.person_id, "version": version, "force": False, "now": uow.now}
-            return drafts.save_draft(uow.session, task_id, typed, **by).version
+            return drafts.save_draft(uow.session, task_id, typed, rows=rows, **by).version
     return version
 
 
@@ -241,7 +242,7 @@ def _lost(task_id: str, typed: Mapping[str, list[str]]) -> tuple[str, int]:
         else:
             page.conflict = page.refused or _("This task has changed meanwhile.")
         if form and task.ended_at is None:
-            page.kept = describe_typed(form, composition().panels.variables(read, task), kept)
+            page.kept = told_by_row(form.open(composition().panels.variables(read, task), kept))
         return _render_whole(read, page), 409
 
 

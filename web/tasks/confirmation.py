@@ -11,6 +11,7 @@ from sqlalchemy import select
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, directory, present_user
+from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
 from workflows.plans.agendas import going_on_from
@@ -84,6 +85,8 @@ def _next_tasks(read: Reading, task: Task) -> str:
     if following is None:
         opened = read.tasks.open_in(task.instance_id, limit=LOOKED_AT)
         following = [one for one in opened if one.created_at >= (task.ended_at or read.now)]
+        if not following:
+            return about_to_begin(read, task)
     holders = holders_of(read, following[:NAMED], reader=present_user())
     named = [f"{other.name} ({holders[other.id]})" for other in following[:NAMED]]
     if len(following) == LOOKED_AT:

@@ -4,11 +4,11 @@ from __future__ import annotations
 
 import datetime as dt
 import json
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
 from typing import Final
 
-from sqlalchemy import bindparam, delete
+from sqlalchemy import bindparam, delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
@@ -23,6 +23,7 @@ _ADD = {
     "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
 }
 LONGEST = 6_000_000  # characters of one draft
+_ROW: Final = "row of "  # begins the names under which a draft says what its rows are about
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,6 +35,7 @@ class Draft:
     typed: dict[str, list[str]]
     updated_at: dt.datetime
     previous: dict[str, list[str]] | None = None
+    rows: dict[str, list[str]] = field(default_factory=dict)  # see web.tasks.draft_rows
 
 
 class StaleDraft(Exception):
@@ -54,19 +56,34 @@ def find_draft(session: Session, task_id: str) -> Draft | None:
     return None if row is None else _draft(row)
 
 
+def drafted(session: Session, task_ids: Collection[str]) -> set[str]:
+    """Return those of these tasks that have a draft."""
+    return set(session.scalars(select(TaskDraft.task_id).where(TaskDraft.task_id.in_(task_ids))))
+
+
 def save_draft(
-    session: Session, task_id: str, typed: Typed, *, person_id: str, version: int, force: bool, now: dt.datetime
+    session: Session,
+    task_id: str,
+    typed: Typed,
+    *,
+    person_id: str,
+    version: int,
+    force: bool,
+    now: dt.datetime,
+    rows: Typed | None = None,
 ) -> Draft:
-    """Keep what is typed.
+    """Keep what is typed; `rows` say what its rows are about, beside what the draft knows of them.
 
     Raises:
         StaleDraft: Another one was saved since `version`, with other content, and `force` is not set.
         DraftTooLarge: It is larger than any form.
     """
-    content = json.dumps({name: list(values) for name, values in sorted(typed.items())}, ensure_ascii=False)
+    row = session.get(TaskDraft, task_id, with_for_update=True)
+    about = {**(_draft(row).rows if row is not None else {}), **(rows or {})}
+    whole = {**typed, **{f"{_ROW}{name}": said for name, said in about.items()}}
+    content = json.dumps({name: list(values) for name, values in sorted(whole.items())}, ensure_ascii=False)
     if len(content) > LONGEST:
         raise DraftTooLarge
-    row = session.get(TaskDraft, task_id, with_for_update=True)
     if row is None:
         values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
         add = _ADD[session.connection().dialect.name]
@@ -75,7 +92,8 @@ def save_draft(
         row = session.get_one(TaskDraft, task_id, with_for_update=True)
         if added is not None:
             return _draft(row)
-    if row.typed == content:
+    if _inputs(row.typed) == _inputs(content):
+        row.typed = content
         return _draft(row)
     if row.version != version:
         if not force:
@@ -92,13 +110,13 @@ def drop_draft(session: Session, task_id: str) -> None:
 
 
 def _draft(row: TaskDraft) -> Draft:
-    return Draft(
-        row.person_id,
-        row.version,
-        json.loads(row.typed),
-        row.updated_at,
-        json.loads(row.previous) if row.previous else None,
-    )
+    rows = {name.removeprefix(_ROW): said for name, said in json.loads(row.typed).items() if name.startswith(_ROW)}
+    previous = _inputs(row.previous) if row.previous else None
+    return Draft(row.person_id, row.version, _inputs(row.typed), row.updated_at, previous, rows)
+
+
+def _inputs(content: str) -> dict[str, list[str]]:
+    return {name: texts for name, texts in json.loads(content).items() if not name.startswith(_ROW)}
 
 
 def sent_version(sent: Mapping[str, str]) -> int:

@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from itertools import compress
 from typing import Final
 
 from flask_babel import gettext as _
 
 from engine import Task, TaskState
 from web.core.composition import Reading, directory
-from web.task_forms import TaskForm, told
+from web.task_forms import BoundForm, TaskForm, told
+from web.task_forms.descriptions import told_by_row
+from web.tasks.draft_rows import name_rows
 from web.tasks.drafts import Draft, Typed
 from workflows.thai import canonical
 
@@ -33,24 +36,26 @@ def is_unsent(task: Task, draft: Draft) -> bool:
     return task.state is TaskState.CANCELLED or (task.ended_at is not None and UNSENT.keys() <= draft.typed.keys())
 
 
-def not_recorded(read: Reading, task: Task, form: TaskForm, typed: Typed) -> Lines:
+def not_recorded(read: Reading, task: Task, form: TaskForm, draft: Draft) -> Lines:
     """Return what was typed into a task that is over, but for what it was finished with."""
-    answers, unsent = _answers_and_typed(read, task, form, typed)
+    answers, unsent = _answers_and_typed(read, task, form, draft.typed)
     recorded = {(label, canonical(text)) for label, text in answers}
-    return [(label, text) for label, text in unsent if (label, canonical(text)) not in recorded]
+    is_new = [(label, canonical(text)) not in recorded for label, text in told(unsent)]
+    name_rows(unsent, draft.rows)
+    return list(compress(told_by_row(unsent), is_new))
 
 
 def went_with_it(read: Reading, task: Task, form: TaskForm, typed: Typed) -> bool:
     """Tell whether a task was finished with all that is typed: a save may arrive after its own form."""
     answers, unsent = _answers_and_typed(read, task, form, typed)
-    return {canonical(text) for _label, text in unsent} <= {canonical(text) for _label, text in answers}
+    return {canonical(text) for _label, text in told(unsent)} <= {canonical(text) for _label, text in answers}
 
 
-def _answers_and_typed(read: Reading, task: Task, form: TaskForm, typed: Typed) -> tuple[Lines, Lines]:
-    """Return as labels and texts with what a task was finished, and what was typed into it."""
+def _answers_and_typed(read: Reading, task: Task, form: TaskForm, typed: Typed) -> tuple[Lines, BoundForm]:
+    """Return as labels and texts with what a task was finished, and its form with what was typed."""
     given = given_in(read, task)
     known = {**task.variables, **(given or {})}
-    return told(form.answered(known)) if given else [], told(form.answered(known, typed))
+    return told(form.answered(known)) if given else [], form.answered(known, typed)
 
 
 def told_end(read: Reading, task: Task, person_id: str) -> str:

@@ -25,6 +25,7 @@ from web.core.sent_forms import brought_back
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.answers import Answers, answers_of
+from web.tasks.draft_rows import Earlier, brought_along, earlier_draft
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
@@ -96,6 +97,7 @@ class TaskPageView:
     recorded: RecordedInTask | None = None  # what a body has decided in it
     withdrawn: str = ""  # why it is no longer needed
     matter: str = ""  # its number
+    earlier: Earlier | None = None  # what the reader had typed when this step was withdrawn
 
     @property
     def is_done(self) -> bool:
@@ -153,9 +155,10 @@ def build_page(
     refused = read.tasks.refusal("complete" if has_it else "claim", task, user.actor) if is_open and does_it else None
     is_mine = has_it and refused is None
     seat = _other_seat(user, task, refused)
+    earlier = earlier_draft(read, task, user.person_id) if is_open and does_it else None
     if form is None and is_open:
         try:
-            form = _open_form(read, task, draft, chosen)
+            form = _open_form(read, task, draft, chosen, earlier)
         except FormSchemaError:
             log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
             problem = True
@@ -207,6 +210,7 @@ def build_page(
         answers=_answers(read, task) if not recorded and (does_it or _reads_answers(read, user, task)) else None,
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
+        earlier=earlier,
         withdrawn=why_withdrawn(read, task),
         matter=matter_numbers(read, [task]).get(task.id, ""),
     )
@@ -235,7 +239,7 @@ def _answers(read: Reading, task: Task) -> Answers | None:
 
 def _kept(read: Reading, task: Task, draft: Draft) -> list[tuple[str, str]]:
     form = _readable(read, task) if is_unsent(task, draft) else None
-    return not_recorded(read, task, form, draft.typed) if form else []
+    return not_recorded(read, task, form, draft) if form else []
 
 
 def _readable(read: Reading, task: Task) -> TaskForm | None:
@@ -289,7 +293,9 @@ def back_fields(back: Mapping[str, str]) -> Markup:
     return Markup("").join(parts)
 
 
-def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[str, str] | None) -> BoundForm | None:
+def _open_form(
+    read: Reading, task: Task, draft: Draft | None, chosen: Mapping[str, str] | None, earlier: Earlier | None
+) -> BoundForm | None:
     form = read_form(read, task)
     if form is None:
         return _empty_form()
@@ -298,6 +304,10 @@ def _open_form(read: Reading, task: Task, draft: Draft | None, chosen: Mapping[s
     known = without_words_of_others(read, task, form.written_keys(), known)
     refused = brought_back(url_for("tasks.complete", task_id=task.id))
     typed = form.keep_declared(refused) if refused else draft.typed if draft else None
+    if typed is None and earlier is not None:
+        fresh = form.open(known, chosen=chosen, proposed=proposed)
+        brought = brought_along(fresh, earlier)
+        typed = {**fresh.controls[0].shown, **brought} if brought else None
     return form.open(known, typed, chosen=chosen, proposed=proposed)
 
 

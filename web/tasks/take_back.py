@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -15,10 +15,12 @@ from web.core.composition import Reading, composition, directory, reading
 from web.core.confirm_effects import NotShown, Shown, told_effects, transact_shown
 from web.core.route_guards import signed_in
 from web.core.visibility import visible_task
+from web.tasks.drafts import drafted
 from web.tasks.views import blueprint
 from web.text import labels
 from web.text.formatting import date_time
 from web.text.typed_text import whole
+from workflows.effects import Effects, Fate, own_ended
 
 LONGEST_REASON = 1_000
 
@@ -54,15 +56,21 @@ def take_back(task_id: str) -> str | tuple[str, int] | Response:
         uow.reopenings.reopen(task_id, reason=reason)
 
     try:
-        transact_shown(act)
+        transact_shown(act, further=own_ended)
     except NotShown as unseen:
         with reading() as read:
-            return _page(read, task, Return(effects=told_effects(read, unseen.effects), reason=reason))
+            return _page(read, task, Return(effects=told_effects(read, _typed(read, unseen.effects)), reason=reason))
     except TaskFollowed:
         with reading() as read:
             return _page(read, task, return_of(read, task)), 409
     flash(_("Taken back: “%(name)s” is open again, with what you had typed.", name=task.name), "done")
     return redirect(url_for("tasks.show", task_id=task_id), code=303)
+
+
+def _typed(read: Reading, effects: Effects) -> Effects:
+    """Return effects that say in which of the tasks that end somebody has typed."""
+    typed = drafted(read.session, [one.key for one in effects.found if one.fate is Fate.ENDS])
+    return replace(effects, found=tuple(replace(one, is_typed=one.key in typed) for one in effects.found))
 
 
 def return_of(read: Reading, task: Task) -> Return:

@@ -222,7 +222,7 @@ SECTORS: dict[str, LazyString] = {
     "central": _l("Central agencies"),
     "regional": _l("Agencies in the province"),
     "local": _l("Local governments"),
-    "state": _l("State enterprises and others"),
+    "state": _l("Other bodies of the state"),
     "civil": _l("Civil society"),
     "business": _l("Private business"),
     "citizen": _l("Citizens"),

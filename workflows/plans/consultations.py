@@ -231,3 +231,9 @@ def invitations_of(session: Session, consultation: Consultation) -> Sequence[Inv
 def opinions_of(session: Session, consultation: Consultation) -> Sequence[Opinion]:
     """Return the opinions of a round."""
     return session.scalars(select(Opinion).where(Opinion.consultation_id == consultation.id).order_by(Opinion.id)).all()
+
+
+def opinions_in(session: Session, instance_id: str) -> Sequence[Opinion]:
+    """Return the opinions of the round of a run."""
+    of_run = select(Consultation.id).where(Consultation.process_instance_id == int(instance_id))
+    return session.scalars(select(Opinion).where(Opinion.consultation_id.in_(of_run)).order_by(Opinion.id)).all()
