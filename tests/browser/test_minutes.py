@@ -127,7 +127,6 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
         expect(said.nth(2).locator(".field-question")).to_contain_text("ซ้ำกับแถวที่ 2")
-        look(page, "twice")
         page.locator("[name=sure]").press("Space")
         with page.expect_navigation():
             page.get_by_role("button", name="บันทึกและปิดรับ").press("Enter")
@@ -144,6 +143,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         page.set_viewport_size({"width": 360, "height": 800})
         rows.nth(1).scroll_into_view_if_needed()
         look(page, "answers")
+        expect(rows.first.locator(".field > label")).to_have_css("background-image", "none")  # its row is tinted
         lost = lost_rows(page, "[data-entry-table]")
         assert {cut for kind, cut in lost.items() if "field > label" in kind} == {0}, "labels on a field's edge"
         page.set_viewport_size({"width": 1280, "height": 800})

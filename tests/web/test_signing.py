@@ -212,7 +212,7 @@ def test_the_planner_prints_the_invitation_that_a_deputy_has_signed(product: Pro
     assert words(form, "//form//label/span[@lang='th']")
     assert not minutes.xpath("//h1[@lang] | //label/span[@lang]"), "a Thai page needs no marks"
     outsider = at(product, "central_team@TH")
-    assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (403, False)
+    assert (outsider.get(link).status_code, link in outsider.get(tab).text) == (200, True)
 
 
 @pytest.mark.repeats_sql

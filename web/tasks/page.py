@@ -303,7 +303,7 @@ def _open_form(
     known = form.without_decision(without_answers_beside(read, task, composition().panels.variables(read, task)))
     known = without_words_of_others(read, task, form.written_keys(), known)
     refused = brought_back(url_for("tasks.complete", task_id=task.id))
-    typed = form.keep_declared(refused) if refused else draft.typed if draft else None
+    typed: Typed | None = form.keep_declared(refused) if refused else draft.typed if draft else None
     if typed is None and earlier is not None:
         fresh = form.open(known, chosen=chosen, proposed=proposed)
         brought = brought_along(fresh, earlier)
