@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import hashlib
 from functools import cache, cached_property
 from typing import Any, Final
 
@@ -53,7 +52,6 @@ class Cookie(SecureCookieSessionInterface):
     """Sends the cookie over TLS only as soon as the site is reached over TLS, also where nobody set it so."""
 
     serializer = _Tagged()
-    digest_method = staticmethod(hashlib.sha1)  # as Flask has it; behind its wrapper the HMAC is made in Python
 
     def __init__(self, settings: Settings) -> None:
         self._always_secure = settings.cookie_secure
