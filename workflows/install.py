@@ -40,6 +40,7 @@ from workflows.notifications.proposals import ProposalNotices
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
+from workflows.organization.barring import know_authors
 from workflows.organization.capacities import Directory
 from workflows.organization.following import follow_terms
 from workflows.organization.geography import NATION, areas_or_nation
@@ -50,7 +51,7 @@ from workflows.organization.units import cluster_at, get_unit, seed_units
 from workflows.organization.words import keep_words
 from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.answering import keep_answers
-from workflows.plans.authorship import wrote
+from workflows.plans.authorship import authors_among, wrote
 from workflows.plans.cycles import UnitOfCycle
 from workflows.plans.deciding import BodiesDecide
 from workflows.plans.due_dates import CycleDueDates
@@ -124,6 +125,7 @@ def open_engine(
     from engine import ApprovedDrafts, BatchedMigrations
 
     follow_terms(tell_of_other_end)
+    know_authors(partial(authors_among, changed_by=changed_by))
     directory = Directory()
     authority = Authority(directory, wrote=partial(wrote, changed_by=changed_by))
     positions = OrganizationPositions()

@@ -77,3 +77,35 @@ def uncovered_words(substitute: str, start: dt.datetime) -> str:
         who=substitute,
     )
     return str(words)
+
+
+def gap_words(absent: str, substitute: str, start: dt.datetime) -> str:
+    """Return the same to the office of somebody who will be away."""
+    words = _(
+        "Nobody does the work of %(away)s from %(date)s on: the term of %(who)s ends before. "
+        "Ask for another substitute to be named, or an administrator for an order.",
+        away=absent,
+        date=long_date(start),
+        who=substitute,
+    )
+    return str(words)
+
+
+def unsignable_words(task: str, position: str) -> str:
+    """Return that nobody at work may sign a task, and what mends it."""
+    words = _(
+        "“%(task)s” waits for %(position)s, and nobody at work may sign it: they are away, or have written the plan.",
+        task=task,
+        position=position,
+    )
+    return f"{words} {next_rank_words()}"
+
+
+def next_rank_words() -> str:
+    """Return how somebody else comes to sign for a holder who is away."""
+    words = _(
+        "Who is away chooses “Name somebody else” under “Away from the office”; or an administrator ends the "
+        "substitute's order on the page of the position and enters another. Where all of a rank have written the "
+        "plan, the next rank can be chosen."
+    )
+    return str(words)

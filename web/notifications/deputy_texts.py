@@ -11,7 +11,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.acting import uncovered_words
+from web.core.acting import gap_words, uncovered_words
 from web.core.composition import Reading, directory
 from web.core.skipped_tasks import skipped_words
 from web.text.formatting import long_date, period
@@ -26,7 +26,7 @@ from workflows.plans.queries.left_out import instead_of_one
 from workflows.plans.values import number, text
 
 IN_ONES_NAME: Final = frozenset({MessageKind.ACTED_FOR, MessageKind.WAY_IN})
-_PEOPLE: Final = ("person", "by", "approved_by")
+_PEOPLE: Final = ("person", "by", "approved_by", "away")
 _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.SLIP: _l("%(who)s has made a slip with a link into your account."),
     WayIn.PASSWORD: _l("%(who)s has set a new password for your account."),
@@ -37,6 +37,7 @@ _WAYS: Final[Mapping[str, LazyString]] = {
     WayIn.OPENED: _l("%(who)s has opened your account again."),
     WayIn.LEFT: _l("%(who)s has recorded that you leave the service."),
     WayIn.STAYS: _l("%(who)s has taken back that you leave the service."),
+    WayIn.DISMISSED: _l("%(who)s has ended your position as %(position)s."),
     WayIn.NAME: _l("%(who)s has changed your name in the register. What you did before keeps the name of that time."),
 }
 
@@ -90,6 +91,8 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
     start, end = (dt.datetime.fromisoformat(str(facts[key])) if facts.get(key) else None for key in ("from", "until"))
     if "absence" in facts and start is not None and end is not None:
         who = str(facts.get("person_name") or "–")
+        if "away" in facts:
+            return gap_words(str(facts.get("away_name") or "–"), who, end)
         if facts["lost"]:
             return uncovered_words(who, end)
         return str(_("%(who)s does your work again as you had entered it: %(time)s.", who=who, time=period(start, end)))
@@ -111,7 +114,8 @@ def say_acted_for(facts: Mapping[str, object], _unit: str) -> str:
 
 def say_way_in(facts: Mapping[str, object], _unit: str) -> str:
     """Say who has done what with the reader's account, and who has approved it."""
-    said = [str(_WAYS[str(facts["what"])]) % {"who": facts.get("by_name") or _("The operator of the system")}]
+    who = facts.get("by_name") or _("The operator of the system")
+    said = [str(_WAYS[str(facts["what"])]) % {"who": who, "position": facts.get("title")}]
     if facts.get("until"):
         last = dt.datetime.fromisoformat(str(facts["until"])) - dt.timedelta.resolution
         said.append(_("Last day in service: %(date)s", date=long_date(last)))

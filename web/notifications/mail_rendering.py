@@ -207,6 +207,8 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.TAKEN_BACK: _("You are told because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are told because this lets somebody else act in your name.")),
     }
+    if message.facts.get("unsignable") or message.facts.get("away"):
+        by_kind[message.kind] = _("You are told because you can see to it that somebody does this work.")
     if message.kind is MessageKind.ACTED_FOR and message.facts.get("own"):
         return str(_("You are told because this lets you act for somebody else."))
     if message.kind in by_kind:

@@ -10,6 +10,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.acting import unsignable_words
 from web.core.panels import Subject
 from web.core.run_words import TROUBLES
 from web.notifications.deputy_texts import say_acted_for, say_way_in
@@ -269,6 +270,12 @@ def _left_out(facts: Mapping[str, object], _unit: str) -> str:
     return " ".join(filter(None, [told, _text(facts, "skipped_by")]))
 
 
+def _reaches_nobody(facts: Mapping[str, object], unit: str) -> str:
+    if facts.get("unsignable"):
+        return unsignable_words(_text(facts, "name"), _text(facts, "title"))
+    return _nobodys_task(facts, unit)
+
+
 def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
     said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
     if facts.get("shut_out") and facts.get("position"):
@@ -330,7 +337,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.PROPOSAL_DECIDED: _proposal_decided,
     MessageKind.DRAFT_COMMENT: say_comment,
     MessageKind.LEFT_OUT: _left_out,
-    MessageKind.NOBODYS_TASK: _nobodys_task,
+    MessageKind.NOBODYS_TASK: _reaches_nobody,
     MessageKind.PLAN_RESULT: say_result,
     MessageKind.OPINION_ANSWERED: say_answered,
     MessageKind.STUCK: _stuck,

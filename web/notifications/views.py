@@ -32,6 +32,7 @@ from workflows.notifications import (
     page,
 )
 from workflows.organization.authority import administers
+from workflows.organization.roles import ADMIN
 from workflows.plans.results import Next
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
@@ -163,7 +164,9 @@ def _place_of_substitute(message: Message) -> str:
 
 def _place_of_position(facts: Mapping[str, object]) -> str:
     """Return the page of the position that a message is about; where there is no such position, what is stuck."""
-    if "absence" in facts:
+    if "away" in facts or (facts.get("unsignable") and facts["group"] not in {ADMIN, facts["position"]}):
+        return url_for("staffing.offices")
+    if "absence" in facts or (facts.get("unsignable") and facts["group"] == facts["position"]):
         return url_for("staffing.away")
     if facts["group"] not in current_user.all_groups:
         return ""

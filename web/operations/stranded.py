@@ -10,9 +10,11 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from web.accounts.unattended import Unattended, unattended
+from web.core.acting import unsignable_words
 from web.core.composition import Reading, composition, directory
 from web.processes.repairs.page import putting_right, title_of
 from web.processes.repairs.values import RunValues
+from workflows.arrivals.unsignable import unsignable
 from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
 from workflows.organization.vacancies import existing
@@ -21,6 +23,8 @@ from workflows.repairs.offers import lacking_for
 
 if TYPE_CHECKING:
     import datetime as dt
+
+    from engine import Task
 
 SHOWN: Final = 50
 
@@ -66,15 +70,18 @@ class Stranded:
 def read_stranded(read: Reading) -> Stranded:
     """Return the plans that nobody can move on, those without any task first."""
     found = sorted((one for one in movers(read, filled) if one.is_stuck), key=lambda one: one.by != By.NOBODY)
-    tasks = unattended(read, demo=composition().settings.demo, besides={one.task_id for one in found})
+    unsigned = unsignable(read)
+    known = {*(one.task_id for one in found), *(task.id for task in unsigned)}
+    tasks = unattended(read, demo=composition().settings.demo, besides=known)
     unnamed = [one for one in tasks if one.persons or not one.groups]  # nobody can move their runs on
     tasks = [one for one in tasks if one.groups and not one.persons]
     groups = {group for some in (found, tasks) for one in some[:SHOWN] for group in one.groups}
     titles = directory().group_titles(read.session, groups)
     there = existing(read.session, groups)
     return Stranded(
-        len(found) + len(unnamed),
+        len(found) + len(unnamed) + len(unsigned),
         [
+            *(_of_unsignable(read, task) for task in unsigned[:SHOWN]),
             *(_of_persons(read, one) if one.persons else _of_nobody(read, one.task_id) for one in unnamed[:SHOWN]),
             *(_line(read, one, [titles[group] for group in one.groups], there) for one in found[:SHOWN]),
         ],
@@ -93,6 +100,18 @@ def _appoint_url(position: str) -> str:
 
 def _order_url(position: str) -> str:
     return url_for("staffing.show", position=position, order=1, _anchor="order")
+
+
+def _of_unsignable(read: Reading, task: Task) -> StrandedLine:
+    """Return the line of a task that nobody at work may sign."""
+    run, position = read.instances.get(task.instance_id), task.candidate_groups[0]
+    reason = unsignable_words(task.name, directory().group_title(read.session, position))
+    page, where = (
+        url_for("processes.instance", instance_id=run.id),
+        url_for("staffing.show", position=position, order=1),
+    )
+    remedy = _("Let somebody act by order")
+    return StrandedLine(title_of(read, run), page, task.created_at, reason, remedy, where, posts=False)
 
 
 def _of_persons(read: Reading, task: Unattended) -> StrandedLine:

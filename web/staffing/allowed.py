@@ -2,18 +2,20 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Final
 
 from flask import abort
 from flask_login import current_user
 
-from web.core.composition import Reading
+from web.core.composition import Reading, directory
 from workflows.organization.appointments import get_position
-from workflows.organization.authority import Authority
+from workflows.organization.authority import Authority, appointing
 from workflows.organization.capacities import Directory
 from workflows.organization.errors import (
     UnknownRole,
 )
+from workflows.organization.roles import ADMIN
 
 POLICY: Final = Authority(Directory())
 
@@ -26,6 +28,13 @@ def staffs_province(read: Reading, province: str) -> bool:
 def may_staff(read: Reading, position: str, *, delegating: bool = False) -> bool:
     """Tell whether the signed-in person may appoint to a position, or let somebody act in it."""
     return POLICY.may_staff(read.session, position, current_user.actor, read.now, delegating=delegating)
+
+
+def who_staffs(read: Reading, positions: Collection[str]) -> dict[str, str]:
+    """Return of each of some positions in words who says who holds it."""
+    heads = {position: [*appointing(position), ADMIN] for position in positions}
+    titles = directory().group_titles(read.session, {one for some in heads.values() for one in some})
+    return {position: ", ".join(dict.fromkeys(titles[one] for one in some)) for position, some in heads.items()}
 
 
 def check_position(read: Reading, position: str, *, only_reads: bool = False) -> None:

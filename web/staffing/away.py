@@ -28,24 +28,40 @@ from web.core.page_forms import (
 from web.core.people_picker import holders_of
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
+from web.staffing.allowed import may_staff
+from web.staffing.barred import barred_choices, barred_words
 from web.staffing.done_meanwhile import done_meanwhile
-from web.staffing.forms import beyond_words
-from web.staffing.periods import begins, ends
+from web.staffing.forms import beyond_words, in_place_words
+from web.staffing.periods import begins, ends, last_day
+from web.staffing.stand_ins import who_acts
 from web.staffing.views import blueprint
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.date_limits import YEAR
 from web.task_forms.schema import FormSchema
+from web.text.formatting import bangkok_date
 from workflows.notifications.orders import tell_of_order
-from workflows.organization.absences import absences_of, come_back, go_away, held_by, left_alone, orders_of, uncovered
+from workflows.organization.absences import (
+    absences_of,
+    come_back,
+    go_away,
+    held_by,
+    left_alone,
+    orders_of,
+    others_orders,
+    uncovered,
+)
 from workflows.organization.errors import AbsenceRefused, OrderRefused, PeriodRefused
+from workflows.organization.models import Absence
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_from_now_on
+from workflows.organization.term_changes import cut_of
 from workflows.plans.values import as_day
 
 _FIELDS: Final = {
     "period": "end",
     "beyond": "end",
     "twice": "start",
+    "taken": "start",
     "substitute": "substitute",
     "both_away": "substitute",
     "number": "number",
@@ -57,7 +73,11 @@ _FIELDS: Final = {
 def away() -> str:
     """Show when one is away and who does the work then, with the form for another absence."""
     with reading() as read:
-        return _page(read, _form(read).open({}))
+        old = _replaced(read)
+        if old is None:
+            return _page(read, _form(read).open({}))
+        days = {"start": bangkok_date(max(old.valid_from, read.now)), "end": last_day(old.valid_to)}
+        return _page(read, _form(read).open({**days, "reason": old.reason}))
 
 
 @blueprint.post("/away")
@@ -74,6 +94,10 @@ def go() -> str | tuple[str, int] | Response:
         start = begins(values["start"])
         if start <= uow.now < ends(values["start"]):
             start = uow.now  # whoever came back this morning can go again
+        if (old := _replaced(uow)) is not None:
+            why = str(_("another substitute was named"))
+            until = min(max(start, uow.now), old.valid_to or start)
+            come_back(uow.session, old.id, at=until, reason=why, actor=current_user.actor, now=uow.now)
         absence = go_away(
             uow.session, me, str(values["substitute"]), start=start, end=ends(values["end"]),
             reason=str(values["reason"]), number=str(values.get("number") or ""),
@@ -82,19 +106,23 @@ def go() -> str | tuple[str, int] | Response:
         )  # fmt: skip
         for order in orders_of(uow.session, [absence.id]):
             tell_of_order(uow.session, order, now=uow.now)
-        alone = left_alone(uow.session, absence, max(start, uow.now))
-        return list(directory().group_titles(uow.session, alone).values()) if alone else []
+        first = max(start, uow.now)
+        warnings = barred_words(uow, held_by(uow.session, me, first), [absence.substitute_id])
+        if alone := left_alone(uow.session, absence, first):
+            titles = ", ".join(directory().group_titles(uow.session, alone).values())
+            warnings.append(_("Nobody does your work as %(positions)s: your colleague may not.", positions=titles))
+        return warnings
 
     try:
-        alone = transact(act)
+        warnings = transact(act)
     except (AbsenceRefused, OrderRefused, PeriodRefused) as refused:
         why = str(refused.facts.get("why", "period" if isinstance(refused, PeriodRefused) else "substitute"))
-        add_error(bound, _FIELDS.get(why, "substitute"), beyond_words(refused) if why == "beyond" else _refusal(why))
+        words = {"beyond": beyond_words, "taken": in_place_words}.get(why)
+        add_error(bound, _FIELDS.get(why, "substitute"), words(refused) if words else _refusal(why))
         with reading() as read:
             return _page(read, bound), 422
     flash(_("Saved. Your tasks, reminders and rights go over on the first day and come back after the last."), "done")
-    if alone:
-        said = _("Nobody does your work as %(positions)s: your colleague may not.", positions=", ".join(alone))
+    for said in warnings:
         flash(said, "due")
     return redirect(url_for("staffing.away"), code=303)
 
@@ -104,34 +132,58 @@ def go() -> str | tuple[str, int] | Response:
 def back(absence_id: int) -> Response:
     """Come back earlier, or call an absence off."""
 
-    def act(uow: UnitOfWork) -> None:
-        mine = {absence.id: absence.valid_to for absence in absences_of(uow.session, current_user.person_id)}
-        if absence_id not in mine:
-            abort(404)
-        ends_at = mine[absence_id]
-        if ends_at is not None and ends_at <= uow.now:
+    def act(uow: UnitOfWork) -> bool:
+        session, now, me = uow.session, uow.now, current_user.person_id
+        mine = absences_of(session, me)
+        ending = next((one for one in mine if one.id == absence_id), None) or abort(404)
+        cut = [one for one in mine if cut_of(session, one) is not None]
+        if ending.valid_to is not None and ending.valid_to <= now and ending not in cut:
             abort(409)
-        come_back(uow.session, absence_id, at=uow.now, reason=str(_("came back")), actor=current_user.actor)
+        earlier = [one for one in cut if one.valid_from <= now] if ending.valid_from <= now else []
+        for one in dict.fromkeys([ending, *earlier]):  # who is back misses no substitute for the days of those
+            come_back(session, one.id, at=now, reason=str(_("came back")), actor=current_user.actor)
+        return bool(others_orders(session, held_by(session, me, now), now))
 
     try:
-        transact(act)
+        others_act = transact(act)
     except PeriodRefused:
         abort(409)
-    flash(_("Welcome back: your work is yours again."), "done")
+    if others_act:
+        flash(_("Your absence is over, but orders still let others act for you: see below, and end them there."), "due")
+    else:
+        flash(_("Welcome back: your work is yours again."), "done")
     return redirect(url_for("staffing.away"), code=303)
 
 
+def _replaced(read: Reading) -> Absence | None:
+    """Return the own absence, not over yet, for whose days address or form names somebody else."""
+    asked = request.values.get("instead")
+    mine = absences_of(read.session, current_user.person_id) if asked else ()
+    lasting = (one for one in mine if one.valid_to is not None and one.valid_to > max(read.now, one.valid_from))
+    return next((one for one in lasting if str(one.id) == asked), None)
+
+
 def _page(read: Reading, bound: BoundForm) -> str:
-    mine = absences_of(read.session, current_user.person_id)
+    me = current_user.person_id
+    mine, held = absences_of(read.session, me), held_by(read.session, me, read.now)
+    orders = others_orders(read.session, held, read.now)
     names = directory().names_of(read.session, {absence.substitute_id for absence in mine}) if mine else {}
-    done = done_meanwhile(read, mine)
     gaps = {
         one.id: (*days, uncovered_words(names.get(one.substitute_id, "–"), days[0]))
         for one in mine
         if (days := uncovered(read.session, one, read.now))
     }
     return render_template(
-        "staffing/away.html", absences=mine, names=names, now=read.now, form=bound, done=done, gaps=gaps
+        "staffing/away.html",
+        absences=mine,
+        names=names,
+        now=read.now,
+        form=bound,
+        done=done_meanwhile(read, me, mine, orders),
+        gaps=gaps,
+        orders=[(one, who_acts(read, one), may_staff(read, one.position, delegating=True)) for one in orders],
+        barred=barred_choices(read, held, without=[me]),
+        replaced=_replaced(read),
     )
 
 
@@ -159,7 +211,9 @@ def _absence(_locale: str, *, signs: bool) -> FormSchema:
         person_field(
             "substitute",
             _("Who does your work"),
-            hint=_("Colleagues of your office; where you are alone, people of the office above."),
+            hint=_(
+                "By rank: the next rank can be chosen where nobody of the first is there, or all have written a plan."
+            ),
         ),
         reason_field(_("Reason"), hint=_("Colleagues may read it; for example: leave, training, field work.")),
         *(order if signs else map(folded, order)),
@@ -169,8 +223,8 @@ def _absence(_locale: str, *, signs: bool) -> FormSchema:
 def _refusal(why: str) -> str:
     texts = {
         "period": _("The last day must not be before the first, nor in the past."),
-        "twice": _("You are away in these days already."),
+        "twice": _("You are away in these days already. For another colleague choose “Name somebody else” above."),
         "both_away": _("This colleague is away then, too. Choose another."),
         "number": _("You head an office: enter the number of the order."),
     }
-    return str(texts.get(why, _("This colleague cannot do your work. Choose another.")))
+    return str(texts.get(why, _("On these days the rule of who may act for whom does not allow this colleague.")))

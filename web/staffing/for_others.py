@@ -11,6 +11,7 @@ from sqlalchemy import or_, select
 
 from web.core.composition import Reading, account_owners, directory
 from web.core.second_person import author, strictest, with_positions
+from web.staffing.barred import barred_words
 from web.staffing.paging import AT_ONCE
 from web.staffing.periods import begins
 from web.staffing.person_field import given_up
@@ -20,7 +21,7 @@ from web.text.areas import area_name
 from web.text.formatting import long_date, period
 from web.text.template_texts import language
 from workflows.organization.acting import ActingKind
-from workflows.organization.authority import administers, appoints_outside, orders_outside
+from workflows.organization.authority import administers, appoints_outside, orders_outside, reaches_own_rank
 from workflows.organization.models import ActingOrder, Holding, Position, Unit, overlaps
 from workflows.organization.staff import count_members, members_of
 from workflows.organization.staff_lists.people import differs
@@ -56,14 +57,28 @@ def acts_of(
     found = {
         "appoint": begins is not None and (own_gain or appoints_outside(groups, begins)),
         "acting_order": orders is not None and (own_gain or orders_outside(groups, orders)),
-        "dismiss": ends is not None and appoints_outside(groups, ends),
+        "dismiss": ends is not None and (appoints_outside(groups, ends) or removes_rivals(ends)),
     }
     return [act for act, is_for_two in found.items() if is_for_two]
 
 
-def acts_of_arrival(read: Reading, positions: Collection[str], values: Mapping[str, object]) -> list[str]:
-    """Return the same of a form by which somebody comes to positions, and may give up others for them."""
+def removes_rivals(positions: Collection[str]) -> bool:
+    """Tell whether the signed-in person only acts, and one of some positions is not below their own rank."""
+    if current_user.capacity is None or not current_user.capacity.acting:
+        return False
+    own = [group for one in current_user.capacities if not one.acting for group in one.groups]
+    return reaches_own_rank(own, positions)
+
+
+def acts_of_arrival(
+    read: Reading, positions: Collection[str], values: Mapping[str, object], *, follows: bool = False
+) -> list[str]:
+    """Return the same of a form by which somebody comes to positions, and may give up others for them.
+
+    With `follows` somebody else is out of these positions by that.
+    """
     left = [one.position for one in given_up(read, values, begins(values["start"]))]
+    left += positions if follows else ()
     return acts_of(begins=positions, ends=left or None, gaining=[values.get("person") or values.get("same")])
 
 
@@ -126,7 +141,7 @@ def said_of(read: Reading, position: str, bound: BoundForm, *, person: str = "")
         return [f"{name}: {title}", *said_days(values), *said_reason(values), *said_given_up(read, left)]
     title = acting_title(ActingKind(str(values["kind"])), title, language=language())
     order = _("Order %(number)s of %(date)s", number=values["number"], date=long_date(as_day(values["dated"])))
-    return [f"{name}: {title}", order, *said_days(values)]
+    return [f"{name}: {title}", order, *said_days(values), *barred_words(read, [position], [who])]
 
 
 def said_given_up(read: Reading, holdings: Sequence[Holding]) -> list[str]:

@@ -24,6 +24,7 @@ from web.core.page_forms import (
 from web.core.people_picker import anybody, holders_of
 from web.core.preferences import select_locale
 from web.staffing.periods import last_day, period_fields
+from web.staffing.stand_ins import who_acts
 from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.text.formatting import bangkok_date, long_date, period
@@ -37,6 +38,7 @@ from workflows.organization.errors import (
     PositionTaken,
     StaffingRefused,
 )
+from workflows.organization.models import ActingOrder
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_from_now_on, holders_at
 
@@ -119,14 +121,20 @@ def _refusal_of_order(refused: OrderRefused) -> tuple[str, str]:
             )
         )
     if refused.facts.get("why") == "taken":
-        return "start", str(
-            _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
-        )
+        return "start", in_place_words(refused)
     if refused.facts.get("why") == "there":
         return "person", str(
             _("This person holds this position or acts in it in that time already. Choose another, or other days.")
         )
     return "number", str(_("An order needs its number."))
+
+
+def in_place_words(refused: DomainError) -> str:
+    """Return who is in the place of the holder on the days that were typed, and what to do."""
+    with reading() as read:
+        who = who_acts(read, read.session.get_one(ActingOrder, refused.facts["order"]))
+    said = _("Another person acts in the place of the holder in that time. End that order, or choose other days.")
+    return f"{said} ({who})"
 
 
 def beyond_words(refused: DomainError) -> str:

@@ -14,6 +14,7 @@ from web.core.composition import Reading, directory
 from web.core.done_by_two import who_did
 from web.staffing.allowed import POLICY
 from web.staffing.paging import AT_ONCE, Part, part_of
+from web.staffing.stand_ins import StandIn, stand_ins
 from web.staffing.terms import Corrected, as_corrected
 from workflows.organization.corrections import corrections_of
 from workflows.organization.districts import districts_of
@@ -46,6 +47,7 @@ class OfficeView:
     vacant: Collection[str]
     people: Sequence[Member]
     people_part: Part
+    stand_ins: Sequence[StandIn]
     offices: Sequence[Unit]
     offices_part: Part
     wanted: OfficeFilter
@@ -93,6 +95,7 @@ def view_of(read: Reading, unit: Unit) -> OfficeView:
         vacant=vacant_among(session, [one for one in positions if split_group(one)[0] not in UNNEEDED], now),
         people=members_of(session, positions, now, limit=AT_ONCE, skip=people.skip),
         people_part=people,
+        stand_ins=stand_ins(read, positions),
         offices=in_it,
         offices_part=offices,
         wanted=wanted,

@@ -9,8 +9,9 @@ from flask_login import current_user
 
 from web.core.composition import Reading, directory
 from web.staffing.allowed import POLICY, may_staff
+from web.staffing.barred import barred_choices
 from web.staffing.by_others import done_by_others
-from web.staffing.for_others import acts_of
+from web.staffing.for_others import acts_of, removes_rivals
 from web.staffing.forms import position_forms
 from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.terms import as_terms
@@ -33,6 +34,7 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
     part = part_of("page", count_terms(read.session, position))
     terms = as_terms(read, terms_in(read.session, position, read.now, limit=AT_ONCE, skip=part.skip))
     may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
+    holders = holders_at(read.session, position, read.now)
     return render_template(
         "staffing/position.html",
         position=position,
@@ -43,13 +45,18 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
         done=done,
         done_part=done_part,
         may_appoint=may_appoint,
-        outside={"appoint": bool(acts_of(begins=[position])), "order": bool(acts_of(orders=[position]))},
+        outside={
+            "appoint": bool(acts_of(begins=[position])),
+            "order": bool(acts_of(orders=[position])),
+            "end": bool(acts_of(ends=[position])),
+            "rival": removes_rivals([position]),
+        },
+        barred=barred_choices(read, [position], without=holders),
         may_order=may_staff(read, position, delegating=True),
         reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
         may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
         appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
-        ordering=bound.get("order")
-        or forms["order"].open(today if holders_at(read.session, position, read.now) else today | _IN_PLACE),
+        ordering=bound.get("order") or forms["order"].open(today if holders else today | _IN_PLACE),
         ending=bound.get("end") or forms["end"].open({}),
         failed=next(iter(bound), ""),
         which=request.form.get("which", ""),

@@ -29,7 +29,7 @@ from web.core.people_picker import Positions
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, meanwhile, transact_for_two
-from web.staffing.allowed import POLICY
+from web.staffing.allowed import POLICY, who_staffs
 from web.staffing.conflicts import ChangedMeanwhile, carried, ensure_as_shown, settled, tell_changes
 from web.staffing.forms import refusal, title_field
 from web.staffing.periods import begins, ends, first_day_field, known_days, last_day, last_day_field
@@ -328,6 +328,7 @@ def _page(read: Reading, found: Person, bound: Mapping[str, BoundForm] | None = 
         terms=terms,
         titles=directory().group_titles(session, {term.position for term in terms}),
         may=may,
+        staffers=who_staffs(read, {term.position for term in terms if not term.over} - may),
         audits=POLICY.audits(session, current_user.actor, read.now),
         can_move="move" in bound or (bool(options["holdings"]) and bool(places.find("").options)),
         can_leave="leave" in bound or _may_leave(read, found),

@@ -23,7 +23,7 @@ from web.staffing.for_others import (
     said_reason,
 )
 from web.staffing.periods import last_day
-from web.staffing.person_corrections import CALL_OFF, CORRECT, GO_ON, RETURN, chosen_holding
+from web.staffing.person_corrections import CALL_OFF, CORRECT, GO_ON, RETURN, chosen_holding, typed_reason
 from web.task_forms import BoundForm
 from web.text.formatting import bangkok_date
 from workflows.organization.appointments import address_of
@@ -68,6 +68,7 @@ def said_of_mending(read: Reading, person: Person, act: str, bound: BoundForm | 
         becomes = {GO_ON: _("Take the end back"), CALL_OFF: _("Take the appointment back")}[act]
         back = moved_from(read.session, holding) if act == CALL_OFF else ()
         said = [*said_of_term(read, holding, becomes), *_said_going_on(read, back)]
+        said += said_reason({"reason": typed_reason()})
         return as_one(read, _acts_of_undoing(read, holding, act), said)
     start, end = as_day(bound.values["start"]), as_day(bound.values["end"]) if bound.values.get("end") else dt.date.max
     first, last = bangkok_date(holding.valid_from), last_day(holding.valid_to) or dt.date.max

@@ -21,8 +21,9 @@ from web.staffing.periods import begins, ends, first_day_field, known_days, last
 from web.staffing.views import LONGEST_ID
 from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
+from web.task_forms.values import clean_text
 from web.text.formatting import bangkok_date
-from workflows.notifications.leaving import tell_of_service
+from workflows.notifications.leaving import tell_of_dismissal, tell_of_service
 from workflows.organization.corrections import last_corrected_by
 from workflows.organization.errors import StaffingRefused
 from workflows.organization.models import ActingOrder, Holding, Person
@@ -38,6 +39,7 @@ from workflows.organization.reversals import (
 
 CORRECT, GO_ON, CALL_OFF, RETURN = "term", "go_on", "call_off", "return"
 ACTS: Final = frozenset({CORRECT, GO_ON, CALL_OFF, RETURN})
+_LONGEST_REASON: Final = 2000
 
 
 def chosen_holding(read: Reading, person: Person) -> Holding | None:
@@ -126,13 +128,21 @@ def corrected_words(*, name: bool, address: bool) -> str:
     return str(_("The address is corrected.") if address else _("Name and address are as they were."))
 
 
+def typed_reason() -> str:
+    """Return why an appointment is taken back, where the form says so."""
+    return clean_text(request.form.get("why", "")).strip()[:_LONGEST_REASON]
+
+
 def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, title: str) -> str:
     """Take an appointment back, and the move by which somebody came to it; return in words where they are now."""
     may = POLICY.staffing(uow.session, author(), uow.now)
     if not all(may(before.position) for before in moved_from(uow.session, holding)):
         raise StaffingRefused
-    why = str(_("entered by mistake"))
+    why = typed_reason() or str(_("entered by mistake"))
+    is_over = holding.valid_to is not None and holding.valid_to <= uow.now
     again, taken = take_back_appointment(uow.session, holding.id, reason=why, actor=current_user.actor, now=uow.now)
+    if not is_over:
+        tell_of_dismissal(uow, holding, by=author().id)
     titles = directory().group_titles(uow.session, [row.position for row in (*again, *taken)])
     told = [str(_("The appointment as %(position)s is taken back.", position=title))]
     for rows, words in (

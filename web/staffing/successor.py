@@ -97,7 +97,8 @@ def follow(position: str) -> str | tuple[str, int] | Response:
                 if after
                 else []
             )
-            for_two, said = as_one(read, acts_of_arrival(read, [position, *others], values), said)
+            acts = acts_of_arrival(read, [position, *others], values, follows=after is not None)
+            for_two, said = as_one(read, acts, said)
         start, arrival, vacant = transact_for_two(for_two, said, act, when=bool(said), back=page)
     except DomainError as refused:
         key, words = refusal(refused)

@@ -21,7 +21,8 @@ from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
-from web.staffing.for_others import acts_of, as_one, said_of, said_of_term, said_reason
+from web.staffing.barred import barred_words
+from web.staffing.for_others import acts_of, as_one, removes_rivals, said_of, said_of_term, said_reason
 from web.staffing.forms import position_forms, refusal
 from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
@@ -31,6 +32,7 @@ from web.task_forms import BoundForm
 from web.text.areas import area_choices
 from web.text.formatting import long_date
 from workflows.errors import DomainError
+from workflows.notifications.leaving import tell_of_dismissal
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint, end_holding
@@ -114,6 +116,8 @@ def change(position: str) -> str | tuple[str, int] | Response:
         with reading() as read:
             return position_page(read, position, {act: bound}), 422
     flash(done, "done")
+    if request.form.get("from") == "away":
+        return redirect(url_for("staffing.away"), code=303)
     return redirect(url_for("staffing.show", position=position), code=303)
 
 
@@ -136,7 +140,8 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
         )  # fmt: skip
         tell_of_order(uow.session, order, now=uow.now)
         name = directory().names_of(uow.session, [person])[person]
-        return str(_("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(start)))
+        done = _("%(who)s acts by this order from %(date)s on.", who=name, date=long_date(start))
+        return " ".join([done, *barred_words(uow, [position], [person])])
     row = _term_to_end(uow, position)
     if isinstance(row, Holding) and not POLICY.may_staff(uow.session, position, author(), uow.now):
         abort(403)
@@ -145,6 +150,7 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
     name = directory().names_of(uow.session, [row.person_id])[row.person_id]
     if isinstance(row, Holding):
         end_holding(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
+        tell_of_dismissal(uow, row, by=author().id)
     else:
         withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
     if end > uow.now:
@@ -167,7 +173,8 @@ def _said_of_change(read: Reading, position: str, act: str, bound: BoundForm) ->
         acts = acts_of(begins=[position], gaining=who) if act == "appoint" else acts_of(orders=[position], gaining=who)
         return as_one(read, acts, said_of(read, position, bound))
     row = _term_to_end(read, position)
-    is_own_order = isinstance(row, ActingOrder) and not acts_of(orders=[position])  # who writes one alone, ends it so
+    writes_alone = not acts_of(orders=[position]) and not removes_rivals([position])
+    is_own_order = isinstance(row, ActingOrder) and writes_alone  # who writes one alone, ends it so
     if is_own_order or row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
         return "", []
     said = [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]

@@ -8,6 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import Actor, Task, TaskAlreadyClaimed
+from web.core.acting import next_rank_words
 from web.core.composition import Reading, directory
 from workflows.organization.absences import away
 from workflows.organization.capacities import holders_of_any
@@ -29,11 +30,9 @@ def who_else_signs(read: Reading, task: Task) -> str:
         return str(_("Who can sign now: %(names)s.", names=_names(read, present)))
     if able:
         words = _(
-            "Nobody who is at work can sign. %(names)s is away, and can sign all the same or name another "
-            "substitute; or an administrator lets somebody else act by an order.",
-            names=_names(read, able),
+            "Nobody who is at work can sign. %(names)s is away, and can sign all the same.", names=_names(read, able)
         )
-        return str(words)
+        return f"{words} {next_rank_words()}"
     return str(_("Nobody else can sign now. Ask a superior or an administrator to let somebody else act by an order."))
 
 

@@ -18,6 +18,7 @@ from workflows.arrivals.losses import notices_of_losses
 from workflows.arrivals.models import Happening
 from workflows.arrivals.nobodys import persons_of, tell_of_closed, tell_of_nobodys
 from workflows.arrivals.starters import is_back, notices_of_matters
+from workflows.arrivals.unsignable import is_barred, tell_of_unsignable
 from workflows.clocks import Positions
 from workflows.clocks.positions import Remembered
 from workflows.matters import is_matter
@@ -94,8 +95,10 @@ class Batch:
         for number, events in self._events.items():
             if whose[number]:
                 loser = _taken_from(events)
+                task = tasks[str(number)]
                 people = {one: group for one, group in whose[number].items() if one != loser}
-                notices += self._notices(tasks[str(number)], people, events)
+                able = {one: group for one, group in people.items() if not is_barred(self._uow, task, one)}
+                notices += self._notices(task, able, events)
         losses = self._losses(positions, notices)  # before what they were told counts as read
         self._take_back(whose, {(one.person_id, str(one.facts["task_id"])): one.key for one in notices})
         back = {
@@ -107,6 +110,7 @@ class Batch:
         tell_of_nobodys(self._uow.session, list(self._perhaps_unheard(whose)), self._uow.now)
         waiting = [(tasks[str(number)], people) for number, people in whose.items() if people]
         tell_of_closed(self._uow.session, waiting, self._uow.now)
+        tell_of_unsignable(self._uow, [task for task, _people in waiting])
 
     def _learn_why(self, returns: Returns) -> None:
         """Let what was sent back under another name than a return come with its reason too."""

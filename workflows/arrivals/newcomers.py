@@ -11,6 +11,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import and_, func, or_, select
 
 from workflows.arrivals.facts import key_of, notice
+from workflows.arrivals.unsignable import is_barred, tell_of_unsignable
 from workflows.notifications import Arrival, notify
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.models import NEW, ActingOrder, Holding, covers
@@ -37,11 +38,13 @@ def welcome(uow: UnitOfWork) -> int:
         notice(task, row.person_id, row.position, key=key_of(task.id), how=Arrival.WAITING, now=uow.now)
         for row in here
         for task in waiting[row.position]
+        if not is_barred(uow, task, row.person_id)
     ]
     for row in begun:
         row.welcomed_at = uow.now
     uow.session.flush()
     notify(uow.session, notices, now=uow.now)
+    tell_of_unsignable(uow, {task.id: task for tasks in waiting.values() for task in tasks}.values())
     for order in _orders(uow, here):
         tell_of_order(uow.session, order, now=uow.now)
     return len(begun)

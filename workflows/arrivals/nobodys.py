@@ -9,9 +9,11 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
+from workflows.arrivals.unsignable import tell_of_unsignable
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.organization.authority import appointing
+from workflows.organization.barring import signs
 from workflows.organization.capacities import active_among, filled, holders_of_any
 from workflows.organization.closed_accounts import closed_among
 from workflows.organization.geography import province_of
@@ -61,6 +63,8 @@ def tell_of_vacant(uow: UnitOfWork, positions: Collection[str]) -> None:
         waiting = uow.tasks.find(TaskFilter(candidate_groups=[position], unassigned=True), limit=_LOOKED_AT)
         tell_of_nobodys(session, waiting, now)
         tell_of_closed(session, [(task, _people_of(session, task, now)) for task in waiting if closed], now)
+    if signing := [position for position in positions if signs([position])]:
+        tell_of_unsignable(uow, uow.tasks.find(TaskFilter(candidate_groups=signing, unassigned=True), limit=_LOOKED_AT))
 
 
 def tell_of_closed(session: Session, whose: Sequence[tuple[Task, Collection[str]]], now: dt.datetime) -> None:

@@ -32,7 +32,7 @@ class MessageKind(StrEnum):
     `left_out` has `name`, `business_key`, `element_id`, `group`, `reason` and `basis` (the rule by which it was).
 
     `nobodys_task` has `name`, `business_key`, `group`, the `position` for which it waits, its `title`, and whether it
-    `exists`.
+    `exists`; `unsignable` where all who are in it are away or have written the plan.
 
     `plan_result` has `business_key`, `group`, `outcome`, `reason` and `next` (what follows for the reader); of a
     decision also `body`, its own `word`, `remarks` (how many came with it), whether it is `corrected`, its
@@ -52,7 +52,7 @@ class MessageKind(StrEnum):
 
     `acted_for` has `name` (the number of the order), `group` (the position), `person` (who acts), `by` (who wrote it
     down), `how` (its kind; earlier ones lack it), `from` and `until` (moments; null without an end), and whether
-    it is the reader's `own`.
+    it is the reader's `own`; to the office of somebody whose substitute goes, who is `away`.
 
     `way_in` has `what` (`WayIn`), `by` (a person id; empty for the operator) and `approved_by` (the same, where one
     person did it).
@@ -116,6 +116,7 @@ class WayIn(StrEnum):
     OPENED = "opened"  # whatever opened it before does so again
     LEFT = "left"  # the owner is said to leave the service, at the moment `until`
     STAYS = "stays"  # that was taken back
+    DISMISSED = "dismissed"  # the owner's position `group` was ended, or the appointment taken back
 
 
 def reaches_who_left(kind: MessageKind, facts: Mapping[str, object]) -> bool:

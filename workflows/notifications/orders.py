@@ -10,7 +10,10 @@ from sqlalchemy.orm import Session
 
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
+from workflows.organization.absences import held_by
+from workflows.organization.capacities import holders_of_any
 from workflows.organization.models import Absence, ActingOrder, Holding
+from workflows.organization.roles import running_office
 from workflows.organization.term_changes import Cut
 
 
@@ -44,7 +47,10 @@ def tell_of_order(session: Session, order: ActingOrder, *, now: dt.datetime) -> 
 
 
 def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | None, now: dt.datetime) -> None:
-    """Tell at once who is away, or holds the position, that the term of who stands in has moved the end of that."""
+    """Tell at once who is away, or holds the position, that the term of who stands in has moved the end of that.
+
+    Who stands in hears of their own order, and the office of somebody who is away of the days without anybody.
+    """
     until = row.valid_to.isoformat() if row.valid_to is not None else None
     facts: dict[str, object] = {
         "as": "concerned",
@@ -53,14 +59,17 @@ def tell_of_other_end(session: Session, row: ActingOrder | Absence, cut: Cut | N
         "lost": cut is not None,
     }
     if isinstance(row, Absence):
-        people, facts = {row.person_id}, facts | {"person": row.substitute_id, "absence": row.id}
-    elif row.absence_id is None:
-        people = set(session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)))
-        facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
+        facts |= {"person": row.substitute_id, "absence": row.id}
+        offices = set(filter(None, map(running_office, held_by(session, row.person_id, now))))
+        runs = holders_of_any(session, offices, now) if cut is not None else ()
+        told = {one.person: facts | {"away": row.person_id} for one in runs} | {row.person_id: facts}
     else:
-        return  # its absence tells
+        facts |= {"person": row.person_id, "name": row.number, "group": row.position, "how": row.kind}
+        whose = session.scalars(_whose(row, now, cut.planned if cut else row.valid_to)).all()
+        told = dict.fromkeys(whose if row.absence_id is None else (), facts)  # else its absence tells
+        told[row.person_id] = facts | {"own": True}
     key, kind = f"other-end:{uuid.uuid4().hex}", MessageKind.ACTED_FOR
-    notices = [Notice(person_id=one, kind=kind, key=key, facts=facts, urgent=True) for one in sorted(people)]
+    notices = [Notice(person_id=one, kind=kind, key=key, facts=told[one], urgent=True) for one in sorted(told)]
     notify(session, notices, now=now)
 
 

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, InstanceNotActive, Prepared, TaskNotActive
+from engine import SYSTEM, Actor, InstanceNotActive, Prepared, TaskNotActive
 from workflows.duties import TimedDuty
 from workflows.organization.acting import ActingKind, lock, make_order
 from workflows.organization.appointments import get_person
@@ -17,7 +17,7 @@ from workflows.organization.authority import Authority
 from workflows.organization.capacities import capacities_of
 from workflows.organization.endings import bring_to_end
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
-from workflows.organization.models import BEGINNING, Absence, ActingOrder, Person, covers, overlaps
+from workflows.organization.models import BEGINNING, Absence, ActingOrder, Holding, Person, covers, overlaps
 from workflows.organization.roles import role_of, split_group
 from workflows.organization.substitutes import able_until, may_act_for
 from workflows.organization.term_changes import cut_of
@@ -73,15 +73,13 @@ def go_away(
         for position in held_by(session, person_id, first)
         if may_act_for(session, substitute_id, position, first, without=[person_id])
     ]
+    if not held and substitute_id != person_id:
+        _expect_there(session, substitute_id, person_id, first, now)
     if substitute_id == person_id or not held:
         raise AbsenceRefused(f"Expected somebody who may act for them, but got {substitute_id!r}.", why="substitute")
     lasts = (able_until(session, substitute_id, position, first, without=[person_id]) for position in held)
     if (until := min(filter(None, lasts), default=end)) < end:
-        raise AbsenceRefused(
-            f"Expected an absence that ends with the position of {substitute_id}, but it goes on.",
-            why="beyond",
-            until=until.isoformat(),
-        )
+        raise _beyond(substitute_id, until)
     if _overlapping(session, substitute_id, start, end):
         raise AbsenceRefused(f"Expected a substitute who is at work, but {substitute_id} is away.", why="both_away")
     if not number.strip() and any(role_of(split_group(position)[0]).sole for position in held):
@@ -104,8 +102,29 @@ def go_away(
     return absence
 
 
-def come_back(session: Session, absence_id: int, *, at: dt.datetime, reason: str, actor: Actor) -> Absence:
+def _expect_there(session: Session, substitute: str, person: str, first: dt.datetime, now: dt.datetime) -> None:
+    """Refuse with their last day somebody who could stand in now, and is gone when an absence begins."""
+    for position in held_by(session, person, now):
+        until = able_until(session, substitute, position, now, without=[person])
+        if until is not None and now < until <= first:
+            raise _beyond(substitute, until)
+
+
+def _beyond(substitute: str, until: dt.datetime) -> AbsenceRefused:
+    return AbsenceRefused(
+        f"Expected an absence that ends with the position of {substitute}, but it goes on.",
+        why="beyond",
+        until=until.isoformat(),
+    )
+
+
+def come_back(
+    session: Session, absence_id: int, *, at: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
+) -> Absence:
     """Let an absence end earlier than it says; before it begins it never was.
+
+    One that has ended with the term of its substitute keeps that end, and misses no days any more.
+    Of an end that is still to come, `now` tells when it is written.
 
     Raises:
         UnknownRecord: There is no such absence.
@@ -115,10 +134,12 @@ def come_back(session: Session, absence_id: int, *, at: dt.datetime, reason: str
     if absence is None:
         raise UnknownRecord(f"Expected an absence, but {absence_id} is none.", absence=absence_id)
     moment = max(at, absence.valid_from)
-    bring_to_end(absence, moment, reason, actor, noted=at)
+    if absence.valid_to is not None and cut_of(session, absence) is not None:
+        moment = min(moment, absence.valid_to)
+    bring_to_end(absence, moment, reason, actor, noted=now or at)
     for order in session.scalars(select(ActingOrder).where(ActingOrder.absence_id == absence_id)):
         if order.valid_to is None or order.valid_to > moment:
-            bring_to_end(order, max(moment, order.valid_from), reason, actor, noted=at)
+            bring_to_end(order, max(moment, order.valid_from), reason, actor, noted=now or at)
     session.flush()
     return absence
 
@@ -126,6 +147,22 @@ def come_back(session: Session, absence_id: int, *, at: dt.datetime, reason: str
 def orders_of(session: Session, absence_ids: Collection[int]) -> list[ActingOrder]:
     """Return the orders by which others act during these absences."""
     return list(session.scalars(select(ActingOrder).where(ActingOrder.absence_id.in_(absence_ids))))
+
+
+def orders_in_place(
+    session: Session, positions: Collection[str], start: dt.datetime, end: dt.datetime | None
+) -> list[ActingOrder]:
+    """Return the orders that put somebody in the place of a head, among some positions, in a time."""
+    heads = [position for position in positions if role_of(split_group(position)[0]).sole]
+    found = select(ActingOrder).where(ActingOrder.position.in_(heads), ActingOrder.kind == ActingKind.IN_PLACE)
+    return list(session.scalars(found.where(overlaps(ActingOrder, start, end))))
+
+
+def others_orders(session: Session, positions: Collection[str], at: dt.datetime) -> list[ActingOrder]:
+    """Return the orders in some positions that are not over and that no absence has written, the earliest first."""
+    found = select(ActingOrder).where(ActingOrder.position.in_(positions), ActingOrder.absence_id.is_(None))
+    lasting = found.where(overlaps(ActingOrder, at, None)).order_by(ActingOrder.valid_from, ActingOrder.id)
+    return list(session.scalars(lasting.limit(_AT_ONCE)))
 
 
 def held_by(session: Session, person_id: str, at: dt.datetime) -> list[str]:
@@ -152,11 +189,22 @@ def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.d
         return None
     end = cut.planned
     others = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
-    for other in session.scalars(others.order_by(Absence.valid_from)).all():
+    ordered = orders_in_place(session, held_by(session, absence.person_id, start), start, end)
+    covering: list[Absence | ActingOrder] = [*session.scalars(others), *ordered]
+    for other in sorted(covering, key=lambda one: one.valid_from):
         if other.valid_from > max(start, at):
             return start, other.valid_from
-        start = other.valid_to or end
+        start = max(start, other.valid_to or end)
     return (start, end) if max(start, at) < end else None
+
+
+def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -> list[Absence]:
+    """Return the absences of the holders of some positions that are not over, or may have lost days that are not."""
+    holders = select(Holding.person_id).where(Holding.position.in_(positions), covers(Holding, at))
+    theirs = select(Absence).where(
+        Absence.person_id.in_(holders), overlaps(Absence, at, None) | (Absence.ended_by == SYSTEM.id)
+    )
+    return list(session.scalars(theirs.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
 
 
 def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
@@ -188,15 +236,15 @@ class HandedOver(TimedDuty):
 
 
 def hand_over(
-    uow: UnitOfWork, authority: Authority, person: str, other: str, reason: str, *, position: str | None = None
+    uow: UnitOfWork, authority: Authority, person: str, other: str | None, reason: str, *, position: str | None = None
 ) -> None:
     """Give a person's open tasks (those of one position, where it is named) to another.
 
-    What the other may not do goes back to the position, so that whoever else is in it can take it.
+    What the other may not do, and all where there is no other, goes back to the position for others to take.
     """
     for task in tasks_of(uow, person, position=position):
         try:
-            if authority.may_do(uow.session, task, other, uow.now):
+            if other is not None and authority.may_do(uow.session, task, other, uow.now):
                 uow.tasks.assign(task.id, other, reason=reason)
             elif task.candidate_groups:
                 uow.tasks.release(task.id)

@@ -6,7 +6,7 @@ import datetime as dt
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import Select, select
+from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
@@ -46,6 +46,12 @@ def signing_kind(kind: str, position: str) -> ActingKind:
     role = ROLES.get(split_group(position)[0])
     is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
     return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
+
+
+def in_the_place(position: str) -> ColumnElement[bool]:
+    """Return the condition on orders that they are รักษาราชการแทน in a position, by themselves or by an absence."""
+    kinds = [kind for kind in ActingKind if signing_kind(kind, position) is ActingKind.IN_PLACE]
+    return (ActingOrder.position == position) & ActingOrder.kind.in_(kinds)
 
 
 def make_order(
@@ -163,10 +169,9 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
             raise OrderRefused(
                 f"Expected a holder of {position} who delegates, but there is none.", position=position, why="vacant"
             )
+    if signing_kind(kind, position) is not ActingKind.IN_PLACE:
         return
-    others = select(ActingOrder).where(
-        ActingOrder.position == position, ActingOrder.kind == kind, overlaps(ActingOrder, start, end)
-    )
+    others = select(ActingOrder).where(in_the_place(position), overlaps(ActingOrder, start, end))
     taken = session.scalars(others.limit(1)).first()
     if taken is not None:
         raise OrderRefused(
@@ -174,4 +179,5 @@ def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.dat
             position=position,
             by=taken.person_id,
             why="taken",
+            order=taken.id,
         )

@@ -23,6 +23,15 @@ AUDITOR: Final = "auditor"
 HEADS: Final = frozenset({"governor", "province_office_head", "cluster_head"})
 """Roles whose holders say who holds, and who acts in, the positions below them; in their own they may delegate."""
 
+_RANKS: Final = (
+    ("governor", "cluster_head"),
+    ("deputy_governor",),
+    ("province_office_head",),
+    ("province_committee", "cluster_committee"),
+    ("province_strategy", "cluster_office"),
+)
+"""The roles of those who act for heads, the highest first; all others come after them."""
+
 ESCALATES: Final = frozenset({"set_priority", "offer", "escalate"})
 """What ladders do with a task; a person only as administrator."""
 
@@ -77,6 +86,17 @@ def is_head_of(groups: Collection[str], unit: str) -> bool:
 def appoints_outside(groups: Collection[str], positions: Collection[str]) -> bool:
     """Tell whether an appointment to some positions leaves the own office; that of an administrator always does."""
     return administers(groups) or not all(is_head_of(groups, split_group(one)[1]) for one in positions)
+
+
+def reaches_own_rank(own: Collection[str], positions: Collection[str]) -> bool:
+    """Tell whether one of some positions ranks as high as the highest that somebody holds, or higher."""
+
+    def rank(position: str) -> int:
+        role = split_group(position)[0]
+        return next((place for place, roles in enumerate(_RANKS) if role in roles), len(_RANKS))
+
+    highest = min(map(rank, own), default=len(_RANKS))
+    return any(rank(position) <= highest for position in positions)
 
 
 def orders_outside(groups: Collection[str], positions: Collection[str]) -> bool:

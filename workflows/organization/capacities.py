@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
 from workflows.organization.acting import ActingKind
-from workflows.organization.models import ActingOrder, At, Holding, Person, covers
+from workflows.organization.models import Absence, ActingOrder, At, Holding, Person, covers
 from workflows.organization.units import RENAMED, hear_of_names
 
 _ORDER_MARK: Final = "#"
@@ -51,11 +51,15 @@ def split_capacity(capacity: str) -> tuple[str, int | None]:
     return position, int(order) if mark else None
 
 
-def capacities_by_order(position: str, *, absence_id: int | None = None) -> Select[str]:
-    """Return the question for the capacities of all acting orders that a position ever had, or for one absence."""
+def capacities_by_order(position: str, *, absent: str | None = None) -> Select[str]:
+    """Return the question for the capacities of all acting orders that a position ever had.
+
+    With `absent` those are left out that the absences of other people than this one have written.
+    """
     capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
     found = select(capacity).where(ActingOrder.position == position)
-    return found if absence_id is None else found.where(ActingOrder.absence_id == absence_id)
+    theirs = ActingOrder.absence_id.in_(select(Absence.id).where(Absence.person_id == absent))
+    return found if absent is None else found.where(or_(ActingOrder.absence_id.is_(None), theirs))
 
 
 class Directory:

@@ -20,7 +20,7 @@ from workflows.organization.errors import OrderRefused
 from workflows.organization.geography import province_of
 from workflows.organization.models import Absence, ActingOrder, Holding, Period, covers, overlaps
 from workflows.organization.roles import role_of, split_group
-from workflows.organization.substitutes import able_positions, holders_at
+from workflows.organization.substitutes import able_positions, holders_at, ranks_of
 from workflows.organization.term_changes import How, changing
 
 TERM_ENDS: Final = "วาระการดำรงตำแหน่งสิ้นสุด"
@@ -67,7 +67,7 @@ def orders_with(session: Session, holding: Holding, end: dt.datetime) -> Sequenc
             return was_held and order.position not in _held(session, holding.person_id, max(end, order.valid_from))
         absence = session.get(Absence, order.absence_id) if order.absence_id is not None else None
         without = {absence.person_id} if absence else holders_at(session, order.position, order.valid_from)
-        able = _grounds(session, [order.position], order, end, without=without)
+        able = _grounds(session, [order.position], order, holding, end, without=without)
         is_last = leaves_home and order.valid_from < end and home_of(order.position) == home_of(holding.position)
         return _lapses(session, holding, order, end, able=able, is_last=is_last)
 
@@ -115,7 +115,7 @@ def _left_uncovered(session: Session, holding: Holding, end: dt.datetime) -> lis
 
     def lapses(absence: Absence) -> bool:
         held = _held(session, absence.person_id, max(end, absence.valid_from))
-        able = _grounds(session, held, absence, end, without={absence.person_id})
+        able = _grounds(session, held, absence, holding, end, without={absence.person_id})
         return _lapses(session, holding, absence, end, able=able, is_last=leaves_home)
 
     covered = select(Absence).where(Absence.substitute_id == holding.person_id, overlaps(Absence, end, None))
@@ -123,11 +123,22 @@ def _left_uncovered(session: Session, holding: Holding, end: dt.datetime) -> lis
 
 
 def _grounds(
-    session: Session, positions: Collection[str], row: Period, end: dt.datetime, *, without: Collection[str]
+    session: Session,
+    positions: Collection[str],
+    row: Period,
+    holding: Holding,
+    end: dt.datetime,
+    *,
+    without: Collection[str],
 ) -> set[str]:
-    """Return the positions from which one may act in others: on the first day of a row, or when a holding ends."""
+    """Return the positions from which one may act in others: on the first day of a row, or when a holding ends.
+
+    That holding counts also where its rank came next only while others were barred, which they are no longer.
+    """
     moments = {row.valid_from, max(end, row.valid_from)}
-    return {able for one in positions for at in moments for able in able_positions(session, one, at, without=without)}
+    able = {able for one in positions for at in moments for able in able_positions(session, one, at, without=without)}
+    next_rank = {each for one in positions for each in ranks_of(session, one, row.valid_from)[1]}
+    return able | (next_rank & {holding.position})
 
 
 def _lapses(

@@ -16,7 +16,8 @@ from sqlalchemy.orm import Session, UOWTransaction
 from sqlalchemy.orm.attributes import get_history
 
 from engine import SYSTEM
-from workflows.organization.acting import ActingKind, lock
+from workflows.organization.absences import orders_in_place, orders_of
+from workflows.organization.acting import ActingKind, in_the_place, lock
 from workflows.organization.departures import Resting, end_with, ending_with, let_go, over_at, successor_of
 from workflows.organization.models import ENDING, Absence, ActingOrder, Holding, Person, overlaps
 from workflows.organization.term_changes import Cut, How, changing, cut_of
@@ -139,6 +140,8 @@ def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
     if isinstance(row, Absence):
         others = select(Absence.valid_from).where(Absence.person_id.in_(_named_by(row)), Absence.id != row.id)
         limits += session.scalars(others.where(overlaps(Absence, end, cut.planned)))
+        ordered = orders_in_place(session, {one.position for one in orders_of(session, [row.id])}, end, cut.planned)
+        limits += [one.valid_from for one in ordered]
     elif row.absence_id is not None:
         absence = session.get_one(Absence, row.absence_id)
         limits.append(absence.valid_to if absence.substitute_id == row.person_id else end)
@@ -148,7 +151,7 @@ def _free_until(session: Session, row: Resting, cut: Cut) -> dt.datetime | None:
             since = select(table.valid_from).where(table.position == row.position, table.recorded_at >= cut.at)
             rivals = table.person_id == row.person_id
             if in_place:
-                rivals |= ActingOrder.kind == row.kind if table is ActingOrder else table.valid_from >= end
+                rivals |= in_the_place(row.position) if table is ActingOrder else table.valid_from >= end
             other = [ActingOrder.id != row.id] if table is ActingOrder else []
             limits += session.scalars(since.where(rivals, *other, overlaps(table, end, cut.planned)))
     return min((max(end, limit) for limit in limits if limit is not None), default=None)

@@ -15,10 +15,11 @@ from typing_extensions import override
 
 from engine import InstanceNotActive, Prepared, TaskNotActive
 from workflows.duties import TimedDuty
-from workflows.organization.absences import hand_over, tasks_of
+from workflows.organization.absences import away, hand_over, tasks_of
 from workflows.organization.authority import Authority
 from workflows.organization.departures import let_go, successor_of
 from workflows.organization.models import ENDING, Absence, ActingOrder, Holding
+from workflows.organization.term_changes import cut_of
 from workflows.organization.units import RENAMED, hear_of_names
 
 if TYPE_CHECKING:
@@ -72,13 +73,20 @@ class LapsedTasks(TimedDuty):
         return len(ended)
 
     def _return(self, uow: UnitOfWork, row: Holding | ActingOrder) -> None:
-        """Whoever was away finds again what the substitute has not finished; while still away, another substitute."""
+        """Whoever was away finds again what the substitute has not finished; while still away, another substitute.
+
+        Where there is none it goes back to the position: nothing is given to somebody who is not there.
+        """
         absence = uow.session.get(Absence, row.absence_id) if isinstance(row, ActingOrder) and row.absence_id else None
         if absence is None:
             return
-        goes_on = absence.valid_to is None or absence.valid_to > uow.now
-        other = absence.substitute_id if goes_on and absence.substitute_id != row.person_id else absence.person_id
-        hand_over(uow, self._authority, row.person_id, other, absence.reason, position=row.position)
+        holder, cut = absence.person_id, cut_of(uow.session, absence)
+        other: str | None = away(uow.session, [holder], uow.now).get(holder, holder)
+        if other == row.person_id:
+            return  # what they may do no longer is passed on as after any order
+        if other == holder and cut is not None and cut.planned is not None and cut.planned > uow.now:
+            other = None
+        hand_over(uow, self._authority, row.person_id, other, row.end_reason, position=row.position)
 
     def _pass_on(self, uow: UnitOfWork, row: Holding | ActingOrder, heir: str | None) -> None:
         """Give what somebody may do no longer to the successor, else back to the group."""

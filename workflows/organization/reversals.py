@@ -10,6 +10,7 @@ from sqlalchemy import and_, or_, select, true
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.acting import ActingKind, in_the_place
 from workflows.organization.appointments import Appointment, check_free, get_holding, get_person
 from workflows.organization.corrections import correct
 from workflows.organization.endings import acted_until, bring_to_end
@@ -197,9 +198,9 @@ def _go_on(session: Session, row: Holding | ActingOrder, actor: Actor, now: dt.d
         with going_on:
             _set_end(session, row, end, reason="", actor=actor, now=now)
     else:
+        alike = and_(ActingOrder.position == row.position, ActingOrder.kind == row.kind)
         others = select(ActingOrder).where(
-            ActingOrder.position == row.position,
-            ActingOrder.kind == row.kind,
+            in_the_place(row.position) if row.kind == ActingKind.IN_PLACE else alike,
             ActingOrder.id != row.id,
             or_(ActingOrder.valid_to.is_(None), ActingOrder.valid_to > now),
         )

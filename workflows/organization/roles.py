@@ -172,6 +172,13 @@ def superiors_of(code: str) -> list[str]:
     return chain
 
 
+def running_office(position: str) -> str | None:
+    """Return who runs the office of a province or cluster at which a position is; None at other units."""
+    role, unit = split_group(position)
+    runs = {UnitKind.PROVINCE: "province_office_head", UnitKind.CLUSTER: "cluster_office"}
+    return group(runs[ROLES[role].level], unit) if role in ROLES and ROLES[role].level in runs else None
+
+
 def near(role: str, unit: str) -> str | None:
     """Return the group of a role at a unit, else at the province, cluster, region or nation it lies in.
 

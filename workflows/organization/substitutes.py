@@ -9,28 +9,38 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.organization.barring import barred_among
 from workflows.organization.geography import provinces
 from workflows.organization.models import Holding, covers, overlaps
 from workflows.organization.roles import ROLES, UnitKind, near, split_group
 from workflows.organization.substitute_rules import changes_after, substitutes_at
 
+_MOST_PEOPLE: Final = 50  # so many have not all written a plan
 _MOST_ENDS: Final = 10  # an office in which more terms end is not left empty soon
 
 
 def able_positions(session: Session, position: str, at: dt.datetime, *, without: Collection[str]) -> tuple[str, ...]:
     """Return the positions whose holders may act in one, by rank.
 
-    Those of the office above are among them only where the office has nobody else than those left out.
+    Those of the office above are among them only where the office has nobody else than those left out, and than
+    those who could not sign there because they have written a plan.
     """
-    role, unit = split_group(position)
-    known = substitutes_at(session, [role], at)[role]
-    office = (position, *(each for other in known.office for each in _places(other, unit)))
-    there = select(Holding.id).where(
+    office, above = ranks_of(session, position, at)
+    if not above:
+        return office
+    there = select(Holding.person_id).where(
         Holding.position.in_(office), covers(Holding, at), Holding.person_id.not_in(set(without))
     )
-    if not known.above or session.scalar(there.limit(1)) is not None:
-        return office
-    return (*office, *(each for other in known.above for each in _places(other, unit)))
+    people = set(session.scalars(there.limit(_MOST_PEOPLE)))
+    return office if people.difference(barred_among(session, position, people)) else (*office, *above)
+
+
+def ranks_of(session: Session, position: str, at: dt.datetime) -> tuple[tuple[str, ...], tuple[str, ...]]:
+    """Return the positions that the rule names for one: those of its office, and those that come after them."""
+    role, unit = split_group(position)
+    known = substitutes_at(session, [role], at)[role]
+    office, above = ([each for other in rank for each in _places(other, unit)] for rank in (known.office, known.above))
+    return (position, *office), tuple(above)
 
 
 def able_from_now_on(

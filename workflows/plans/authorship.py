@@ -2,20 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from typing import Final
 
 from sqlalchemy import ColumnElement, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Prepared, Task
-from workflows.organization.roles import split_group
+from workflows.organization.barring import signs
 from workflows.plans.documents import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
-from workflows.plans.states import StepState
+from workflows.plans.states import FINAL_STATES, StepState
 
-SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
-"""The roles whose tasks in a plan are signatures and resolutions on what others have written."""
+ChangedBy = Callable[[str], ColumnElement[bool]]
 
 WRITING: Final = ("draft", "consolidate", "consultation")
 """The stages in which the office that drafts writes what is signed next."""
@@ -23,18 +22,26 @@ WRITING: Final = ("draft", "consolidate", "consultation")
 _PLAN_OF: Final = Prepared(select(Step.document_id).where(Step.task_id == bindparam("task")))
 
 
-def wrote(session: Session, task: Task, person: str, *, changed_by: Callable[[str], ColumnElement[bool]]) -> bool:
+def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -> bool:
     """Tell whether somebody has written what they would sign with a task, in whatever position they did.
 
     That is whoever began the newest edition or the one that was sent last, or added a file or content to either
     (`changed_by`), and whoever finished the last step of writing.
     """
-    if SIGNERS.isdisjoint(split_group(group)[0] for group in task.candidate_groups):
+    if not signs(task.candidate_groups):
         return False
     plan = _PLAN_OF.scalar(session.connection(), {"task": task.id})
-    if plan is None:
-        return False
-    document = session.get_one(Document, plan)
+    return plan is not None and _has_written(session, session.get_one(Document, plan), person, changed_by)
+
+
+def authors_among(session: Session, unit: str, people: Collection[str], *, changed_by: ChangedBy) -> dict[str, str]:
+    """Return those of some people who have written a running plan of a unit, each with its title."""
+    running = select(Document).where(Document.unit == unit, Document.state.not_in(FINAL_STATES))
+    plans = session.scalars(running.order_by(Document.id)).all()
+    return {one: plan.title for plan in plans for one in people if _has_written(session, plan, one, changed_by)}
+
+
+def _has_written(session: Session, document: Document, person: str, changed_by: ChangedBy) -> bool:
     last = select(Step.actor).where(
         Step.document_id == document.id, Step.state == StepState.DONE, Step.stage.in_(WRITING),
         Step.groups == drafters_of(document),

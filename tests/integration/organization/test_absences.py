@@ -7,6 +7,7 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest
+from sqlalchemy import select
 
 from engine import Actor, ProcessEngine
 from tests.integration.organization.conftest import NOW
@@ -14,9 +15,10 @@ from tests.support.bpmn import process
 from tests.support.clock import ManualClock
 from workflows.clocks import OrganizationPositions
 from workflows.organization.absences import absences_of, come_back, go_away, left_alone
-from workflows.organization.appointments import appoint
+from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.capacities import capacities_of, holders_of
 from workflows.organization.errors import AbsenceRefused
+from workflows.organization.models import Holding
 from workflows.organization.substitutes import able_positions, holders_at
 
 DAY = dt.timedelta(days=1)
@@ -180,3 +182,32 @@ def test_two_who_name_each_other_at_the_same_moment_are_not_both_away(
         found = sorted(both.map(go, (head, planner), (planner, head)))
 
     assert found == ["away", "both_away"]
+
+
+def test_a_term_that_is_shortened_at_the_same_moment_cuts_the_absence_that_is_being_entered(
+    staffed_engine: ProcessEngine,
+) -> None:
+    head, planner = holder(staffed_engine, HEAD), holder(staffed_engine, STRATEGY)
+    entered, shortened, last = threading.Event(), threading.Event(), NOW + 2 * DAY
+
+    def shorten() -> None:
+        assert entered.wait(30)
+        with staffed_engine.unit_of_work() as uow:
+            held = uow.session.scalars(select(Holding.id).filter_by(person_id=planner, position=STRATEGY)).one()
+            end_holding(uow.session, held, end=last, reason="ย้าย", actor=uow.actor, now=uow.now)
+        shortened.set()
+
+    with ThreadPoolExecutor(1) as other:
+        shortening = other.submit(shorten)
+        with staffed_engine.unit_of_work(Actor(head)) as uow:
+            go_away(
+                uow.session, head, planner, start=NOW + DAY, end=NOW + 9 * DAY, reason="ลาพักผ่อน", number="12/2568",
+                dated=None, actor=Actor(head), now=uow.now,
+            )  # fmt: skip
+            entered.set()
+            assert not shortened.wait(0.5), "it waits for the absence, which it cannot see yet"
+        shortening.result()
+
+    with staffed_engine.reading() as read:
+        assert [one.valid_to for one in absences_of(read.session, head)] == [last]
+        assert capacities_of(read.session, planner, last) == []

@@ -108,7 +108,8 @@ def test_an_order_ends_with_a_shortened_term_without_any_worker_and_comes_back_w
 
     with two.engine.reading() as read:
         assert read.session.execute(order_end).all() == entered
-    assert kept(two, select(Notification.person_id).where(Notification.key.startswith("other-end"))) == [GOVERNOR] * 4
+    told = kept(two, select(Notification.person_id).where(Notification.key.startswith("other-end")))
+    assert sorted(told) == [DEPUTY] * 4 + [GOVERNOR] * 4
     assert "วันสิ้นสุดของคำสั่งเปลี่ยนไป" in words(two.browser(GOVERNOR).get("/notifications").text)
     *_entries, term, cut = search(two.browser(AUDITOR), "/authority", person=DEPUTY, act="change")[::-1]
     assert "ดำเนินการหรือขอในฐานะ: ผู้ว่าราชการจังหวัดลำปาง" in term
@@ -135,7 +136,11 @@ def test_a_planned_absence_shows_from_when_nobody_covers_it(two) -> None:
     shorten(two, DEPUTY, DEPUTIES, 9)
     assert (gaps(), acts_for_governor(two, ends(TODAY + 20 * DAY))) == (["31 มี.ค. 69 – 9 เม.ย. 69"], [])
     assert "ดำรงตำแหน่งถึงวันที่ 20 มีนาคม 2569" in governor.post("/away", {"v:substitute:find": "1"}).text
+    assert "สิ้นสุดวันที่ 20 มีนาคม 2569" in governor.post("/away", planned).text, "she is gone before it begins"
     shorten(two, DEPUTY, DEPUTIES, 24)
+    for page in ("/notifications", "/offices/TH-52"):
+        gap = f"ไม่มีผู้ปฏิบัติหน้าที่แทน {name(two, GOVERNOR)} ตั้งแต่วันที่ 5 เมษายน 2569"
+        assert gap in words(two.browser(HEAD).get(page).text), page
     assert gaps() == ["5 เม.ย. 69 – 9 เม.ย. 69"]
     assert f"{UNCOVERED} 5 เมษายน 2569" in words(governor.get("/notifications").text)
     shorten(two, DEPUTY, DEPUTIES, None)

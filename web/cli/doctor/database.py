@@ -36,6 +36,7 @@ from web.operations.models import WorkerSign
 from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
 from web.operations.worker import LATE_AFTER
 from web.text.notifications import trouble_in_words
+from workflows.arrivals.unsignable import unsignable
 from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
 from workflows.organization.capacities import filled
 from workflows.organization.last_administrator import administrators
@@ -205,6 +206,7 @@ def _waiting(earliest: dt.datetime | None, due: int, now: dt.datetime) -> Findin
 
 def _stuck(read: UnitOfWork, settings: Settings) -> Finding:
     incidents, plans = read.incidents.count(), [one.task_id for one in movers(read, filled) if one.is_stuck]
+    plans += [task.id for task in unsignable(read)]
     tasks = len(unattended(read, demo=settings.demo, besides=plans))
     facts = {"incidents": incidents, "plans": len(plans), "unattended": tasks}
     if count := incidents + len(plans):

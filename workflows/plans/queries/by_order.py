@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Text, and_, func, literal, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.capacities import capacities_by_order
-from workflows.organization.models import Absence
+from workflows.organization.models import Absence, Holding
 from workflows.plans.models import Cycle, Document, Step
 from workflows.plans.queries.for_colleagues import for_a_colleague
 from workflows.plans.states import StepState
@@ -34,15 +34,15 @@ def count_done_by_order(session: Session, position: str) -> int:
 
 
 def done_by_order(
-    session: Session, position: str, *, limit: int, skip: int, absence_id: int | None = None
+    session: Session, position: str, *, limit: int, skip: int, holder: Holding | None = None
 ) -> list[DoneByOrder]:
-    """Return the steps that were done for others in a position, the latest first."""
+    """Return the steps that were done for others in a position, the latest first; or those for one holder."""
     whose = func.coalesce(Document.plan_key, Cycle.code)
     found = (
         select(Step.name, whose, Step.actor, Step.capacity, Step.outcome, Step.done_at, Step.task_id)
         .join(Cycle, Cycle.id == Step.cycle_id)
         .outerjoin(Document, Document.id == Step.document_id)
-        .where(_by_order(position, absence_id))
+        .where(_by_order(position, holder))
         .order_by(Step.done_at.desc(), Step.id.desc())
     )
     return [
@@ -52,9 +52,10 @@ def done_by_order(
     ]
 
 
-def _by_order(position: str, absence_id: int | None = None) -> ColumnElement[bool]:
-    during = [] if absence_id is None else [Absence.id == absence_id]
+def _by_order(position: str, holder: Holding | None = None) -> ColumnElement[bool]:
+    during = [Absence.person_id == holder.person_id] if holder else []
     as_colleague = select(Absence.id).where(for_a_colleague(), *during).correlate(Step).exists()
-    ordered = capacities_by_order(position, absence_id=absence_id)
+    ordered = capacities_by_order(position, absent=holder.person_id if holder else None)
     among = ordered.union_all(select(literal(position, Text)))  # one list, so that the index finds them
-    return and_(Step.capacity.in_(among), or_(Step.capacity != position, as_colleague), Step.state == StepState.DONE)
+    done = [Step.state == StepState.DONE, *([Step.done_at >= holder.valid_from] if holder else [])]
+    return and_(Step.capacity.in_(among), or_(Step.capacity != position, as_colleague), *done)

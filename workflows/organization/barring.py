@@ -1,0 +1,33 @@
+"""Who could not sign in a position what waits there or will, having written it; the room of plans knows that."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.organization.roles import split_group
+
+SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
+"""The roles whose tasks in a plan are signatures and resolutions on what others have written."""
+
+Authors = Callable[[Session, str, Collection[str]], Mapping[str, str]]
+"""Tells who of some people has written a running plan of a unit, each with its title."""
+
+_asked: Final[list[Authors]] = []
+
+
+def know_authors(authors: Authors) -> None:
+    """From now on ask this who has written plans."""
+    _asked[:] = [authors]
+
+
+def signs(positions: Collection[str]) -> bool:
+    """Tell whether one of some positions signs what others have written."""
+    return any(split_group(position)[0] in SIGNERS for position in positions)
+
+
+def barred_among(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
+    """Return those of some people who could not sign everything in a position, each with what they have written."""
+    return _asked[0](session, split_group(position)[1], people) if _asked and people and signs([position]) else {}
