@@ -184,6 +184,14 @@ class Instances:
             ) from failure
         return self._saved(run)
 
+    def hold(self, instance_id: str) -> None:
+        """Let nobody else move a run until this transaction ends: a host locks it before its own rows, as steps do.
+
+        Raises:
+            InstanceNotFound: There is none with this id.
+        """
+        lock_run(self._tx, number(instance_id, InstanceNotFound))
+
     def get(self, instance_id: str) -> Instance:
         """Return a run with the variables of its process scope.
 

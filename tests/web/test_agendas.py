@@ -122,7 +122,7 @@ def test_board_and_list_say_what_was_postponed_or_returned_until_it_goes_on(bodi
     ]
     decide(bodies, "regional_review", "TH-50", "agree")
     board = clerks.read(NESDC, f"/cycles/{bodies.cycle}")
-    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == ["รอ: มติ ก.น.บ.", "ส่งกลับแก้ไข"]
+    assert board.xpath("//table//*[contains(@class, 'board-now')]/text()") == ["รอ: ก.น.บ. พิจารณา", "ส่งกลับแก้ไข"]
 
 
 def test_the_last_meeting_is_proposed_and_all_decisions_are_listed(bodies: Bodies) -> None:

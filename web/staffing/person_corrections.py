@@ -23,6 +23,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.task_forms.schema import FormSchema, set_apart
 from web.task_forms.values import clean_text
 from web.text.formatting import bangkok_date
+from web.text.typed_text import whole
 from workflows.notifications.leaving import tell_of_dismissal, tell_of_service
 from workflows.organization.corrections import last_corrected_by
 from workflows.organization.errors import StaffingRefused
@@ -130,7 +131,7 @@ def corrected_words(*, name: bool, address: bool) -> str:
 
 def typed_reason() -> str:
     """Return why an appointment is taken back, where the form says so."""
-    return clean_text(request.form.get("why", "")).strip()[:_LONGEST_REASON]
+    return whole(clean_text(request.form.get("why", "")).strip(), _LONGEST_REASON)
 
 
 def _take_back_appointment(uow: UnitOfWork, person: Person, holding: Holding, title: str) -> str:

@@ -60,6 +60,8 @@ def by_what_right(session: Session, actor: Actor, now: dt.datetime) -> dict[str,
 def attesting_kept(uow: UnitOfWork, document: Document) -> Iterator[None]:
     """Write a line where the files of the plan as a whole change in here, after an edition was decided on."""
     session = uow.session
+    if document.process_instance_id is not None:
+        uow.instances.hold(str(document.process_instance_id))
     session.refresh(document, with_for_update=True)
     before = [_listed(file) for file in kept_with(session, document)]
     yield

@@ -145,6 +145,8 @@ def test_who_only_acts_as_governor_removes_nobody_of_her_rank_or_above_alone(two
     page = html.fromstring(head.get(f"/people/{DEPUTY}?term={held}").text)
     assert page.xpath('//details[not(@open)]/form[input[@value="call_off"]]//input[@required]/@name') == ["why"]
 
+    too_long = head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "ก" * 2_001})
+    assert (too_long.status_code, "ก" * 2_001 in too_long.text) == (422, True)
     head.post(f"/people/{DEPUTY}", {"act": "call_off", "which": str(held), "why": "บันทึกผิดคน"})
     head.post(f"/positions/{DEPUTIES}", {"act": "end", "which": f"holding:{held}", "v:reason": "ย้าย"})
     head.post(f"/people/{DEPUTY}", {"act": "leave", "v:reason": "ลาออก", **day("end", TODAY + DAY)})
