@@ -8,7 +8,7 @@ from tests.acceptance.story import Story
 from workflows.content import queries
 from workflows.content.kinds import Activity, Project
 from workflows.content.project_index import rebuild
-from workflows.content.project_search import Search, Tally, Wish, cycles_with_content, not_indexed, sources
+from workflows.content.project_search import Search, Searched, Tally, Wish, not_indexed, searched_by
 from workflows.content.rows import around_project
 from workflows.content.summaries import working_summaries
 from workflows.content.tree import Item
@@ -35,13 +35,13 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
                     copy.add(Item(uid=uid, body=Project(name=f"ฝาย {uid.upper()}", places=places)))
                     copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
                 seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
-        assert sources(session, Sight("TH"), "nesdc@TH") == {}, "not before they are submitted"
+        assert searched_by(session, Sight("TH"), "nesdc@TH") == Searched({}, []), "not before they are submitted"
         for unit in PLACES:
             get_document(session, story.key(unit)).submitted_at = uow.now
         session.flush()
 
         assert rebuild(session) == (6, [])
-        among = sources(session, Sight("TH"), "nesdc@TH")
+        among = searched_by(session, Sight("TH"), "nesdc@TH").sources
         every = Search(session, among, Wish())
         assert (every.total(), not_indexed(session, among)) == (Tally(4, 4 * 10**12), [])
         assert every.by_area() == dict.fromkeys(("50", "52"), Tally(2, 2 * 10**12))
@@ -49,6 +49,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         assert sorted(every.points()) == [("ฝาย A", 18.29, 99.49), ("ฝาย B", 18.29, 99.49)]
         found = Search(session, among, Wish(text="b", area="50", least=10**12)).page(skip=0, limit=9)
         assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝาย B", "TH-50")]
-        assert len(cycles_with_content(session, Sight("TH-52"))) == 1
+        own = searched_by(session, Sight("TH-52"), "governor@TH-52", cycle="another")
+        assert (own.sources, len(own.cycles)) == ({}, 1)
         assert [one.uid for one in working_summaries(session, document)] == ["a", "b"]
         assert list(queries.working_copy(uow, document.plan_key, around_project("b1")).items) == ["b", "b1"]

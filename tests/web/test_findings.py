@@ -158,7 +158,12 @@ def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(draftin
     assert screener.post(address, {"uid": uid, "text": "ช้าไป"}).status_code == 409
     (link,) = at(planner, f"{LAMPANG}?tab=observations", "//*[@data-about]/@href")
     assert planner.get(link).location == f"{LAMPANG}/projects/{uid}"
+    assert "ระบุพิกัด" in at(planner, f"{LAMPANG}/projects/{uid}", "//*[@data-pinned]")[0]
     assert screener.get(FINDINGS).status_code == 403
+    with drafting.engine.reading() as read:
+        code = read.session.scalar(text("SELECT code FROM paper_printing"))
+    public = html.fromstring(drafting.app.test_client().get(f"/check/{code}").text)
+    assert (public.xpath("//*[@data-body]/text()"), "ข้อสังเกต" in public.text_content()) == (["ทีมบูรณาการกลาง"], False)
 
 
 def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting: Product, tmp_path: Path) -> None:

@@ -13,7 +13,7 @@ from workflows.papers.queries import checked
 @blueprint.get("/check/<mark>")
 @public
 def check(mark: str) -> tuple[str, int]:
-    """Tell whose paper bears a code, of which edition, and what was last decided on that."""
+    """Tell whose paper bears a code, of which edition, its state, and which body had it last."""
     with reading() as read:
         found = checked(read.session, mark.strip().lower())
         return render_template("papers/check.html", found=found), 200 if found else 404

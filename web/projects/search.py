@@ -21,7 +21,7 @@ from web.projects.maps import Drawing, Mark, drawing, point_of, seat_of
 from web.staffing.paging import AT_ONCE, part_of
 from web.text.areas import area_name
 from workflows.content.models import SealedProject
-from workflows.content.project_search import Search, Source, Tally, Wish, cycles_with_content, not_indexed, sources
+from workflows.content.project_search import Search, Source, Tally, Wish, not_indexed, searched_by
 from workflows.lists.amounts import says_nothing
 from workflows.lists.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import provinces, provinces_around
@@ -69,7 +69,8 @@ def on_map() -> str:
 def _found(read: Reading) -> Found:
     seen = sight()
     asked = {name: text for name in _ASKED if (text := request.args.get(name, "").strip()[:_LONGEST])}
-    among = sources(read.session, seen, current_user.actor.capacity, cycle=asked.get("cycle", ""))
+    searched = searched_by(read.session, seen, current_user.actor.capacity, cycle=asked.get("cycle", ""))
+    among = searched.sources
     within = sorted({code for one in among.values() for code in provinces_around(one.document.unit)})
     area = asked["area"] if _AREA.fullmatch(asked.get("area", "")) else ""
     money = {name: read_amount(asked[name]) for name in ("least", "most") if not says_nothing(asked.get(name))}
@@ -86,7 +87,7 @@ def _found(read: Reading) -> Found:
         "is_own": bool(office),
         "unreadable": [asked[name] for name, amount in money.items() if amount is None],
         "missing": not_indexed(read.session, among),
-        "cycles": cycles_with_content(read.session, seen),
+        "cycles": searched.cycles,
         "areas": [(code.removeprefix("TH-"), area_name(code)) for code in sorted(within, key=area_name)],
         "districts": [(area_name(province), districts_of(province))] if province else (),
     }

@@ -52,39 +52,39 @@ class Tally:
     satang: int
 
 
-def cycles_with_content(session: Session, sight: Sight) -> list[tuple[str, str]]:
-    """Return code and name of the cycles in which a plan that is seen has content, the newest first."""
-    has = select(Document.cycle_id).join(PlanFile, PlanFile.document_id == Document.id).join(CycleUnit, _OF_ITS_UNIT)
-    wanted = select(Cycle.code, Cycle.name).where(
-        Cycle.id.in_(has.where(PlanFile.role == FileRole.CONTENT, sight.of_units()))
-    )
-    return [(code, name) for code, name in session.execute(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()))]
+@dataclass(frozen=True, slots=True)
+class Searched:
+    """What somebody may search."""
+
+    sources: dict[str, Source]  # one edition of each unit by the hash of its content, so that no project counts twice
+    cycles: list[tuple[str, str]]  # code and name of those in which they read any content, the newest first
 
 
-def sources(session: Session, sight: Sight, capacity: str, *, cycle: str = "") -> dict[str, Source]:
-    """Return one edition of each unit by the hash of its content, so that no project counts twice."""
+def searched_by(session: Session, sight: Sight, capacity: str, *, cycle: str = "") -> Searched:
+    """Return the newest edition that somebody reads of each unit, in one cycle or in any."""
     consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
     wanted = (
-        select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery())
+        select(Document, Edition, PlanFile.id, PlanFile.sha256, consulted.scalar_subquery(), Cycle.code, Cycle.name)
         .select_from(Document)
         .join(CycleUnit, _OF_ITS_UNIT)
         .join(Cycle, Cycle.id == Document.cycle_id)
         .join(Edition, Edition.document_id == Document.id)
         .join(PlanFile, PlanFile.edition_id == Edition.id)
         .where(PlanFile.role == FileRole.CONTENT, Edition.state != EditionState.DRAFT, sight.of_units())
-        .where(*([Cycle.code == cycle] if cycle else []))
         .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
     )
     found: dict[str, tuple[str, Source]] = {}
-    for document, edition, file_id, sha256, first in session.execute(wanted):
-        stage = Reached(first, document.submitted_at).stage_of(edition)
-        if document.unit not in found and reader_of(capacity, document) in READS[stage]:
-            found[document.unit] = (sha256, Source(document, edition.number, file_id))
-    return dict(found.values())
+    cycles: dict[str, str] = {}
+    for document, edition, file_id, sha256, first, code, name in session.execute(wanted):
+        if reader_of(capacity, document) in READS[Reached(first, document.submitted_at).stage_of(edition)]:
+            cycles[code] = name
+            if cycle in {"", code}:
+                found.setdefault(document.unit, (sha256, Source(document, edition.number, file_id)))
+    return Searched(dict(found.values()), list(cycles.items()))
 
 
 def not_indexed(session: Session, among: Mapping[str, Source]) -> list[Source]:
-    """Return the editions that have projects and no rows: they were sealed before there was an index."""
+    """Return the editions that have projects and no rows, until the index is made anew."""
     has = set(session.scalars(select(SealedProject.sha256).where(SealedProject.sha256.in_(among)).distinct()))
     totals = {sha256: totals_of(session, among[sha256].file_id, sha256) for sha256 in among.keys() - has}
     return [among[sha256] for sha256, its in totals.items() if its is None or its.projects]

@@ -31,7 +31,7 @@ class Checked:
     document: Document
     edition: Edition
     verdict: Verdict
-    decision: Decision | None  # the last on it
+    body: str | None  # that has decided on it last; how is for those who see the plan
     newer: int | None  # an edition that was sent on in its place
     sha256: str  # of its content
     papers: Sequence[Paper]
@@ -61,13 +61,13 @@ def checked(session: Session, code: str) -> list[Checked]:
 
 def _checked(session: Session, file: PlanFile) -> Checked:
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
-    on_it = select(Decision).where(Decision.document_id == document.id, Decision.edition_number == edition.number)
+    on_it = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
     last = sent_last(session, document)
     return Checked(
         document=document,
         edition=edition,
         verdict=verdicts_on(session, document, [edition])[edition.number],
-        decision=session.scalar(on_it.where(STANDS).order_by(Decision.id.desc()).limit(1)),
+        body=session.scalar(select(Decision.body).where(*on_it).order_by(Decision.id.desc()).limit(1)),
         newer=None if last == edition.number else last,
         sha256=file.sha256,
         papers=papers_of(session, file.id),
