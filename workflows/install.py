@@ -28,6 +28,7 @@ from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
 from workflows.content.blocking import objections
+from workflows.content.ended_plans import PartsOfEndedPlans
 from workflows.content.project_index import seal_and_index
 from workflows.content.queries import changed_by
 from workflows.definitions import ORDER, basis_of, bundle, messages, stage_of
@@ -151,6 +152,7 @@ def open_engine(
             Deeds(positions=positions),
             ApprovedDrafts(),
             BatchedMigrations(),
+            PartsOfEndedPlans(),
             *duties,
         ),
         migrate=migrate,

@@ -181,3 +181,11 @@ def test_an_office_gets_a_task_and_sees_and_changes_only_its_part(drafting: Prod
     planner.post(f"{DESK}/take-back", {"uid": own})
     planner.post(f"{DESK}/remove", {"uid": need, "revision": "1"})
     assert (tasks(), office.get(DESK).status_code, texts_of(drafting, own)) == ([], 403, ["ข้าวและลำไย"])
+
+    give(own)
+    drafting.engine.run_due()
+    assert len(tasks()) == 1
+    with drafting.engine.unit_of_work() as uow:
+        uow.session.execute(update(Document).where(Document.plan_key == LAMPANG).values(state="unchanged"))
+    drafting.engine.run_due()
+    assert (tasks(), office.get(DESK).status_code) == ([], 403), "the plan has ended"

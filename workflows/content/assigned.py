@@ -35,10 +35,10 @@ def assigned_parts(read: UnitOfWork, document: Document, *, to: Collection[str] 
     return {row.uid: Assigned(row.uid, row.position, row.run, _open_task(read, row)) for row in rows}
 
 
-def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str], *, reason: str) -> None:
-    """End the tasks of those of some objects that are given to offices; the caller has asked the policy."""
+def take_back_parts(uow: UnitOfWork, document: Document, uids: Collection[str] | None, *, reason: str) -> None:
+    """End the tasks of those of some objects, or of all, that are given to offices; the caller has asked the policy."""
     wanted = select(ContentAssignment).where(ContentAssignment.document_id == document.id).limit(MOST_ASSIGNED)
-    for row in [row for row in uow.session.scalars(wanted) if row.uid in uids]:
+    for row in [row for row in uow.session.scalars(wanted) if uids is None or row.uid in uids]:
         if _open_task(uow, row) is not None:
             with uow.as_system():
                 uow.instances.cancel(row.run, reason=reason)
