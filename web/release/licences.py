@@ -49,6 +49,11 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "spiffworkflow": "LGPL-3.0-or-later",
     "waitress": "ZPL-2.1",
 }
+COPIED: Final[Mapping[str, str]] = {
+    "CC-BY-4.0": "seats of districts, from [GeoNames](https://www.geonames.org), rounded",
+    "OFL-1.1": "Sarabun, for printed forms",
+}
+"""What stands in our own files and in no lock, by its licence."""
 _CLASSIFIERS: Final[Mapping[str, str]] = {
     "MIT License": "MIT",
     "Apache Software License": "Apache-2.0",
@@ -135,6 +140,8 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
                 parts.setdefault(one.licence or "none stated", []).append(f"{one.part.name} {one.part.version}")
         yield from ("", f"## {heading}", "")
         yield from (f"- **{licence}**: {', '.join(parts[licence])}" for licence in sorted(parts))
+    yield from ("", "## Copied into the product", "")
+    yield from (f"- **{licence}**: {what}" for licence, what in COPIED.items())
     reasons: dict[str, list[str]] = {}
     for licence, reason in DEVELOPMENT.items():
         reasons.setdefault(reason if licence in SHIPPED else f"{reason} (development only)", []).append(licence)
