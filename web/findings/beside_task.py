@@ -21,7 +21,7 @@ from workflows.content.blocking import blocking, examined, rules_at
 from workflows.content.errors import SealBroken
 from workflows.content.sealing import files_of_content
 from workflows.plans.concerning import editions_before
-from workflows.plans.documents import find_document, find_edition
+from workflows.plans.documents import find_document, find_edition, has_content
 from workflows.plans.enclosures import SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import PlanFile
@@ -56,6 +56,8 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
     if number is None or step not in STEPS or not task.business_key:
         return None
     with reading_at_hand() as read:
+        if not has_content(read.session, task.business_key):
+            return None
         file = files_of_content(read.session, {task.business_key: number}).get(task.business_key)
         document = find_document(read.session, task.business_key) if file is not None else None
         if file is None or document is None or not is_own(document):
@@ -80,7 +82,9 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
 
 def content_panel(read: Reading, task: Task) -> Panel | None:
     """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
-    editions = editions_before(read.session, task) if task.ended_at is None else {}
+    if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
+        return None
+    editions = editions_before(read.session, task)
     plans = []
     for key, file in (files_of_content(read.session, editions) if editions else {}).items():
         try:

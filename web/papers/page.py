@@ -21,7 +21,7 @@ from workflows.papers.errors import Trouble
 from workflows.papers.forms import Format
 from workflows.papers.models import Paper, Printing, PrintState
 from workflows.papers.orders import SETTLED, papers_of
-from workflows.plans.documents import find_document, find_edition
+from workflows.plans.documents import find_document, find_edition, has_content
 from workflows.plans.enclosures import DECIDING
 from workflows.plans.sendings import sent_last
 
@@ -83,8 +83,9 @@ def trouble_words(trouble: str, said: str, line: int | None) -> str:
 
 def waiting_panel(read: Reading, task: Task) -> Panel | None:
     """Return the panel of a decision that is not open yet."""
-    is_deciding = task.element_id in DECIDING and task.ended_at is None
-    document = find_document(read.session, task.business_key or "") if is_deciding else None
+    key = task.business_key or ""
+    may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
+    document = find_document(read.session, key) if may_wait else None
     number = sent_last(read.session, document) if document is not None else None
     edition = find_edition(read.session, document, number) if document is not None and number is not None else None
     file = file_of(read.session, edition) if edition is not None else None

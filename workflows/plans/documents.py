@@ -14,18 +14,36 @@ from engine import Actor, Prepared
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.printing import order_papers
-from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, Level
+from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, FileRole, Level
 from workflows.plans.values import day, mapping, text
 from workflows.plans.written import write_out
 
-_OF_KEY: Final = Prepared(select(Document.id).where(Document.plan_key == bindparam("key")))
+_HAS_CONTENT: Final = (
+    select(PlanFile.id).where(PlanFile.document_id == Document.id, PlanFile.role == str(FileRole.CONTENT)).exists()
+)
+_OF_KEY: Final = Prepared(
+    select(Document.id, _HAS_CONTENT.label("content")).where(Document.plan_key == bindparam("key"))
+)
+_WITH_CONTENT: Final = "plans_with_content"
 
 
 def find_document(session: Session, plan_key: str) -> Document | None:
     """Return a plan by its key, None where there is none; asked of every task, also of those that belong to no plan."""
     session.flush()
-    found = _OF_KEY.scalar(session.connection(), {"key": plan_key})
-    return None if found is None else session.get(Document, found)
+    found = _OF_KEY.row(session.connection(), {"key": plan_key})
+    session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if found is None else bool(found["content"])
+    return None if found is None else session.get(Document, found["id"])
+
+
+def has_content(session: Session, plan_key: str) -> bool | None:
+    """Tell whether any edition of a plan has content, as the session has found it last; None where it is no plan.
+
+    That comes with the plan, so that one with only files costs no statement for what it does not have.
+    """
+    if plan_key not in session.info.get(_WITH_CONTENT, ()):
+        find_document(session, plan_key)
+    known: bool | None = session.info[_WITH_CONTENT][plan_key]
+    return known
 
 
 def get_document(session: Session, plan_key: str) -> Document:

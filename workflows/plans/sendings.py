@@ -12,7 +12,7 @@ import engine
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
 from workflows.plans.added_checks import is_sent_back
-from workflows.plans.documents import files_of, find_edition, hold, seal
+from workflows.plans.documents import files_of, find_edition, has_content, hold, seal
 from workflows.plans.doubles import NamedTwice, named_twice
 from workflows.plans.enclosures import (
     MEETING,
@@ -54,7 +54,8 @@ def hindrances(
     session: Session, step: SendingStep, document: Document, edition: Edition, *, reason: str
 ) -> Iterator[DomainError]:
     """Yield all for which an edition does not go on at a step; at its signature only missing files and content."""
-    is_written, files = step.element_id != SIGNING, files_of(session, edition)
+    is_written = step.element_id != SIGNING
+    files = files_of(session, edition) if is_written or has_content(session, document.plan_key) else ()
     if is_written and not files:
         yield FileRefused(f"Expected files in edition {edition.number}, but it has none.", edition=edition.number)
         return

@@ -12,7 +12,7 @@ import engine
 from workflows.plans.consultations import consulted_in, disposition_of, put_before
 from workflows.plans.cycles import find_cycle
 from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
-from workflows.plans.documents import files_of, find_document, find_edition, get_edition, signer_of
+from workflows.plans.documents import files_of, find_document, find_edition, get_edition, has_content, signer_of
 from workflows.plans.enclosures import DECIDING, INVITING, MEETING, SENDING_STEPS, SIGNING, SendingStep
 from workflows.plans.errors import CalendarRefused, InputTooLate, NoticeTooShort
 from workflows.plans.inputs import ACCEPT, is_signed
@@ -51,8 +51,6 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
         ensure_sent(session, document)
         _ensure_passes(session, event, document)
-        if (edition := _known_edition(session, document, sent_last(session, document))) is not None:
-            ensure_printed(session, files_of(session, edition))
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)
 
@@ -67,11 +65,13 @@ def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outco
 
 
 def _ensure_passes(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
-    """Refuse an invitation or a resolution on content whose seal is broken; the signature asks by itself."""
-    sent = sent_last(session, document) if event.element_id != SIGNING else None
+    """Refuse a decision on content whose seal is broken, or whose papers are still to come."""
+    sent = sent_last(session, document) if has_content(session, document.plan_key) else None
     files = files_of(session, get_edition(session, document, sent)) if sent is not None else ()
-    for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
-        raise refused
+    if event.element_id != SIGNING:  # which looks into the content by itself
+        for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
+            raise refused
+    ensure_printed(session, files)
 
 
 def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
