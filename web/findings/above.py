@@ -12,9 +12,8 @@ from werkzeug.wrappers import Response
 from web.core.composition import reading, transact
 from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
-from web.findings.views import ensure_writes
 from web.plans.content_words import name_of
-from web.plans.workspace import workspace
+from web.plans.workspace import plan_to_write, workspace
 from web.task_forms.values import clean_text
 from web.text.typed_text import whole
 from workflows.content import answers
@@ -23,7 +22,6 @@ from workflows.content.findings import served_by
 from workflows.content.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.content.tree import Content, Item
 from workflows.content.values import Alignment
-from workflows.plans.cycles import plan_key
 from workflows.references.trees import MOST_FOUND, choices
 
 LONGEST_REASON = 1_000
@@ -65,11 +63,12 @@ def above(cycle: str, unit: str) -> str:
 @signed_in
 def align(cycle: str, unit: str) -> Response:
     """Link an object to a node, or take the link away."""
-    ensure_writes(cycle, unit)
+    with reading() as read:
+        plan = plan_to_write(read, cycle, unit).plan_key
     uid, serves = request.args.get("uid", ""), "remove" not in request.form
     tree, _sign, node = clean_text(request.form.get("node" if serves else "remove", "")).partition(":")
     wanted = Alignment(tree=tree, node=node, reason=whole(clean_text(request.form.get("reason", "")), LONGEST_REASON))
-    transact(lambda uow: answers.align(uow, plan_key(cycle, unit), uid, wanted, serves=serves))
+    transact(lambda uow: answers.align(uow, plan, uid, wanted, serves=serves))
     flash(_("The link is saved.") if serves else _("The link is taken away."), "done")
     return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=uid), code=303)
 

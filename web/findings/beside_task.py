@@ -13,9 +13,10 @@ from web.core.composition import Reading, reading_at_hand
 from web.core.panels import Panel, Panels
 from web.findings.blueprint import blueprint
 from web.findings.pins import pinning_body
-from web.findings.shown import Shown, is_own, place_of, shown
+from web.findings.shown import Shown, is_own, shown
 from web.plans.broken_seals import alarm
 from web.plans.files import readable_file
+from web.plans.workspace import place_of
 from web.task_forms.decisions import PINNED
 from workflows.content.blocking import blocking, examined, rules_at
 from workflows.content.errors import SealBroken

@@ -6,7 +6,7 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Any, Final
+from typing import Final
 
 from flask import g, url_for
 from flask_login import current_user
@@ -14,7 +14,7 @@ from flask_login import current_user
 from web.core.composition import Reading, directory, reading_at_hand
 from web.findings.blueprint import blueprint
 from web.plans.content_words import name_of
-from web.plans.workspace import content_address
+from web.plans.workspace import content_address, place_of
 from web.text.content import KINDS, LIKENESSES, gap_words
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
@@ -69,11 +69,6 @@ class Shown:
         """What its pair was said to be."""
         answer = self.finding.answer
         return str(LIKENESSES[answer.likeness]) if answer is not None and answer.likeness else ""
-
-
-def place_of(plan_key: str) -> dict[str, Any]:
-    """Return the `cycle` and `unit` of the addresses of a plan."""
-    return dict(zip(("cycle", "unit"), plan_key.split("/", 1), strict=True))
 
 
 def shown(

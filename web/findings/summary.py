@@ -19,7 +19,7 @@ from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
 from web.findings.shown import is_own, shown
 from web.plans.content_words import name_of
-from web.plans.files import damaged, readable_file, write_down
+from web.plans.files import damaged, readable_content, readable_file, write_down
 from web.plans.page import MOST_TASKS
 from web.text.content import GAPS, KINDS
 from workflows.content.blocking import examined
@@ -33,13 +33,12 @@ from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.plans.concerning import editions_before
 from workflows.plans.copies import announced_last
-from workflows.plans.cycles import plan_key
 from workflows.plans.enclosures import SIGNING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, Sending
 from workflows.plans.queries.remarks import observations
 from workflows.plans.reading import ReadingWay
-from workflows.plans.states import EditionState, FileRole
+from workflows.plans.states import EditionState
 
 MOST: Final = 6
 """Lines of each list: it is one sheet."""
@@ -59,9 +58,7 @@ class Earlier:
 def summary(cycle: str, unit: str, file_id: int) -> Response:
     """Show an edition on one page, to whoever may download its content."""
     with reading() as read:
-        document, file = readable_file(read, plan_key(cycle, unit), file_id)
-        if file.role != FileRole.CONTENT:
-            raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
+        document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
             content, findings = examined(read.session, file)

@@ -6,25 +6,20 @@ from collections import Counter
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from engine import NotAuthorized
 from web.core.composition import reading, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
 from web.findings.shown import of_working_copy
 from web.plans.content_words import told
-from web.plans.page import may_draft, visible_document
-from web.plans.workspace import content_address, workspace
+from web.plans.workspace import content_address, plan_to_write, workspace
 from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
 from web.text.content import GAPS, LIKENESSES
 from workflows.content import answers
 from workflows.content.values import Likeness
-from workflows.plans.cycles import plan_key
-from workflows.plans.documents import ensure_at_work
 
 
 @blueprint.get("/plans/<cycle>/<unit>/findings")
@@ -41,8 +36,8 @@ def index(cycle: str, unit: str) -> str | Response:
 @signed_in
 def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Set a finding aside, say what a pair is, or take that back."""
-    ensure_writes(cycle, unit)
-    plan, key = plan_key(cycle, unit), request.form.get("finding", "")
+    with reading() as read:
+        plan, key = plan_to_write(read, cycle, unit).plan_key, request.form.get("finding", "")
     reason, said = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
     likeness = Likeness(said) if said in set(Likeness) else None
     if "reopen" in request.form:
@@ -55,20 +50,6 @@ def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
         flash(_("Kept under your name. Those who decide on the edition read it."), "done")
     asked = {name: request.args.get(name) for name in ("about", "kind", "page")}
     return redirect(url_for("findings.index", cycle=cycle, unit=unit, **asked), code=303)  # type: ignore[arg-type]
-
-
-def ensure_writes(cycle: str, unit: str) -> None:
-    """Refuse a form of somebody who does not write the plan, before it is looked at.
-
-    Raises:
-        NotAuthorized: They do not.
-        PlanClosed: The plan has come to its end.
-    """
-    with reading() as read:
-        document = visible_document(read, current_user, plan_key(cycle, unit))
-        if not may_draft(current_user, document):
-            raise NotAuthorized
-        ensure_at_work(document)
 
 
 def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:

@@ -12,11 +12,11 @@ from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition, reading, reading_at_hand, transact
+from web.core.composition import composition, reading, reading_at_hand, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import background, signed_in
 from web.papers.page import Shelf, shelf_of, trouble_words
-from web.plans.files import answer_bytes, damaged, readable_file
+from web.plans.files import answer_bytes, damaged, readable_content
 from web.plans.page import may_draft
 from workflows.content.errors import SealBroken
 from workflows.papers import orders
@@ -25,11 +25,8 @@ from workflows.papers.forms import MEDIA_TYPES, Format, paper_name
 from workflows.papers.press import Press
 from workflows.papers.queries import paper_or_manuscript
 from workflows.papers.sheets import DRAFT
-from workflows.plans.cycles import plan_key
-from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.models import Edition, PlanFile
 from workflows.plans.reach import Reader, reader_of
-from workflows.plans.states import FileRole
 
 _PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
 ONE_AT_A_TIME: Final = threading.Lock()
@@ -50,7 +47,7 @@ def show(cycle: str, unit: str, file_id: int) -> str:
 def progress(cycle: str, unit: str, file_id: int) -> str:
     """Answer how far they are, to a page that waits for them."""
     with reading() as read:
-        _content(read, cycle, unit, file_id)
+        readable_content(read, cycle, unit, file_id)
         return render_template("papers/progress.html", shelf=shelf_of(read.session, cycle, unit, file_id))
 
 
@@ -61,7 +58,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     if form not in set(Format):
         abort(404)
     with reading() as read:
-        document, file = _content(read, cycle, unit, file_id)
+        document, file = readable_content(read, cycle, unit, file_id)
         shelf = shelf_of(read.session, cycle, unit, file_id)
         if shelf.state and not shelf.papers:
             return redirect(shelf.address(), code=303)
@@ -90,7 +87,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
 def mend(cycle: str, unit: str, file_id: int) -> Response:
     """Print papers now that have failed or that no worker takes, or let the edition go on without them."""
     with reading() as read:
-        _document, file = _content(read, cycle, unit, file_id)
+        _document, file = readable_content(read, cycle, unit, file_id)
         back = shelf_of(read.session, cycle, unit, file_id).address()
     if request.form.get("act") == "waive":
         reason = request.form.get("reason", "").strip()
@@ -114,7 +111,7 @@ def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
 
 def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:
     with reading() as read:
-        document, file = _content(read, cycle, unit, file_id)
+        document, file = readable_content(read, cycle, unit, file_id)
         return render_template(
             "papers/show.html",
             shelf=shelf_of(read.session, cycle, unit, file_id),
@@ -125,10 +122,3 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
             reason=reason,
             problem=problem,
         )
-
-
-def _content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:
-    document, file = readable_file(read, plan_key(cycle, unit), file_id)
-    if file.role != FileRole.CONTENT:
-        raise PlanNotFound(f"Expected papers beside {file_id}, but it is no content.", file=file_id)
-    return document, file

@@ -8,19 +8,17 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import reading, reading_at_hand
 from web.core.route_guards import signed_in
 from web.plans.content_page import page_of
-from web.plans.files import damaged, readable_file, write_down
-from web.text.lists import baht
+from web.plans.files import damaged, readable_content, write_down
+from web.text.lists import baht, year_words
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
 from workflows.content.sums import Totals, totals_of
-from workflows.plans.cycles import plan_key
-from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Edition
 from workflows.plans.reading import ReadingWay
-from workflows.plans.states import FileRole
 
 contents = Blueprint("content", __name__)
 contents.add_app_template_filter(baht)
+contents.add_app_template_filter(year_words)
 
 
 @contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
@@ -28,9 +26,7 @@ contents.add_app_template_filter(baht)
 def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
     """Show what the file holds, once it is written down who reads it; turning its pages is no reading of its own."""
     with reading() as read:
-        document, file = readable_file(read, plan_key(cycle, unit), file_id)
-        if file.role != FileRole.CONTENT:
-            raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
+        document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
             content, findings = examined(read.session, file)

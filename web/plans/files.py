@@ -54,7 +54,7 @@ from workflows.plans.queries import edition_choices
 from workflows.plans.reach import readable, reader_of, reads_kind
 from workflows.plans.reading import ReadingWay, keep_reading
 from workflows.plans.showing import offered_of, write_shown
-from workflows.plans.states import WRITTEN
+from workflows.plans.states import WRITTEN, FileRole
 
 log = structlog.get_logger("web.plans")
 _DAMAGED = ErrorText(
@@ -168,6 +168,14 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
         raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
     if not reads_kind(reader, file.role):
         raise PlanNotFound(f"Expected a file for partners, but {file_id} names those who spoke.", file=file_id)
+    return document, file
+
+
+def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:
+    """Return the same of the content of an edition; raises PlanNotFound for any other file, too."""
+    document, file = readable_file(read, plan_key(cycle, unit), file_id)
+    if file.role != FileRole.CONTENT:
+        raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
     return document, file
 
 

@@ -15,7 +15,7 @@ from workflows.content.assigned import assigned_parts
 from workflows.content.queries import whole_and_parts, working_copy
 from workflows.content.tree import Content
 from workflows.content.values import Kind
-from workflows.content.working_copy import POLICY
+from workflows.content.working_copy import POLICY, writable
 from workflows.plans.cycles import plan_key
 from workflows.plans.documents import get_document, last_edition
 from workflows.plans.models import Document
@@ -44,7 +44,7 @@ class Workspace:
     @property
     def place(self) -> dict[str, Any]:
         """The `cycle` and `unit` of its addresses."""
-        return _place(self.content)
+        return place_of(self.key)
 
 
 def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
@@ -57,6 +57,17 @@ def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
     if not may_draft(current_user, document) and assigned_parts(read, document, to=current_user.actor.groups):
         return document, True
     return visible_document(read, current_user, document.plan_key), False
+
+
+def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
+    """Return the plan of an address to one of its writers; a reading is the system's own, so the person is named.
+
+    Raises:
+        PlanNotFound: There is no such plan, or the person does not know of it.
+        NotAuthorized: They do not write it.
+        PlanClosed: It has come to its end.
+    """
+    return writable(read, written_plan(read, cycle, unit)[0].plan_key, actor=current_user.actor)
 
 
 def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], or_parts: bool = False) -> Workspace:
@@ -87,18 +98,19 @@ def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], 
 
 def content_address(plan: Content, uid: str, field: str = "") -> str:
     """Return where a field of an object is written; the workspace itself for an object that is gone."""
-    place, item = _place(plan), plan.items.get(uid)
+    place, item = place_of(plan.frame.plan), plan.items.get(uid)
     if item is None:
         return url_for("writing.index", **place)
     above = plan.above(item)
     if above is not None and item.body.kind is Kind.INDICATOR and above.body.kind in OF_PROJECTS:
         item, field = above, Kind.INDICATOR
-    if item.body.kind not in OF_PROJECTS:
-        return url_for("writing.index", **place) + f"/{uid}" + (f"#{field}" if field else "")
-    projects = url_for("plans.plan", **place) + "/projects"
-    return projects if item.body.kind is Kind.PROJECT_SET else f"{projects}/{item.uid}" + (f"#{field}" if field else "")
+    if item.body.kind is Kind.PROJECT_SET:
+        return url_for("projects.index", **place, set=item.uid)
+    page = "projects.show" if item.body.kind in OF_PROJECTS else "writing.part"
+    return url_for(page, **place, uid=item.uid, _anchor=field or None)
 
 
-def _place(content: Content) -> dict[str, Any]:
-    cycle, _, unit = content.frame.plan.partition("/")
+def place_of(plan_key: str) -> dict[str, Any]:
+    """Return the `cycle` and `unit` of the addresses of a plan."""
+    cycle, _, unit = plan_key.partition("/")
     return {"cycle": cycle, "unit": unit}

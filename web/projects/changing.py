@@ -26,7 +26,7 @@ from workflows.content.imports.matching import Surroundings
 from workflows.content.imports.project_money import SOURCE
 from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Content, Item
-from workflows.content.values import Kind, Link, Money, Part, Party, Place, Stage, Typed
+from workflows.content.values import Kind, Link, Money, Part, Party, Place, Stage
 from workflows.content.working_copy import WorkingCopy
 from workflows.lists.years import read_year
 from workflows.plans.errors import PlanNotFound
@@ -93,7 +93,7 @@ def _project(body: Project, fields: Mapping[str, str]) -> Project:
     for name in sorted(fields.keys() & {*PERIOD, TOTAL}):
         value = read_amount(fields[name]) if name == TOTAL else read_year(fields[name])
         said["stated_total" if name == TOTAL else name] = value
-        body = _keeping(body, name, fields[name] if value is None else "")
+        body = body.keeping(name, fields[name] if value is None else "")
     for kind in (kind for kind in LINKED if kind in fields):
         had = {token_of(one): one for one in body.links if one.kind is kind}
         links = (had.get(token) or _link(kind, token) for token in fields[kind].splitlines())
@@ -111,7 +111,7 @@ def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
     source = fields.get(SOURCE, known[0])
     for name in (name for name in fields if name.startswith(MONEY)):
         year, amounts = int(name.partition(".")[2]), [read_amount(text) for text in fields[name].splitlines()]
-        body = _keeping(body, name, fields[name] if None in amounts else "")
+        body = body.keeping(name, fields[name] if None in amounts else "")
         had = [one for one in asked if one.year == year]
         if None in amounts and len(had) > 1:
             continue
@@ -121,9 +121,4 @@ def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
     if SOURCE in fields:
         asked = [replace(one, source=source) for one in asked]
     money = sorted((*asked, *(one for one in body.money if one.stage is not Stage.ASKED)), key=lambda one: one.year)
-    return _keeping(replace(body, money=tuple(money)), SOURCE, "" if asked else source)
-
-
-def _keeping(body: B, field: str, text: str) -> B:
-    others: list[Typed] = [one for one in body.typed if one.field != field]
-    return replace(body, typed=(*others, *([Typed(field=field, text=text)] if text else [])))
+    return replace(body, money=tuple(money)).keeping(SOURCE, "" if asked else source)

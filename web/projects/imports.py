@@ -9,7 +9,6 @@ from typing import Final
 
 from flask import abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -17,8 +16,7 @@ from web.core.composition import Reading, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.core.spreadsheet_writer import Sheet, workbook_file
-from web.plans.page import visible_document
-from web.plans.workspace import workspace
+from web.plans.workspace import plan_to_write, workspace
 from web.projects.blueprint import blueprint
 from web.projects.import_page import SHOWN, Review
 from web.projects.import_store import content_of, latest_of, written
@@ -36,7 +34,6 @@ from workflows.content.imports.workbook import Table, returned_tables, tables_of
 from workflows.content.working_copy import writable
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.sheets import LARGEST
-from workflows.plans.cycles import plan_key
 from workflows.plans.models import Document
 
 _LONGEST_NAME: Final = 200
@@ -47,7 +44,7 @@ _LONGEST_NAME: Final = 200
 def list_form(cycle: str, unit: str) -> str:
     """Ask for a list."""
     with reading() as read:
-        return _form(read, _plan(read, cycle, unit))
+        return _form(read, plan_to_write(read, cycle, unit))
 
 
 @blueprint.post("/import")
@@ -56,7 +53,7 @@ def list_form(cycle: str, unit: str) -> str:
 def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
     """Read a list, and keep it until it is taken."""
     with reading() as read:
-        frame = frame_for_list(read, _plan(read, cycle, unit).plan_key)
+        frame = frame_for_list(read, plan_to_write(read, cycle, unit).plan_key)
     file, kind = request.files.get("file"), next((one for one in ListKind if one == request.form.get("kind")), None)
     name = clean(file.filename or "")[:_LONGEST_NAME] if file is not None else ""
     listed, wrong = Listed(()), [_("Choose a file first.")]
@@ -69,11 +66,11 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
             wrong = too_long(len(listed.lines)) if listed.lines else [_("The file has no line of this kind.")]
     if wrong:
         with reading() as read:
-            return _form(read, _plan(read, cycle, unit), wrong), 422
+            return _form(read, plan_to_write(read, cycle, unit), wrong), 422
 
     def keep(uow: UnitOfWork) -> int:
         sent = SentList(
-            document_id=_plan(uow, cycle, unit).id, person_id=uow.actor.id, name=name, content=written(listed),
+            document_id=plan_to_write(uow, cycle, unit).id, person_id=uow.actor.id, name=name, content=written(listed),
             changed_at=uow.now,
         )  # fmt: skip
         uow.session.add(sent)
@@ -88,7 +85,7 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
 def list_show(cycle: str, unit: str, sent_id: int) -> str:
     """Show what a list would do, or what it has done."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = plan_to_write(read, cycle, unit)
         sent = _sent(read, document, sent_id)
         about = {"document": document, "sent": sent, "place": {"cycle": cycle, "unit": unit}, "states": STATES}
         about["place_words"] = place_words
@@ -108,7 +105,7 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
     """Take a list as it was shown, or only its lines without doubts; a second click finds it taken."""
 
     def act(uow: UnitOfWork) -> bool:
-        document = writable(uow, _plan(uow, cycle, unit).plan_key, holds=True)
+        document = writable(uow, plan_to_write(uow, cycle, unit).plan_key, holds=True)
         sent = _sent(uow, document, sent_id)
         if sent.outcome is not None:
             return True
@@ -134,7 +131,7 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
 def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
     """Give back the lines that are not taken, or before that all with a doubt, with the reasons as a workbook."""
     with reading() as read:
-        document = _plan(read, cycle, unit)
+        document = plan_to_write(read, cycle, unit)
         sent = _sent(read, document, sent_id)
         listed = content_of(sent)
         if sent.outcome is None:
@@ -156,12 +153,6 @@ def list_export(cycle: str, unit: str) -> Response:
     with reading() as read:
         space = workspace(read, cycle, unit)
         return _file(tables_of(space.content), space.document.title)
-
-
-def _plan(read: Reading, cycle: str, unit: str) -> Document:
-    """A reading is the system's own, so the policy is asked for the person."""
-    document = visible_document(read, current_user, plan_key(cycle, unit))
-    return writable(read, document.plan_key, actor=current_user.actor)
 
 
 def _sent(read: Reading, document: Document, sent_id: int) -> SentList:

@@ -11,13 +11,11 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.plans.content_words import name_of
-from web.plans.workspace import content_address
 from web.projects.fields import AS_TYPED, LINKED, SET, place_line
 from web.projects.maps import Drawing, Mark, drawing, lies_in, point_of, seat_of
 from web.text.areas import area_name
-from web.text.content import KINDS, field_title, gap_words
+from web.text.content import KINDS, field_title
 from web.text.lists import baht
-from workflows.content.findings import findings_of
 from workflows.content.kinds import BODIES, Activity, Project
 from workflows.content.merging import Clash
 from workflows.content.tree import Content, Item
@@ -102,13 +100,6 @@ def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
     parts = {one.uid: sum(content.money(one.uid).values()) for one in content.parts(project.uid, Activity)}
     years = {str(year): money.get(year, 0) for year in (*content.frame.years, *money)}
     return {of: baht(satang) for of, satang in (parts | years | {"all": sum(money.values())}).items()}
-
-
-def findings_at(content: Content, project: Item[Project]) -> list[tuple[str, str]]:
-    """Return what is to mend in a project, each with the address of its field."""
-    own = {one.uid for one in content.within(project.uid)}
-    found = (one for one in findings_of(content) if one.uid in own)
-    return [(gap_words(one), content_address(content, one.uid, one.field)) for one in found]
 
 
 def whereabouts(content: Content, project: Item[Project]) -> Whereabouts:

@@ -7,19 +7,18 @@ from typing import Any, Final, cast
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_login import current_user
 from markupsafe import Markup
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.route_guards import signed_in
-from web.plans.workspace import Workspace, workspace
+from web.plans.workspace import Workspace, plan_to_write, workspace
 from web.projects.blueprint import blueprint
-from web.projects.choices import office_names
 from web.projects.fields import LINKED, TEXTS, fields_of
-from web.projects.page import ClashWords, choices, entry_words, findings_at, label_of, sums_of, whereabouts, years_of
+from web.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
 from web.projects.slots import slots_for, slots_in, spread
+from web.writing.offices import office_names
 from web.writing.paragraphs import differences
 from web.writing.saving import Outcome
 from web.writing.views import rival
@@ -28,7 +27,7 @@ from workflows.content.kinds import Activity, Indicator, Project
 from workflows.content.rows import around_project
 from workflows.content.tree import Item
 from workflows.content.values import Kind
-from workflows.content.working_copy import new_uid, writable
+from workflows.content.working_copy import new_uid
 from workflows.lists.areas import names_within
 from workflows.organization.geography import provinces_around
 from workflows.plans.errors import PlanNotFound
@@ -107,8 +106,8 @@ def page(
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         offered={kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)},
         measures=[one.body.name for one in content.within(project.uid) if isinstance(one.body, Indicator)],
-        areas=names_within(own), register=office_names(read.session, own), sums=sums_of(content, project),
-        findings=findings_at(content, project), where=whereabouts(content, project), label_of=label_of,
+        areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
+        where=whereabouts(content, project), label_of=label_of,
         entry_words=entry_words,
     )  # fmt: skip
 
@@ -121,7 +120,7 @@ def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[
 
 
 def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
+    plan_to_write(read, cycle, unit)
     space = workspace(read, cycle, unit, around_project(uid))
-    writable(read, space.key, actor=current_user.actor)
     project_of(space, uid)
     return space

@@ -15,13 +15,14 @@ from flask_login import current_user
 from web.core.composition import Reading, reading
 from web.core.route_guards import signed_in
 from web.core.visibility import sight
+from web.plans.workspace import place_of
 from web.projects.blueprint import sealed
 from web.projects.choices import districts_of, read_amount
 from web.projects.maps import Drawing, Mark, drawing, point_of, seat_of
 from web.staffing.paging import AT_ONCE, part_of
 from web.text.areas import area_name
 from workflows.content.models import SealedProject
-from workflows.content.project_search import Search, Source, Tally, Wish, not_indexed, searched_by
+from workflows.content.project_search import MOST_POINTS, Search, Source, Tally, Wish, not_indexed, searched_by
 from workflows.lists.amounts import says_nothing
 from workflows.lists.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import provinces, provinces_around
@@ -62,8 +63,10 @@ def on_map() -> str:
         found = _found(read)
         tallies = found.search.by_area(found.province.removeprefix("TH-"))
         rows = [(area, _name(area), tallies[area]) for area in sorted(tallies, key=lambda area: not area)]
-        shown = _drawing(found, tallies) if found.provinces else None
-        return render_template("projects/map.html", rows=rows, drawing=shown, province=found.province, **found.form)
+        points = found.search.points()
+        shown = _drawing(found, tallies, points[:MOST_POINTS]) if found.provinces else None
+        about = {"province": found.province, "most": MOST_POINTS if points[MOST_POINTS:] else 0}
+        return render_template("projects/map.html", rows=rows, drawing=shown, **about, **found.form)
 
 
 def _found(read: Reading) -> Found:
@@ -94,9 +97,9 @@ def _found(read: Reading) -> Found:
     return Found(search, among, within, province, form)
 
 
-def _drawing(found: Found, tallies: Mapping[str, Tally]) -> Drawing:
+def _drawing(found: Found, tallies: Mapping[str, Tally], points: Sequence[tuple[str, float, float]]) -> Drawing:
     most = max((tally.projects for area, tally in tallies.items() if area), default=1)
-    marks = [Mark(point_of(*at), name, size=0.7, kind="point") for name, *at in found.search.points()]
+    marks = [Mark(point_of(*at), name, size=0.7, kind="point") for name, *at in points]
     if not found.province:
         named = {*found.provinces, *(f"TH-{area}" for area in tallies if f"TH-{area}" in provinces())}
         counts = {code: tallies.get(code.removeprefix("TH-"), Tally(0, 0)).projects for code in sorted(named)}
@@ -118,8 +121,7 @@ def _name(area: str) -> str:
 
 
 def _address(project: SealedProject, source: Source) -> str:
-    cycle, _slash, unit = source.document.plan_key.partition("/")
     return url_for(
-        "plans.content.show", cycle=cycle, unit=unit, file_id=source.file_id, _anchor=f"object-{project.uid}",
-        projects=page if (page := project.position // AT_ONCE + 1) > 1 else None,
+        "plans.content.show", **place_of(source.document.plan_key), file_id=source.file_id,
+        _anchor=f"object-{project.uid}", projects=page if (page := project.position // AT_ONCE + 1) > 1 else None,
     )  # fmt: skip

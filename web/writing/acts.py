@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING
 from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
 from flask_babel import ngettext
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
 from web.core.route_guards import signed_in
+from web.plans.workspace import plan_to_write
 from web.writing import fields
 from web.writing.offices import assignment_form
 from web.writing.views import blueprint, part_page, plan_of
@@ -24,7 +24,7 @@ from workflows.content.errors import ContentRefused
 from workflows.content.kinds import BODIES
 from workflows.content.tree import Item
 from workflows.content.values import Kind
-from workflows.content.working_copy import uid_of, writable, writing_parts
+from workflows.content.working_copy import uid_of, writing_parts
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -100,9 +100,8 @@ def seen(cycle: str, unit: str) -> Response:
 @signed_in
 def assign(cycle: str, unit: str) -> Response:
     """Give a part to an office."""
-    key, uid = plan_of(cycle, unit), request.form.get("uid", "")
     with reading() as read:
-        writable(read, key, actor=current_user.actor)  # who may not is told so, whatever the form says
+        key, uid = plan_to_write(read, cycle, unit).plan_key, request.form.get("uid", "")
         bound = assignment_form(read, unit).submit({}, request.form.to_dict(flat=False))
     if bound.errors:
         return part_page(cycle, unit, uid, assignment=bound, status=HTTPStatus.UNPROCESSABLE_ENTITY)

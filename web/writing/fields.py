@@ -7,20 +7,18 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import replace
 from decimal import Decimal
-from typing import Any, Final, TypeVar
+from typing import Any, Final
 
 from engine import mended
 from workflows.content.codec import clean, is_figure, plain, read
 from workflows.content.imports.lines import TARGETS, VALUES
 from workflows.content.imports.matching import Surroundings
 from workflows.content.kinds import Body, Indicator, Need
-from workflows.content.values import YEARS, Baseline, Kind, Link, Party, Typed, YearValue
+from workflows.content.values import YEARS, Baseline, Kind, Link, Party, YearValue
 from workflows.lists.amounts import read_number, says_nothing
 from workflows.lists.areas import full_name
 from workflows.lists.years import read_year
 from workflows.thai import BUDDHIST_ERA, tidy
-
-B = TypeVar("B", bound=Body)
 
 BLOCKS: Final = "blocks"
 BASELINE: Final = ("baseline", "baseline_year", "baseline_provisional")
@@ -105,7 +103,7 @@ def taken(body: Body, key: str, text: str, around: Callable[[], Surroundings]) -
     if isinstance(body, Need) and key == "urgency":
         figure = _figure(text)
         rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _RANKS else None
-        return _with_typed(replace(body, urgency=rank), key, text if rank is None else "")
+        return replace(body, urgency=rank).keeping(key, text if rank is None else "")
     value: object = text
     if text and key == "place":
         value = around().place(text)[0]
@@ -124,8 +122,8 @@ def _with_baseline(body: Indicator, said: Mapping[str, str]) -> Indicator:
     value, year, provisional = (said[one] for one in BASELINE)
     figure = _figure(value)
     base = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
-    body = _with_typed(replace(body, baseline=base), "baseline", "" if base else value)
-    return _with_typed(body, "baseline_year", "" if base and base.year else year)
+    body = replace(body, baseline=base).keeping("baseline", "" if base else value)
+    return body.keeping("baseline_year", "" if base and base.year else year)
 
 
 def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
@@ -133,17 +131,12 @@ def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
     value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
     own = () if value.target is None and value.actual is None else (value,)
     values = (*(one for one in body.values if one.year != value.year), *own)
-    return _with_typed(replace(body, values=values), key, text if figure is None else "")
+    return replace(body, values=values).keeping(key, text if figure is None else "")
 
 
 def _of_year(body: Indicator, key: str) -> tuple[str, YearValue]:
     row, _, year = key.partition(".")
     return row, next((one for one in body.values if one.year == int(year)), YearValue(year=int(year)))
-
-
-def _with_typed(body: B, key: str, text: str) -> B:
-    own = (Typed(field=key, text=text),) if text else ()
-    return replace(body, typed=(*(one for one in body.typed if one.field != key), *own))
 
 
 def _figure(text: str) -> Decimal | None:

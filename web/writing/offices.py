@@ -1,4 +1,4 @@
-"""Parts given to offices: the form that gives one, and the way from the office's task to its part."""
+"""Offices in the workspace: their names, the form that gives one a part, and the way from its task to that part."""
 
 from __future__ import annotations
 
@@ -11,11 +11,14 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.page_forms import choice_field, choices, date_field, page_form, schema, text_field, years_away
 from web.core.panels import Panel
+from web.plans.workspace import place_of
 from web.task_forms import TaskForm
 from web.task_forms.date_limits import TODAY
 from workflows.content.assigned import Assigned
 from workflows.content.assigning import offices_to_ask
 from workflows.organization.doers import PART_OF_A_PLAN
+from workflows.organization.geography import provinces_around
+from workflows.organization.offices import offices_by_name
 from workflows.plans.documents import find_document
 from workflows.plans.values import text
 
@@ -44,7 +47,12 @@ def part_panel(read: Reading, task: Task) -> Panel | None:
     plan, uid = text(task.variables, "plan"), text(task.variables, "part")
     if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
         return None
-    cycle, unit = plan.split("/")
-    context = {"address": url_for("writing.part", cycle=cycle, unit=unit, uid=uid)}
+    context = {"address": url_for("writing.part", **place_of(plan), uid=uid)}
     context["request"] = text(task.variables, "request") or ""
     return Panel("part", _("The part that your office writes"), "writing/_panel_part.html", context, first=True)
+
+
+def office_names(read: Reading, unit: str) -> list[str]:
+    """Return what a field for an office offers: the open ones of the register, against which it is matched."""
+    offices = (one for code in provinces_around(unit) for one in offices_by_name(read.session, code).values())
+    return [one.name_th for one in sorted(offices, key=lambda one: one.name_order) if one.closed_at is None]

@@ -19,13 +19,11 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms import BoundForm
 from web.text.content import KINDS
 from web.text.formatting import clock_time
-from web.text.lists import year_words
 from web.writing import fields, paragraphs, saving, words
 from web.writing.chart import chart_of
 from web.writing.forms import short_form, whole_form
-from web.writing.offices import assignment_form, said_on_handing_in
+from web.writing.offices import assignment_form, office_names, said_on_handing_in
 from web.writing.page import Desk
-from workflows.content.assigning import offices_to_ask
 from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Body, Indicator, Issue, Need, Target
 from workflows.content.queries import last_writer
@@ -37,7 +35,6 @@ from workflows.organization.geography import provinces_around
 
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
 blueprint.add_app_template_global(content_address)
-blueprint.add_app_template_filter(year_words)
 
 
 @blueprint.context_processor
@@ -149,7 +146,7 @@ def _offered(read: Reading, desk: Desk, item: Item[Body]) -> dict[str, list[str]
     unit = desk.space.document.unit
     if not isinstance(item.body, Need | Indicator) or not desk.may_change(item):
         return {}
-    offices = sorted(set(offices_to_ask(read.session, unit, read.now).values()))
+    offices = office_names(read, unit)
     return {"place": names_within(provinces_around(unit)), "owner": offices, "who_can_act": offices}
 
 

@@ -12,12 +12,11 @@ from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Content, Item
 from workflows.content.values import Likeness, Place
 from workflows.lists import findings as lists
-from workflows.lists.areas import Areas
+from workflows.lists.areas import DISTRICT, Areas
 from workflows.lists.project_lines import ProjectLine
 from workflows.lists.project_pairs import pairs, works_of
 from workflows.organization.geography import provinces_around
 
-_DISTRICT: Final = 4  # digits of its code
 _NEAR: Final = 0.01  # degrees, about a kilometre
 _MOST_COMPARED: Final = 30
 _PARTICULAR: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+|\d+|(?<=.{8})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
@@ -85,4 +84,4 @@ def _kind(one: Place, other: Place) -> Likeness | None:
         if place.latitude is not None and place.longitude is not None
     ]
     is_near = bool(points[1:]) and math.dist(points[0], points[1]) <= _NEAR
-    return Likeness.NEIGHBOURS if is_near or (here and here[:_DISTRICT] == there[:_DISTRICT]) else None
+    return Likeness.NEIGHBOURS if is_near or (here and here[:DISTRICT] == there[:DISTRICT]) else None

@@ -228,8 +228,7 @@ def _answered(content: Content, finding: Finding) -> Finding:
 
 def served_by(content: Content, project: Item[Project]) -> set[str]:
     """Return what a project serves: by its links and those of its set and parts; with an indicator, its parent."""
-    above = content.above(project)
-    items = [*content.within(project.uid), *([above] if above is not None else [])]
+    items = content.around(project)
     linked = [one for item in items for link in item.body.links if (one := content.linked(link))]
     measured = {one.parent for one in linked if isinstance(one.body, Indicator) and one.parent is not None}
     return {one.uid for one in linked} | measured

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from dataclasses import dataclass
-from typing import ClassVar, Final
+from dataclasses import dataclass, replace
+from typing import ClassVar, Final, Self
 
 from workflows.content.values import (
     Alignment,
@@ -41,6 +41,11 @@ class Body:
     codes: tuple[Code, ...] = ()
     typed: tuple[Typed, ...] = ()
     answers: tuple[Answer, ...] = ()  # to its findings
+
+    def keeping(self, field: str, text: str) -> Self:
+        """Return it with a text that a field cannot hold; without one, nothing is kept for that field."""
+        own = (Typed(field=field, text=text),) if text else ()
+        return replace(self, typed=(*(one for one in self.typed if one.field != field), *own))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -70,8 +70,7 @@ def money_by_issues(content: Content) -> list[tuple[str | None, int]]:
 
 
 def _issues_of(content: Content, project: Item[Project]) -> list[str]:
-    above = content.above(project)
-    items = [*content.within(project.uid), *([above] if above is not None else [])]
+    items = content.around(project)
     return sorted({_issue_of(content, link) for item in items for link in item.body.links} - {""})
 
 

@@ -76,6 +76,11 @@ class Content:
         """Return the parent of an object."""
         return self.items[item.parent] if item.parent is not None else None
 
+    def around(self, project: Item[Body]) -> list[Item[Body]]:
+        """Return a project with its parts and its set: what any of them serves, it serves."""
+        above = self.above(project)
+        return [*self.within(project.uid), *([above] if above is not None else [])]
+
     def linked(self, link: Link) -> Item[Body] | None:
         """Return what a link leads to; None where it is not matched yet, or that was removed."""
         return self.items.get(link.uid) if link.uid is not None else None

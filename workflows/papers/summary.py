@@ -120,7 +120,7 @@ def _projects(words: Wording, projects: Sequence[Numbered]) -> Table:
 
 def _about(words: Wording, number: str, project: Item[Project]) -> Iterator[Cell]:
     issues = [one for one in words.served(project, Kind.ISSUE) if not isinstance(one, str)]
-    above = [one for item in (*words.around(project), *issues) for one in item.body.alignments]
+    above = [one for item in (*words.content.around(project), *issues) for one in item.body.alignments]
     money = (amount for one in words.content.parts(project.uid, Activity) for amount in one.body.money)
     yield Cell(f"{number}. {project.body.name}", places=True)
     columns = [(next((word for _title, word in _ABOVE[1:] if word in one.tree), ""), one.node) for one in above]

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
-from functools import cache, cached_property
+from functools import cached_property
 
 from workflows.content.kinds import Activity, Body, Indicator, Project
 from workflows.content.tree import Content, Item
@@ -13,8 +13,6 @@ from workflows.lists.areas import full_name
 from workflows.papers.sheets import NOTHING
 from workflows.papers.style import Style
 from workflows.plans.states import Level
-
-_area = cache(full_name)
 
 
 def joined(texts: Iterable[str], between: str = "\n") -> str:
@@ -48,15 +46,10 @@ class Wording:
         """Return the name of a form: a province has จ., a cluster กจ."""
         return f"แบบ {'กจ' if self.content.frame.level == Level.CLUSTER else 'จ'}.{self.style.number(number)}"
 
-    def around(self, project: Item[Project]) -> list[Item[Body]]:
-        """Return a project with its parts and its set: what any of them serves, it serves."""
-        above = self.content.above(project)
-        return [*self.content.within(project.uid), *([above] if above is not None else [])]
-
     def served(self, project: Item[Project], kind: Kind) -> list[Item[Body] | str]:
         """Return the objects of a kind that a project's links lead to or into; as typed where they are not matched."""
         found: list[Item[Body] | str] = []
-        for link in (link for item in self.around(project) for link in item.body.links):
+        for link in (link for item in self.content.around(project) for link in item.body.links):
             item = self.content.linked(link)
             if item is None and link.kind is kind:
                 found.append(link.typed)
@@ -110,5 +103,5 @@ def name_of(one: Item[Body] | str) -> str:
 
 def _place(place: Place) -> str:
     """Return a place as it was typed, with what of its area the text leaves out."""
-    parts = _area(place.area).split() if place.area else []
+    parts = full_name(place.area).split() if place.area else []
     return " ".join([place.text, *(part for part in parts if part.partition(".")[2] not in place.text)]).strip()
