@@ -48,3 +48,9 @@ def canonical(text: str) -> str:
     """Return a text in the form in which what was read is compared: tidy, with digits 0 to 9."""
     plain = tidy(text)
     return plain.translate(_DIGITS) if _HAS_DIGITS.search(plain) else plain
+
+
+def shortened(text: str, longest: int) -> str:
+    """Return a text in one line of at most so many signs; where it is cut, it shows that."""
+    line = " ".join(text.split())
+    return line if len(line) <= longest else f"{line[: longest - 1]}…"

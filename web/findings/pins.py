@@ -34,7 +34,7 @@ from workflows.plans.models import Document, Pin, PlanFile
 from workflows.plans.pins import NothingToPin, add_pin, pending
 from workflows.plans.reading import ReadingWay
 from workflows.plans.states import NATIONAL
-from workflows.thai import canonical
+from workflows.thai import canonical, shortened
 
 LONGEST: Final = 2_000
 _LONGEST_NAME: Final = 200
@@ -90,7 +90,7 @@ def pin(task_id: str) -> Response:
             raise PlanNotFound(f"Expected an object of edition {its.edition}, but {uid!r} is none.")
         made = Pin(
             document_id=its.document.id, edition=its.edition, body=its.body, task_id=task.id, uid=uid,
-            name=" ".join(name_of(item).split())[:_LONGEST_NAME], text=with_closed_marks(text), actor=uow.actor.id,
+            name=shortened(name_of(item), _LONGEST_NAME), text=with_closed_marks(text), actor=uow.actor.id,
             capacity=uow.actor.capacity, at=uow.now,
         )  # fmt: skip
         add_pin(uow.session, its.document, made)

@@ -18,6 +18,7 @@ from workflows.organization.roles import group
 from workflows.organization.units import get_unit
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.known_parties import KnownParties
+from workflows.thai import shortened
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -56,7 +57,7 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
         if len(given) >= MOST_ASSIGNED:
             raise ContentTooLarge(f"Expected at most {MOST_ASSIGNED} parts at offices, but there would be more.")
         take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
-        subject = " ".join(item.body.name.split())[:LONGEST_SUBJECT] or plan_key
+        subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
         variables = {"plan": plan_key, "part": uid, "unit": document.unit, **asked}
         with uow.as_system():
             if not uow.deployments.find(process_id=PART_OF_A_PLAN, limit=1):
