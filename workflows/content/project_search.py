@@ -126,7 +126,7 @@ class Search:
         return {area: Tally(count, sums[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
-        """Return name, latitude and longitude of places, the dearest first; over `MOST_POINTS` where some are left out."""
+        """Return name, latitude and longitude of places; more than `MOST_POINTS` where some are left out."""
         wanted = select(SealedProject.name, SealedProject.points).where(*self._fits, SealedProject.points != "")
         found = self._session.execute(wanted.order_by(SealedProject.satang.desc()).limit(MOST_POINTS + 1))
         pairs = ((name, point.split(",")) for name, points in found for point in points.split())
