@@ -96,7 +96,7 @@ def test_what_is_typed_is_read_and_shown_back_or_kept_with_its_finding(drafting:
     assert [part in findings for part in ("ต่างกัน 500,000 บาท", "ราวล้านหนึ่ง", "ชมรมชาวนา", "บ้านลับแล")] == [True] * 4
     assert "ต่างกัน 500,000 บาท" in " ".join(said(page, "//*[@id='findings']//li[.//*[contains(@class, 'chip-late')]]"))
     assert ("สลับกัน" in swapped, "นอกพื้นที่" in outside, len(said(page, "//*[@class='mark-doubt']"))) == (True, True, 2)
-    for address in html.fromstring(page.text).xpath("//*[@id='findings']//li//@href"):
+    for address in html.fromstring(page.text).xpath("//*[@id='findings']//li//a/@href"):
         path, _sign, field = address.partition("#")
         assert len(said(planner.get(path), f"//*[@id='{field}']")) == 1, address
     assert said(drafting.browser(drafting.holder("governor@TH-52").actor.id).get(PAGE), "//*[@data-part]") == []

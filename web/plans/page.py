@@ -114,6 +114,7 @@ class PlanView:
     may_draft: bool
     may_copy: bool  # no draft is begun, and there is an edition to begin it with
     may_see_readers: bool
+    is_own: bool  # the reader is of the unit that makes it
     is_closed: bool
     names: NamesThen
     title_of: Callable[[str], str]
@@ -247,6 +248,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         may_draft=may_draft(user, document),
         may_copy=may_draft(user, document) and _has_model(read, document, page),
         may_see_readers=may_see_readers(user, document),
+        is_own=reader_of(user.actor.capacity, document) is Reader.OWN,
         is_closed=document.state in FINAL_STATES,
         names=people.names_then(session, _people(page, dates)),
         title_of=title_of,
