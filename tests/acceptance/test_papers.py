@@ -62,7 +62,7 @@ def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) ->
         assert (printing.version, '"line":2' in printing.troubles) == ("1", True), "the last good one"
         hashes = sorted(hashlib.sha256(body).hexdigest() for body in read.session.scalars(select(Paper.body)))
         (found,) = checked(read.session, printing.code)
-        assert (found.verdict, found.decision.body) == ("decided", "province_committee")
+        assert (found.verdict, found.body) == ("decided", "province_committee")
     history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
     (line,) = (one.details for one in history if one.kind == DECIDED)
     assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 3, sealed)

@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from lxml import html
 from sqlalchemy import select, text
+from sqlalchemy.orm import Session
 
 from tests.support.command import Command
 from tests.support.drafting import CYCLE
@@ -15,6 +16,7 @@ from tests.support.drafting import LAMPANG as PLAN
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_audit_report import BASIS, LETTER, _skip
+from tests.web.test_completion_cost import calls_of
 from tests.web.test_plan_files import send
 from tests.web.test_plan_pages import LAMPANG, PLANNER, words
 from web.core.composition import EXTENSION
@@ -111,6 +113,18 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", "//*[@id='changes']//*[self::h2 or self::tr]")
     assert changes[0] == "เทียบกับฉบับที่ 1"
     assert [(one[:6], one[-10:]) for one in changes[1:]] == [("ขุดสระ", "+2,500,000")]
+
+
+def test_the_task_of_a_plan_with_only_files_asks_nothing_about_content(drafting: Product, monkeypatch) -> None:
+    send(drafting.browser(PLANNER))
+    to_signature(drafting)
+    governor, task = taken(drafting, PLAN, "sign_submission")
+    asked = calls_of(monkeypatch, Session, "execute"), calls_of(monkeypatch, Session, "scalar")
+
+    assert governor.get(f"/tasks/{task}").status_code == 200
+
+    values = [value for way in asked for one in way for value in one.compile().params.values()]
+    assert (PLAN in str(values), "content" in values) == (True, False)
 
 
 def test_a_broken_seal_stops_the_signature_and_alarms_the_administrator(drafting: Product) -> None:
