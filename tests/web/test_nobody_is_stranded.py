@@ -104,7 +104,7 @@ def test_a_plan_that_waits_for_a_vacant_position_is_stuck(product: Product) -> N
     assert 'id="appoint" open' in admin.get(f"/positions/{OFFICE}?appoint=1").text
 
 
-def test_the_inbox_tells_of_work_in_another_position(product: Product) -> None:
+def test_the_inbox_tells_of_work_in_another_position(product: Product, monkeypatch: pytest.MonkeyPatch) -> None:
     draft = process("beside").start().user_task("sign", groups="cluster_head@NU1", form="f").end()
     product.engine.deploy({"beside.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
     governor = product.browser(product.holder(GOVERNOR).actor.id, GOVERNOR)
@@ -121,6 +121,11 @@ def test_the_inbox_tells_of_work_in_another_position(product: Product) -> None:
     page = governor.get("/tasks?tab=mine").text
     assert "ท่านมีงานรออยู่อีก 1 งาน" in page
     assert "ขณะนี้ไม่มีงานรอท่าน" not in page
+
+    monkeypatch.setattr("web.tasks.views.PART_LIMIT", 1)
+    assert "ท่านมีงานรออยู่อีก 1 งาน" in governor.get("/tasks").text
+    product.engine.start("beside")
+    assert "ท่านมีงานรออยู่อีกมากกว่า 1 งาน" in governor.get("/tasks").text
 
 
 @pytest.mark.parametrize("ends", [True, False])

@@ -5,11 +5,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from engine import PART_LIMIT
 from web.core.composition import Reading
 from web.core.identity import Capacity, SignedIn
 from web.core.visibility import count_work
-from web.tasks.inbox import at_most
 
 
 @dataclass(frozen=True, slots=True)
@@ -17,7 +15,7 @@ class Elsewhere:
     """Another position of a person, with how many tasks wait there, taken or not."""
 
     capacity: Capacity
-    count: str
+    count: int
 
 
 def work_elsewhere(read: Reading, user: SignedIn) -> Sequence[Elsewhere]:
@@ -28,5 +26,5 @@ def work_elsewhere(read: Reading, user: SignedIn) -> Sequence[Elsewhere]:
             continue
         count = count_work(read, user.person_id, capacity)
         if count:
-            found.append(Elsewhere(capacity, at_most(count, PART_LIMIT)))
+            found.append(Elsewhere(capacity, count))
     return found
