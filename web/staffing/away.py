@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections.abc import Sequence
 from functools import cache
 from typing import Final
 
@@ -46,6 +48,7 @@ from workflows.organization.absences import (
     go_away,
     held_by,
     left_alone,
+    lost_days,
     orders_of,
     others_orders,
     uncovered,
@@ -73,10 +76,14 @@ _FIELDS: Final = {
 def away() -> str:
     """Show when one is away and who does the work then, with the form for another absence."""
     with reading() as read:
-        old = _replaced(read)
+        old = _replaced(read) or _asked(read, "gap")
         if old is None:
             return _page(read, _form(read).open({}))
-        days = {"start": bangkok_date(max(old.valid_from, read.now)), "end": last_day(old.valid_to)}
+        gap = uncovered(read.session, old, read.now) if "gap" in request.args else None
+        start, end = gap or (old.valid_from, old.valid_to)
+        if end is None or end <= read.now:
+            return _page(read, _form(read).open({}))
+        days = {"start": bangkok_date(max(start, read.now)), "end": last_day(end)}
         return _page(read, _form(read).open({**days, "reason": old.reason}))
 
 
@@ -90,7 +97,7 @@ def go() -> str | tuple[str, int] | Response:
             return _page(read, bound), 422
     values, me = bound.values, current_user.person_id
 
-    def act(uow: UnitOfWork) -> list[str]:
+    def act(uow: UnitOfWork) -> tuple[bool, list[str]]:
         start = begins(values["start"])
         if start <= uow.now < ends(values["start"]):
             start = uow.now  # whoever came back this morning can go again
@@ -111,17 +118,22 @@ def go() -> str | tuple[str, int] | Response:
         if alone := left_alone(uow.session, absence, first):
             titles = ", ".join(directory().group_titles(uow.session, alone).values())
             warnings.append(_("Nobody does your work as %(positions)s: your colleague may not.", positions=titles))
-        return warnings
+        return start <= uow.now, warnings
 
     try:
-        warnings = transact(act)
+        has_begun, warnings = transact(act)
     except (AbsenceRefused, OrderRefused, PeriodRefused) as refused:
         why = str(refused.facts.get("why", "period" if isinstance(refused, PeriodRefused) else "substitute"))
         words = {"beyond": beyond_words, "taken": in_place_words}.get(why)
         add_error(bound, _FIELDS.get(why, "substitute"), words(refused) if words else _refusal(why))
         with reading() as read:
             return _page(read, bound), 422
-    flash(_("Saved. Your tasks, reminders and rights go over on the first day and come back after the last."), "done")
+    flash(
+        _("Saved. Your tasks, reminders and rights go over now and come back after the last day.")
+        if has_begun
+        else _("Saved. Your tasks, reminders and rights go over on the first day and come back after the last."),
+        "done",
+    )
     for said in warnings:
         flash(said, "due")
     return redirect(url_for("staffing.away"), code=303)
@@ -155,12 +167,30 @@ def back(absence_id: int) -> Response:
     return redirect(url_for("staffing.away"), code=303)
 
 
+def _asked(read: Reading, key: str) -> Absence | None:
+    """Return the own absence that address or form names under a key."""
+    asked = request.values.get(key)
+    mine = absences_of(read.session, current_user.person_id) if asked else ()
+    return next((one for one in mine if str(one.id) == asked), None)
+
+
 def _replaced(read: Reading) -> Absence | None:
     """Return the own absence, not over yet, for whose days address or form names somebody else."""
-    asked = request.values.get("instead")
-    mine = absences_of(read.session, current_user.person_id) if asked else ()
-    lasting = (one for one in mine if one.valid_to is not None and one.valid_to > max(read.now, one.valid_from))
-    return next((one for one in lasting if str(one.id) == asked), None)
+    one = _asked(read, "instead")
+    return one if one and one.valid_to is not None and one.valid_to > max(read.now, one.valid_from) else None
+
+
+def _planned_ends(read: Reading, mine: Sequence[Absence]) -> dict[int, dt.datetime]:
+    """Return until when those absences were planned whose days are not over, also where the substitute has gone."""
+    planned = {one.id: (lost_days(read.session, one) or (one.valid_from, one.valid_to)) for one in mine}
+    return {key: end for key, (start, end) in planned.items() if end is not None and end > max(start, read.now)}
+
+
+def _current(read: Reading, lasting: Sequence[Absence]) -> Absence | None:
+    """Return the absence from which one comes back now: that whose substitute still acts, else the newest."""
+    begun = [one for one in lasting if one.valid_from <= read.now]
+    running = [one for one in begun if one.valid_to is not None and one.valid_to > read.now]
+    return next(iter(running or begun), None)
 
 
 def _page(read: Reading, bound: BoundForm) -> str:
@@ -173,6 +203,7 @@ def _page(read: Reading, bound: BoundForm) -> str:
         for one in mine
         if (days := uncovered(read.session, one, read.now))
     }
+    planned = _planned_ends(read, mine)
     return render_template(
         "staffing/away.html",
         absences=mine,
@@ -181,6 +212,8 @@ def _page(read: Reading, bound: BoundForm) -> str:
         form=bound,
         done=done_meanwhile(read, me, mine, orders),
         gaps=gaps,
+        planned=planned,
+        current=_current(read, [one for one in mine if one.id in planned]),
         orders=[(one, who_acts(read, one), may_staff(read, one.position, delegating=True)) for one in orders],
         barred=barred_choices(read, held, without=[me]),
         replaced=_replaced(read),

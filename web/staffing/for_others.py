@@ -55,14 +55,14 @@ def acts_of(
     groups, capacity = current_user.actor.groups, current_user.capacity
     own_gain = capacity is not None and bool(capacity.acting) and current_user.person_id in gaining
     found = {
-        "appoint": begins is not None and (own_gain or appoints_outside(groups, begins)),
-        "acting_order": orders is not None and (own_gain or orders_outside(groups, orders)),
-        "dismiss": ends is not None and (appoints_outside(groups, ends) or removes_rivals(ends)),
+        "appoint": begins is not None and (own_gain or appoints_outside(groups, begins) or _has_rivals(begins)),
+        "acting_order": orders is not None and (own_gain or orders_outside(groups, orders) or _has_rivals(orders)),
+        "dismiss": ends is not None and (appoints_outside(groups, ends) or _has_rivals(ends)),
     }
     return [act for act, is_for_two in found.items() if is_for_two]
 
 
-def removes_rivals(positions: Collection[str]) -> bool:
+def _has_rivals(positions: Collection[str]) -> bool:
     """Tell whether the signed-in person only acts, and one of some positions is not below their own rank."""
     if current_user.capacity is None or not current_user.capacity.acting:
         return False

@@ -11,7 +11,7 @@ from web.core.composition import Reading, directory
 from web.staffing.allowed import POLICY, may_staff
 from web.staffing.barred import barred_choices
 from web.staffing.by_others import done_by_others
-from web.staffing.for_others import acts_of, removes_rivals
+from web.staffing.for_others import acts_of
 from web.staffing.forms import position_forms
 from web.staffing.paging import AT_ONCE, part_of
 from web.staffing.terms import as_terms
@@ -35,6 +35,7 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
     terms = as_terms(read, terms_in(read.session, position, read.now, limit=AT_ONCE, skip=part.skip))
     may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
     holders = holders_at(read.session, position, read.now)
+    which = request.form.get("which", "")
     return render_template(
         "staffing/position.html",
         position=position,
@@ -49,7 +50,6 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
             "appoint": bool(acts_of(begins=[position])),
             "order": bool(acts_of(orders=[position])),
             "end": bool(acts_of(ends=[position])),
-            "rival": removes_rivals([position]),
         },
         barred=barred_choices(read, [position], without=holders),
         may_order=may_staff(read, position, delegating=True),
@@ -59,7 +59,8 @@ def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | No
         ordering=bound.get("order") or forms["order"].open(today if holders else today | _IN_PLACE),
         ending=bound.get("end") or forms["end"].open({}),
         failed=next(iter(bound), ""),
-        which=request.form.get("which", ""),
+        which=which,
+        too_late="end" in bound and all(term.over for term in terms if which == f"{term.act}:{term.id}"),
     )
 
 

@@ -22,7 +22,7 @@ from web.core.route_guards import signed_in
 from web.core.second_person import author, transact_for_two
 from web.staffing.allowed import POLICY, check_position, may_staff, staffs_province
 from web.staffing.barred import barred_words
-from web.staffing.for_others import acts_of, as_one, removes_rivals, said_of, said_of_term, said_reason
+from web.staffing.for_others import acts_of, as_one, said_of, said_of_term, said_reason
 from web.staffing.forms import position_forms, refusal
 from web.staffing.page import position_page
 from web.staffing.paging import AT_ONCE, part_of
@@ -155,6 +155,8 @@ def _carry_out(uow: UnitOfWork, position: str, act: str, bound: BoundForm) -> st
         withdraw_order(uow.session, row.id, end=end, reason=reason, actor=author(), now=uow.now)
     if end > uow.now:
         return str(_("What was entered for %(who)s is called off.", who=name))
+    if isinstance(row, ActingOrder):
+        return str(_("The order for %(who)s has ended. Open tasks go back to the position.", who=name))
     return str(_("%(who)s is out of this position. Open tasks go back to it.", who=name))
 
 
@@ -173,8 +175,7 @@ def _said_of_change(read: Reading, position: str, act: str, bound: BoundForm) ->
         acts = acts_of(begins=[position], gaining=who) if act == "appoint" else acts_of(orders=[position], gaining=who)
         return as_one(read, acts, said_of(read, position, bound))
     row = _term_to_end(read, position)
-    writes_alone = not acts_of(orders=[position]) and not removes_rivals([position])
-    is_own_order = isinstance(row, ActingOrder) and writes_alone  # who writes one alone, ends it so
+    is_own_order = isinstance(row, ActingOrder) and not acts_of(orders=[position])  # who writes one alone, ends it so
     if is_own_order or row.person_id == author().id or (row.valid_to is not None and row.valid_to <= read.now):
         return "", []
     said = [*said_of_term(read, row, _("Ends at once")), *said_reason(bound.values)]

@@ -182,12 +182,19 @@ def absences_of(session: Session, person_id: str, *, limit: int = 50) -> list[Ab
     return list(session.scalars(mine.limit(limit)))
 
 
-def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.datetime, dt.datetime] | None:
-    """Return the first days, not over at a moment, that an absence has lost with the term of its substitute."""
+def lost_days(session: Session, absence: Absence) -> tuple[dt.datetime, dt.datetime] | None:
+    """Return the planned days that an absence has lost with the term of its substitute, whoever covers them since."""
     cut, start = cut_of(session, absence), absence.valid_to
     if cut is None or cut.planned is None or start is None or cut.cause.person_id != absence.substitute_id:
         return None
-    end = cut.planned
+    return start, cut.planned
+
+
+def uncovered(session: Session, absence: Absence, at: dt.datetime) -> tuple[dt.datetime, dt.datetime] | None:
+    """Return the first days, not over at a moment, that an absence has lost with the term of its substitute."""
+    if (lost := lost_days(session, absence)) is None:
+        return None
+    start, end = lost
     others = select(Absence).where(Absence.person_id == absence.person_id, overlaps(Absence, start, end))
     ordered = orders_in_place(session, held_by(session, absence.person_id, start), start, end)
     covering: list[Absence | ActingOrder] = [*session.scalars(others), *ordered]

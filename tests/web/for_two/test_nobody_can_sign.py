@@ -100,7 +100,14 @@ def test_where_the_only_deputy_has_written_the_plan_all_are_told_and_the_next_ra
 
 def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_ends_it(two, first, second) -> None:
     task, governor = to_the_invitation(two, by_deputy=False), two.browser(GOVERNOR)
+
+    def back_on() -> list[list[str]]:
+        rows = html.fromstring(governor.get("/away").text).xpath("//tr[.//button[.='กลับมาแล้ว']]")
+        return [list(row.attrib) for row in rows]
+
     governor.post("/away", absence(9))
+    assert "จะโอนตั้งแต่บัดนี้" in governor.get("/away").text
+    assert back_on() == [["class"]]
     two.engine.run_due()
     two.engine.claim(task, DEPUTY)
     held = holding(two, DEPUTY, DEPUTIES)
@@ -114,6 +121,10 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     assert "ไปราชการ" not in told(two, DEPUTY)
     assert "data-no-position" in two.browser(DEPUTY).get("/tasks").text
     assert UNCOVERED in governor.get("/away").text
+    assert back_on() == [["data-uncovered"]]
+    (link,) = html.fromstring(governor.get("/away").text).xpath("//tr[@data-uncovered]//a/@href")
+    (form,) = html.fromstring(governor.get(link).text).xpath('//form[@id="go"]')
+    assert (day("start", TODAY) | day("end", TODAY + 9 * DAY)).items() <= dict(form.form_values()).items()
 
     asked = first.post(POSITION, IN_PLACE).location
     heading = html.fromstring(second.get(asked).text).xpath("string(//h1)")
@@ -123,8 +134,10 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     office = html.fromstring(two.browser(HEAD).get("/offices/TH-52").text)
     assert "77/2569" in office.xpath("string(//*[@data-stand-ins])")
     assert "/positions?unit=TH-52" in office.xpath("//a/@href")
+    assert back_on() == [["data-covered"]]
     again = governor.post("/away", absence(3) | {"v:substitute": HEAD})
     assert again.status_code == 303, "she is in his place already"
+    assert back_on() == [["class"]]
 
     two.clock.advance(minutes=1)
     governor.post("/away/2/end")
@@ -134,10 +147,13 @@ def test_the_governor_sees_who_acts_by_an_order_after_his_deputy_has_gone_and_en
     (form,) = page.xpath("//*[@data-orders]//form")
     assert governor.post(form.action, dict(form.form_values())).location == "/away"
     assert acts_for_governor(two, two.clock.now()) == []
-    assert UNCOVERED not in governor.get("/away").text
+    assert f"คำสั่งให้ {name(two, HEAD)} ทำหน้าที่แทนสิ้นสุดแล้ว" in words(governor.get("/away").text)
+    assert (UNCOVERED in governor.get("/away").text, back_on()) == (False, [])
+    two.clock.advance(minutes=1)
+    assert "รายการนี้สิ้นสุดไปแล้ว" in governor.post(form.action, dict(form.form_values())).text, "in a second tab"
 
 
-def test_who_only_acts_as_governor_removes_nobody_of_her_rank_or_above_alone(two, second) -> None:
+def test_who_only_acts_as_governor_removes_and_appoints_nobody_of_her_rank_or_above_alone(two, second) -> None:
     with two.engine.unit_of_work() as uow:
         uow.session.scalars(select(ActingOrder).filter_by(person_id=DEPUTY)).one().person_id = HEAD
     head, held = two.browser(HEAD, acting(two, HEAD)), holding(two, DEPUTY, DEPUTIES)
@@ -154,6 +170,12 @@ def test_who_only_acts_as_governor_removes_nobody_of_her_rank_or_above_alone(two
 
     ended = select(Holding.id).where(Holding.id.in_([held, planner]), Holding.ended_by.is_not(None))
     assert (kept(two, select(ActRequest.act)), kept(two, ended)) == (["dismiss"] * 3, [planner])
+    new = {"v:name": "นายสมมติ มาใหม่", **day("start", TODAY)}
+    head.post("/offices/TH-52/people/new", new | {"v:position": DEPUTIES})
+    head.post(f"/positions/{DEPUTIES}", {"act": "appoint", "v:person": "demo-th52-planner", **day("start", TODAY)})
+    head.post("/offices/TH-52/people/new", new | {"v:position": PLANNERS})
+    assert kept(two, select(ActRequest.act).order_by(ActRequest.id))[3:] == ["appoint"] * 2
+    assert kept(two, select(Holding.position).filter_by(recorded_by=HEAD)) == [PLANNERS]
     second.post("/approvals/1/approved")
     assert f"{name(two, HEAD)} บันทึกให้ท่านพ้นจากตำแหน่งรองผู้ว่าราชการจังหวัดลำปาง" in told(two, DEPUTY)
     assert "บันทึกผิดคน" in told(two, DEPUTY)
