@@ -96,6 +96,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: B
     assert mark.startswith(OPENED)
     assert mark.endswith(f"ผู้ออกใบแจ้งลิงก์: {name(product, FIRST)} · {WAS_ALONE}")
     assert lead.startswith("ฉบับที่ 2 ส่งโดยไม่มีการลงนาม และผ่านการกลั่นกรองแล้ว ฉบับล่าสุดที่มีการลงนามคือฉบับที่ 1")
+    assert "ซึ่งไม่มีการลงนาม ลงนามครั้งล่าสุด: ฉบับที่ 1 โดย" in said(story, "//*[@id='upshot']")[0]
     assert (first.sha256 in stood, second in stood, differences) == (True, False, "")
     assert late.startswith("เกิดขึ้นหลังผลการพิจารณา: ทีมบูรณาการกลาง · เห็นชอบ · ฉบับที่ 2 · ")
     assert letters.index(LETTER["document_number"]) < letters.index("ส่งโดยไม่มีการลงนาม")

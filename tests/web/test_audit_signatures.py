@@ -22,8 +22,9 @@ from tests.web.for_two.test_authority_for_two import AUDITOR, DEPUTY, GOVERNOR, 
 from tests.web.test_audit_page import search
 from tests.web.test_audit_report import behind_the_back
 from tests.web.test_what_is_signed import AFTER, LAMPANG, PLANNER, add, story, words
+from workflows.organization.acting import ActingKind, make_order, withdraw_order
 from workflows.organization.appointments import appoint
-from workflows.organization.models import Holding
+from workflows.organization.models import ActingOrder, Holding
 from workflows.organization.roles import ADMIN
 from workflows.organization.term_changes import How, changing
 from workflows.plans.models import PlanFile
@@ -33,6 +34,7 @@ __all__ = ["story"]
 
 TEAM = "central_team@TH"
 WAS_ADMINISTRATOR, BY_SELF = "เป็นผู้ดูแลระบบในขณะนั้น", "แต่งตั้งหรือออกคำสั่งให้ตนเองโดยลำพัง"
+SIGNED = LETTER | {"outcome": "sign", "comment": "ครบ"}
 LAST = "//section[@aria-labelledby='decisions-title']/ol/li[last()]"
 
 
@@ -115,6 +117,41 @@ def test_of_two_administrators_one_who_had_a_hand_in_it_is_told_from_one_who_had
     assert warrant(DEPUTY, now() + dt.timedelta(days=2)) == Warrant(True, Given.BY_ONE, GOVERNOR, "", now())
 
 
+def test_the_report_sums_up_what_was_accepted_and_marks_two_books_and_a_late_namesake(story: Bodies) -> None:
+    product, position = story.product, f"governor@{LAMPANG}"
+    add(story, "เก่า.pdf")
+    to_signature(story)
+    with product.engine.unit_of_work() as uow:
+        for earlier in uow.session.scalars(select(ActingOrder.id).filter_by(position=position)).all():
+            withdraw_order(uow.session, earlier, end=uow.now, reason="กลับมาแล้ว", actor=uow.actor)
+        order = make_order(
+            uow.session, DEPUTY, position, kind=ActingKind("in_place"), number="77/2569", dated=None, start=uow.now,
+            actor=Actor(GOVERNOR, position), now=uow.now,
+        )  # fmt: skip
+        signer = Actor(DEPUTY, f"{position}#{order.id}")
+    product.engine.complete(story.task("sign_submission", LAMPANG).id, SIGNED, signer, outcome="sign")
+    add(story, "แผน.pdf", "attachment", keep="plan")
+    for file in kept(product, select(PlanFile).filter_by(name="แผน.pdf").order_by(PlanFile.id)):
+        product.browser(GOVERNOR).get(f"/plans/{story.key(LAMPANG)}/files/{file.id}").close()
+        story.clock.advance(minutes=1)
+    story.do("screen", {}, "approve", plan=LAMPANG)
+
+    readers, signature = "//*[@id='readers-title']/..", f"{LAST}/preceding-sibling::li[*[@data-signed]]"
+    upshot, fold, late, books, right, caveat, book, namesake = said(
+        story, "//*[@id='upshot']", f"{LAST}//summary", f"{LAST}//*[@data-stood]//li[contains(., '{AFTER}')]",
+        f"{signature}/*[@data-rival-books]", f"{signature}/*[@data-right]", f"{readers}/p", f"{readers}//li[1]",
+        f"{readers}//li[2]",
+    )  # fmt: skip
+    assert "คือฉบับที่ 1 (ทีมบูรณาการกลาง · เห็นชอบ · " in upshot
+    assert f"เป็นฉบับเดียวกับที่ลงนามโดย {name(product, DEPUTY)} · ผู้ว่าราชการจังหวัดลำปาง (รักษาราชการแทน" in upshot
+    assert (fold.endswith(f"{AFTER} 1 ไฟล์"), late.count("SHA-256"), "เอกสารประกอบอื่น" in late) == (True, 1, True)
+    assert "เล่มแผนมากกว่าหนึ่งไฟล์: เก่า.pdf, แผน.pdf" in books
+    assert right.endswith(name(product, GOVERNOR)), "no second person was called for"
+    assert "อยู่นอกประวัติ" in caveat
+    assert ("แผน.pdf · ฉบับที่ 1 · เล่มแผน" in book, AFTER in book) == (True, False)
+    assert ("แผน.pdf · เอกสารประกอบอื่น" in namesake, AFTER in namesake) == (True, True)
+
+
 def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committee_saw_it(story: Bodies) -> None:
     product, address = story.product, f"/plans/{story.key(LAMPANG)}"
 
@@ -166,6 +203,8 @@ def test_each_signature_lists_its_own_files_and_a_correction_says_why_no_committ
         rf"ส่งฉบับที่ 2 โดยไม่ได้ทำเครื่องหมายในช่อง “มีการแก้ไขสาระสำคัญของแผน .*”: 2 มี.ค. 69 [^·]+· {re.escape(name(product, 'demo-th52-planner'))}",
         why,
     )
+
+    assert said(story, "//*[@id='upshot']")[0].startswith("ยังไม่มีฉบับที่ผ่านการพิจารณาของส่วนกลาง ลงนามครั้งล่าสุด: ฉบับที่ 2")
 
     dates, decisions = said(story, "//*[@id='lateness-title']/..", "//*[@id='decisions-title']/..")
     assert "ไม่มีการปรับกำหนดเวลา" not in dates

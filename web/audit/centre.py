@@ -17,8 +17,8 @@ from workflows.plans.enclosures import SIGNING, SIGNINGS
 from workflows.plans.models import Document, Step
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.circulars import Circular, circulars_to
-from workflows.plans.queries.registers import last_word
-from workflows.plans.states import SIGNERS, Body, Outcome, StepState
+from workflows.plans.queries.registers import DecisionView, last_word
+from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, StepState
 from workflows.plans.values import mapping
 
 _WENT_ON: Final = (Outcome.SIGN, Outcome.SKIPPED)
@@ -39,6 +39,15 @@ class MissedIntake:
 
     closed_at: dt.datetime
     handed_in_at: dt.datetime
+
+
+@dataclass(frozen=True, slots=True)
+class Acceptance:
+    """A yes to an edition, with the signature on that edition and the last word since that was no yes."""
+
+    decision: DecisionView
+    signature: DecisionView | None
+    since: DecisionView | None
 
 
 def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
@@ -63,14 +72,31 @@ def unsigned_submissions(read: Reading, page: PlanPage) -> list[Unsigned]:
 
 def still_unsigned(page: PlanPage, unsigned: Sequence[Unsigned]) -> Unsigned | None:
     """Return the last of these, unless the plan was signed and handed in afterwards."""
-    signed = [one.at for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
+    signed = [one.at for one in _signatures(page)]
     return next((one for one in reversed(unsigned) if all(at <= one.skip.at for at in signed)), None)
 
 
-def last_signed(page: PlanPage) -> int | None:
-    """Return the edition that was last signed for the unit."""
-    signed = [one for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
-    return signed[-1].edition if signed else None
+def _signatures(page: PlanPage) -> list[DecisionView]:
+    return [one for one in page.decisions if one.body in SIGNERS and one.outcome == Outcome.SIGN and one.stands]
+
+
+def last_signature(page: PlanPage) -> DecisionView | None:
+    """Return the signature that was last given to an edition for the unit."""
+    return next((one for one in reversed(_signatures(page)) if one.edition), None)
+
+
+def signature_before(page: PlanPage, decision: DecisionView) -> DecisionView | None:
+    """Return the signature with which the very edition came that a body has decided on."""
+    same = [one for one in _signatures(page) if (one.edition, one.hash) == (decision.edition, decision.hash)]
+    return next((one for one in reversed(same) if (one.at, one.id) < (decision.at, decision.id)), None)
+
+
+def last_acceptance(page: PlanPage) -> Acceptance | None:
+    """Return the last yes of a national body to an edition; None before the first."""
+    said = [one for one in page.decisions if one.body in NATIONAL and one.stands and one.edition]
+    said = [one for one in said if one.outcome != Outcome.SKIPPED and not one.is_receipt]
+    yes = next((one for one in reversed(said) if one.consents), None)
+    return Acceptance(yes, signature_before(page, yes), None if said[-1] is yes else said[-1]) if yes else None
 
 
 def is_accepted(page: PlanPage, unsigned: Unsigned) -> bool:

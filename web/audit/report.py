@@ -7,9 +7,17 @@ from typing import Final
 
 from flask import render_template
 from flask_login import current_user
-from sqlalchemy import func, select
+from sqlalchemy import case, func, select
 
-from web.audit.centre import is_accepted, last_signed, missed_intake, still_unsigned, unsigned_submissions
+from web.audit.centre import (
+    is_accepted,
+    last_acceptance,
+    last_signature,
+    missed_intake,
+    signature_before,
+    still_unsigned,
+    unsigned_submissions,
+)
 from web.audit.comparing import compare
 from web.audit.course import course_of
 from web.audit.proof import proof_of
@@ -22,11 +30,12 @@ from web.plans.page import build_view, visible_document
 from workflows.organization.authority import AUDITOR
 from workflows.plans.cycles import plan_key
 from workflows.plans.enclosures import INVITING
-from workflows.plans.models import FileRead
+from workflows.plans.models import FileRead, PlanFile
 from workflows.plans.reading import editions_holding
 from workflows.plans.states import Outcome
 
 MOST_READERS: Final = 1_000
+_STILL_THERE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
 
 
 @blueprint.get("/plans/<cycle>/<unit>")
@@ -35,9 +44,11 @@ def report(cycle: str, unit: str) -> str:
     """Show the report of a plan, made to be printed."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        same = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256)
+        kept_at = case((PlanFile.edition_id.is_(None), PlanFile.uploaded_at)).label("kept_at")
+        same = (FileRead.person_id, FileRead.capacity, FileRead.name, FileRead.sha256, PlanFile.role, kept_at)
         first, last = func.min(FileRead.at).label("first"), func.max(FileRead.at).label("last")
         wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
+        wanted = wanted.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
         view = build_view(read, current_user, document)
         moved_by = {change.actor for due in view.dates for change in due.reissues}
@@ -58,7 +69,9 @@ def report(cycle: str, unit: str) -> str:
             course=course,
             unsigned=unsigned,
             still_unsigned=still_unsigned(view.page, unsigned),
-            last_signed=last_signed(view.page),
+            last_signature=last_signature(view.page),
+            signature_before=partial(signature_before, view.page),
+            accepted=last_acceptance(view.page),
             is_accepted=partial(is_accepted, view.page),
             decided_before=partial(decided_before, view.page),
             missed=missed_intake(read, document, view.page),

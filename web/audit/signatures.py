@@ -26,6 +26,7 @@ from workflows.plans.states import Outcome
 from workflows.plans.values import mapping
 from workflows.plans.warrants import Given, Warrant, read_warrant, warrant_of
 from workflows.plans.ways_in import RECENT, Opening
+from workflows.repairs.authors import OF_STAFF, writers_of
 
 Act: TypeAlias = tuple[str, str, dt.datetime]
 """Who, in which capacity, and when."""
@@ -42,6 +43,7 @@ class Right:
     is_attested: bool
     at: dt.datetime  # of the act
     operators: Mapping[dt.datetime, str]  # who ran the commands that the warrant names
+    needed_one: bool  # who gave the position or order could do so without a second person
 
     @property
     def is_opened(self) -> bool:
@@ -82,7 +84,8 @@ class Right:
             return str(_("The register shows no position or order for this act."))
         if one.given is Given.BY_TWO:
             return ""
-        who = self._who(one.asked_by, one.approved_by, one.entered, names)
+        alone = names.shown(one.asked_by, one.entered)
+        who = alone if self.needed_one else self._who(one.asked_by, one.approved_by, one.entered, names)
         return str(_("Position or order entered on %(when)s: %(who)s", when=date_time(one.entered), who=who))
 
 
@@ -138,7 +141,12 @@ def rights_of(read: Reading, acts: Iterable[Act], lines: Sequence[HistoryEntry])
     moments = {one.entered for one, _is in found.values() if one.entered and one.given is Given.BY_SYSTEM}
     moments |= {way.at for one, _is in found.values() for way in one.ways_in if way.asked_by == SYSTEM.id}
     operators = operators_then(read.session, moments)
-    return {act: Right(warrant, is_attested, act[2], operators) for act, (warrant, is_attested) in found.items()}
+    by_one = {act: (one.asked_by, one.entered) for act, (one, _is) in found.items() if one.given is Given.BY_ONE}
+    writers = writers_of(read.session, [(written, (*OF_STAFF, "acting_order")) for written in by_one.values()])
+    own_matter = {act for act, (_asker, approver) in zip(by_one, writers, strict=True) if not approver}
+    return {
+        act: Right(one, is_attested, act[2], operators, act in own_matter) for act, (one, is_attested) in found.items()
+    }
 
 
 def people_in(rights: Mapping[Act, Right]) -> set[str]:

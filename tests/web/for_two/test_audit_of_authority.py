@@ -88,7 +88,11 @@ def test_an_order_and_what_was_signed_by_it_stand_with_all_names(sqlite_url: str
     report = html.fromstring(auditor.get(f"/audit/plans/{key}").text)
     parts = {one.get("aria-labelledby"): one.text_content() for one in report.xpath("//main//section")}
     assert deputy in parts["decisions-title"]
-    assert "ผู้ว่าราชการจังหวัด (โดยผู้ปฏิบัติหน้าที่แทน)" in parts["decisions-title"]
+    heading = report.xpath("string(//*[@id='decisions-title']/../ol/li[last()]/strong)")
+    assert heading == "รองผู้ว่าราชการจังหวัด รักษาราชการแทน ผู้ว่าราชการจังหวัดลำปาง"
+    assert "ผู้ปฏิบัติหน้าที่แทน" not in parts["decisions-title"]
+    letters = report.xpath(f"//*[@id='letters-title']/../ul/li/span[contains(., '{deputy}')]")
+    assert {"รักษาราชการแทน" in line.text_content() for line in letters} == {True}
     assert not report.xpath('//*[@id="differences"]')
     assert book.sha256 in parts["files-title"]
     assert name(product, GOVERNOR) in parts["readers-title"]
