@@ -143,9 +143,11 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         page.set_viewport_size({"width": 360, "height": 800})
         rows.nth(1).scroll_into_view_if_needed()
         look(page, "answers")
-        expect(rows.first.locator(".field > label")).to_have_css("background-image", "none")  # its row is tinted
+        label, box = (rows.first.locator(one).bounding_box() for one in (".field > label", "textarea"))
+        assert label["y"] + label["height"] <= box["y"], "the label stands above its field"
+        expect(page.locator(".entry-together")).not_to_contain_text("ไม่บังคับ")
         lost = lost_rows(page, "[data-entry-table]")
-        assert {cut for kind, cut in lost.items() if "field > label" in kind} == {0}, "labels on a field's edge"
+        assert {cut for kind, cut in lost.items() if "field > label" in kind} == {0}
         page.set_viewport_size({"width": 1280, "height": 800})
         page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
         page.get_by_role("link", name="แถวที่ 3 · ประชาชน · แหล่งน้ำ").press("Enter")
@@ -153,6 +155,10 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         assert flaws(page) == []
         with page.expect_navigation():
             page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
+        take(product, page, address, key, "amend_draft")
+        expect(page.locator("[data-unamended]")).to_have_count(2)
+        page.get_by_label("ฉบับที่ปรับแล้ว").select_option("")
+        expect(page.locator("[data-unamended]")).to_have_count(0)
         page.set_viewport_size({"width": 360, "height": 800})
         page.goto(f"{address}/tasks?tab=waiting")
         assert page.locator(".inbox-list .tabs").evaluate("bar => bar.scrollWidth <= bar.clientWidth"), "no tab is cut"

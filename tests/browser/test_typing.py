@@ -48,11 +48,14 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         send(page, 8)
         signing = product.task(key, "sign_invitation")
 
+        other.set_viewport_size({"width": 360, "height": 400})  # what a keyboard leaves
         other.get_by_label("วัน", exact=True).fill("12")
         other.get_by_label("เดือน").select_option("3")
         other.get_by_label("พ.ศ.").fill("69")
         other.get_by_label("สถานที่").fill(ADDRESS)
-        other.locator(".draft-state a").click()
+        expect(other.locator(".ended-here + .field")).to_contain_text("สถานที่")
+        expect(other.locator(".ended-here")).to_be_in_viewport(ratio=1)
+        other.locator(".ended-here a").click()
         expect(other.locator("[data-kept] dd", has_text=ADDRESS)).to_be_visible()
         expect(other.locator("[data-kept] dd", has_text="12 มีนาคม 2569")).to_be_visible()
         other.set_viewport_size({"width": 360, "height": 740})

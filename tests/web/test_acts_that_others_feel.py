@@ -142,10 +142,14 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
         f"/tasks/{old}/draft", answers | {"v:answers:s2:disposition": "partly", "v:answers:s2:reason": "งบน้อย"}
     )
 
-    back = planner.post(f"/tasks/{task}/take-back")
+    answering = html.fromstring(planner.get(f"/tasks/{old}").text)
+    assert answering.xpath("//*[@data-correct-minutes]/a/@href") == [f"/tasks/{task}/take-back"]
+    back = planner.post(f"/tasks/{task}/take-back", {"reason": "ชื่อผิด"})
+    assert "แถวที่ไม่ได้แก้ไข" in html.fromstring(back.text).xpath("string(//*[@data-answers-return])")
     assert "มีข้อความที่พิมพ์ค้างไว้" in names_in(back.text)[0]
-    planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text)})
+    planner.post(f"/tasks/{task}/take-back", {"effects": mark_of(back.text), "reason": "ชื่อผิด"})
     assert product.open(key) == before
+    assert "ชื่อผิด" in planner.get(f"/plans/{key}?tab=all").text
     assert "สรุปการประชุม" not in planner.get(f"/plans/{key}?tab=consultations").text
     assert html.fromstring(planner.get(f"/tasks/{old}").text).xpath("//*[@data-kept]//dt/text()") == [
         "แถวที่ 2 · ภาคประชาสังคม · ขอฝาย: เหตุผล",
@@ -161,15 +165,32 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     given = {name: text.strip() for name, text in filled(page).items() if name.startswith("v:answers:s")}
     assert given == {"v:answers:s0:reason": "", "v:answers:s1:disposition": "partly", "v:answers:s1:reason": "งบน้อย"}
     assert html.fromstring(page).xpath("//*[@data-earlier]//a/@href") == [f"/tasks/{old}"]
+    assert html.fromstring(page).xpath("//div[@data-earlier]/div/ul/li/text()") == ["ภาคประชาสังคม · ขอฝาย"]
+    step, history = product.engine.task(task).name, html.fromstring(planner.get(f"/plans/{key}?tab=history").text)
+    lines = [" ".join(one.text_content().split()) for one in history.xpath("//ol/li[time]")]
+    second, undone, first = (line for line in lines if step in line)
+    assert (second.startswith(step), first) == (True, second)
+    assert undone.startswith(f"ดึงงานกลับ: {step} “ชื่อผิด”")
+    assert product.holder(PLANNER).name in undone
 
     product.act(key, "answer", {"answers": [
         {"id": one["id"], "disposition": "accepted"} for one in product.engine.task(new).variables["unanswered"]
     ]})  # fmt: skip
     planner, amending = begin(product, key, "amend_draft", PLANNER)
-    amended = product.engine.task(amending)
+    amended, form = product.engine.task(amending), html.fromstring(planner.get(f"/tasks/{amending}").text)
+    assert ["2 ข้อ" in one.text_content() for one in form.xpath("//form//*[@data-unamended]")] == [True, True]
+    assert not form.xpath("//*[@data-correct-minutes]"), "the answers have come of them"
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         uow.tasks.complete(amending, {"edition": 1, "note": "คงเดิม"})
         assert about_to_begin(uow, amended) == "บันทึกมติ ก.บ.จ.", "it lies in the run of the plan"
+    product.engine.run_due()
+    seat = product.task(key, "committee_resolution").candidate_groups[0]
+    secretary, resolving = begin(product, key, "committee_resolution", seat)
+    before_them = html.fromstring(secretary.get(f"/tasks/{resolving}").text)
+    assert [one.text_content() for one in before_them.xpath("//*[@data-unamended]")] == [
+        "มีความเห็นที่รับหรือรับบางส่วน 2 ข้อ แต่ฉบับนี้เป็นฉบับเดียวกับที่ใช้รับฟังความคิดเห็น ยังไม่ได้ปรับแก้"
+    ] * 2
+    assert "อ่านความเห็นและคำชี้แจง" in before_them.text_content()
 
 
 def test_closing_an_intake_names_the_plans_that_are_not_there(product: Product) -> None:
@@ -259,3 +280,5 @@ def test_a_consultation_that_was_ended_without_opinions_is_taken_back(product: P
     assert minutes["v:summary"] == "ไม่มีความเห็น"
     end()
     assert planner.get(f"/plans/{key}").status_code == 200
+    resolving = secretary.get(f"/tasks/{product.task(key, 'committee_resolution').id}").text
+    assert [one in resolving for one in ("ไม่มีความเห็น", "อ่านความเห็นและคำชี้แจง", "data-unamended")] == [True, False, False]

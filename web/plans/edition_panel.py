@@ -7,6 +7,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine import Task
+from workflows.plans.consultations import TAKEN
 from workflows.plans.enclosures import DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
@@ -25,6 +26,7 @@ class Decided:
     explained: tuple[SendingView, ...]  # why it went on without files, or in the place of the resolved one
     resolution: DecisionView | None  # the committee's last one, where that is on another edition
     unchanged: SendingView | None  # it comes to an added step once more with the very same files
+    unamended: int  # opinions that were accepted in a consultation on this very edition
     unsigned: DecisionView | None  # its signature was skipped
     signed_at: dt.datetime | None
     ended_at: dt.datetime | None
@@ -52,6 +54,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         explained=tuple(explained) if edition is not None else (),
         resolution=resolution,
         unchanged=_unchanged(page, task) if edition is not None else None,
+        unamended=_unamended(page, task, number),
         unsigned=signed if is_unsigned and leaves_the_unit else None,
         signed_at=signatures[-1] if signatures else None,
         ended_at=ended,
@@ -95,6 +98,14 @@ def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
     if not before or not sent[1:] or sent[-1].at < before[-1]:
         return None
     return sent[-1] if sent[-1].hash == sent[-2].hash else None
+
+
+def _unamended(page: PlanPage, task: Task, number: int) -> int:
+    """Return, to the unit's own deciders, how many opinions were accepted in closed rounds on an edition."""
+    if task.business_key != page.summary.plan_key:
+        return 0
+    closed = (one for one in page.consultations if one.closed_at is not None and one.closed_at <= task.created_at)
+    return sum(opinion.disposition in TAKEN for one in closed if one.edition == number for opinion in one.opinions)
 
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:

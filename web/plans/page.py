@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Collection, Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import cache
 
 from flask import render_template
@@ -27,6 +27,7 @@ from web.plans.history import history_of
 from web.plans.rejections import open_objection, said_in_steps
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.taken_back import taken_back
 from web.plans.uploads import UploadProblem, Wanted
 from web.plans.usual_kind import usual_kind
 from web.plans.vacant import vacant_in
@@ -281,8 +282,18 @@ def render_page(
         answers = said_in_steps(read, view.page)
         away = substitutions(read, [step.task_id for step in view.page.steps])
         checks = checks_of(read, [document.plan_key])[document.plan_key]
+        if undone := taken_back(read, view.page):  # a step that is open again names nobody
+            more = directory().names_then(read.session, sorted({one.actor for one in undone}))
+            view = replace(view, names=NamesThen({**view.names.people, **more.people}))
         happenings = history_of(
-            view.page, view.dates, view.submissions, circulars, answers, substitutions=away, checks=checks
+            view.page,
+            view.dates,
+            view.submissions,
+            circulars,
+            answers,
+            substitutions=away,
+            checks=checks,
+            taken_back=undone,
         )
     return render_template(
         "plans/plan.html",

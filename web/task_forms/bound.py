@@ -96,7 +96,9 @@ class Control:
         if self.row or not self.field.several or len(self.children) <= 1:
             return ()
         options = {child.field.key: child.options for child in self.children[0].children}
-        return tuple(Control(entry, options[entry.key], self.shown) for entry in common_fields(self.field))
+        reasons = {child.reason_key for child in self.field.children}
+        common = common_fields(self.field)
+        return tuple(Control(entry, options[entry.key], self.shown, needed=entry.key in reasons) for entry in common)
 
     def remarks(self, carried: str) -> list[Remark]:
         """Return what the last paste into this list has left to look at, but for what was filled in or taken out."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import hashlib
-from collections import defaultdict
-from collections.abc import Iterator
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -24,6 +24,7 @@ class Earlier:
     task_id: str
     draft: Draft
     brought: int = 0
+    left: tuple[str, ...] = ()  # the names of answered rows that are no longer the same
 
 
 def rows_of(form: BoundForm) -> dict[str, list[str]]:
@@ -55,7 +56,7 @@ def earlier_draft(read: Reading, task: Task, person_id: str) -> Earlier | None:
 def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
     """Return the earlier answers of those rows of tables that still say the same, wherever they stand now."""
     was: dict[str, list[str]] = defaultdict(list)
-    for place, (_name, mark) in sorted(earlier.draft.rows.items(), key=lambda one: (len(one[0]), one[0])):
+    for place, (_name, mark) in _in_order(earlier):
         was[mark].append(place)
     inputs: dict[str, list[str]] = {}
     for row in _given(form):
@@ -67,6 +68,22 @@ def brought_along(form: BoundForm, earlier: Earlier) -> dict[str, list[str]]:
         earlier.brought += bool(said)
         inputs |= said
     return inputs
+
+
+def left_behind(form: BoundForm, earlier: Earlier) -> tuple[str, ...]:
+    """Return the names of the rows of tables that had an answer, and have been changed or taken out since."""
+    rows = [row for row in _given(form) if row.field.table]
+    tables, marks = tuple(f"{row.field.name}:" for row in rows), Counter(map(_mark, rows))
+    left = []
+    for place, (name, mark) in _in_order(earlier):
+        marks[mark] -= 1
+        if marks[mark] < 0 and place.startswith(tables):
+            left.append(name)
+    return tuple(left)
+
+
+def _in_order(earlier: Earlier) -> list[tuple[str, Sequence[str]]]:
+    return sorted(earlier.draft.rows.items(), key=lambda one: (len(one[0]), one[0]))
 
 
 def _given(form: BoundForm) -> Iterator[Control]:

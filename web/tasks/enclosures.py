@@ -14,9 +14,19 @@ from web.task_forms.bound import Control
 from web.tasks.newer_drafts import newer_than
 from web.text import labels
 from workflows.errors import DomainError
+from workflows.plans.consultations import accepted_on
 from workflows.plans.documents import files_of, find_document, find_edition, last_edition
 from workflows.plans.doubles import named_twice, rival_books
-from workflows.plans.enclosures import COMMITTEE, MEETING, SENDING_STEPS, Demand, SendingStep, missing_ahead, missing_at
+from workflows.plans.enclosures import (
+    AMENDING,
+    COMMITTEE,
+    MEETING,
+    SENDING_STEPS,
+    Demand,
+    SendingStep,
+    missing_ahead,
+    missing_at,
+)
 from workflows.plans.models import Document, Edition
 from workflows.plans.package import ALSO_OF_THE_PLAN
 from workflows.plans.sendings import reason_asked, stays_in_consultation
@@ -32,6 +42,7 @@ class Lacking:
     html_id: str = ""
     reason: Control | None = None  # the field for a reason; it knows whether one is needed
     seals: bool = False  # the button sends an edition on
+    unamended: int = 0  # opinions that were accepted, where the chosen edition is the one that was consulted on
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
@@ -44,8 +55,11 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
         reason.needed = needs_reason
     if choice is None:
         return Lacking(words)
-    seals = SendingStep(task.process_id, task.element_id) in (*SENDING_STEPS, MEETING)
-    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals)
+    step, number = SendingStep(task.process_id, task.element_id), chosen_edition(form)
+    unamended = accepted_on(read.session, task.instance_id, number) if step == AMENDING and number else 0
+    return Lacking(
+        words, choice.field.name, choice.first_input_id, reason, step in (*SENDING_STEPS, MEETING), unamended
+    )
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:

@@ -12,7 +12,7 @@ from flask import url_for
 from flask_babel import gettext as _
 from markupsafe import Markup
 
-from engine import EngineError, Task, TaskAlreadyClaimed, TaskState
+from engine import EngineError, Task, TaskAlreadyClaimed, TaskFilter, TaskState
 from web.core import people_picker
 from web.core.acting import acting_words
 from web.core.composition import Reading, composition, directory, evaluate
@@ -25,7 +25,7 @@ from web.core.sent_forms import brought_back
 from web.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
 from web.task_forms.records import Lookup
 from web.tasks.answers import Answers, answers_of
-from web.tasks.draft_rows import Earlier, brought_along, earlier_draft
+from web.tasks.draft_rows import Earlier, brought_along, earlier_draft, left_behind
 from web.tasks.drafts import Draft, find_draft
 from web.tasks.enclosures import Lacking, edition_choice, lacking_of
 from web.tasks.history import read_history
@@ -47,6 +47,7 @@ from workflows.organization.authority import OwnWork
 from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import unit_of
 from workflows.plans.documents import find_document
+from workflows.plans.enclosures import MINUTES
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.showing import Shown, offered_of, shown_by, write_shown
 
@@ -98,6 +99,7 @@ class TaskPageView:
     withdrawn: str = ""  # why it is no longer needed
     matter: str = ""  # its number
     earlier: Earlier | None = None  # what the reader had typed when this step was withdrawn
+    minutes: Task | None = None  # those that led to it, while the reader can take them back
 
     @property
     def is_done(self) -> bool:
@@ -164,6 +166,8 @@ def build_page(
             problem = True
     if form is not None and is_open:
         _note_rows(read, task, form)
+        if earlier is not None:
+            earlier.left = left_behind(form, earlier)
     recorded = recorded_of(read, user, task) if does_it else None
     able = holders_of_any(read.session, task.candidate_groups, read.now) if is_open and task.assignee else []
     names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
@@ -211,6 +215,7 @@ def build_page(
         recorded=recorded,
         kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
         earlier=earlier,
+        minutes=_minutes_to_correct(read, user, task) if is_open and does_it else None,
         withdrawn=why_withdrawn(read, task),
         matter=matter_numbers(read, [task]).get(task.id, ""),
     )
@@ -254,6 +259,14 @@ def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:
     if task.state is not TaskState.COMPLETED or task.completed_by != user.person_id:
         return False
     return read.reopenings.refusal(task.id, user.actor) is None
+
+
+def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:
+    process_id, element_id = MINUTES
+    if task.process_id != process_id:
+        return None
+    done = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
+    return next((one for one in read.tasks.find(done, order="ended", limit=1) if _can_take_back(read, user, one)), None)
 
 
 def colleagues(read: Reading, task: Task, user: SignedIn) -> people_picker.People:

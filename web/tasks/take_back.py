@@ -21,6 +21,7 @@ from web.text import labels
 from web.text.formatting import date_time
 from web.text.typed_text import whole
 from workflows.effects import Effects, Fate, own_ended
+from workflows.plans.enclosures import MINUTES
 
 LONGEST_REASON = 1_000
 
@@ -123,4 +124,7 @@ def _followed(read: Reading, task: Task, followed: TaskFollowed) -> str:
 
 def _page(read: Reading, task: Task, found: Return) -> str:
     subject = composition().panels.subjects(read, [task.business_key or ""]).get(task.business_key or "")
-    return render_template("tasks/take_back.html", task=task, found=found, subject=subject, now=read.now)
+    is_minutes = (task.process_id, task.element_id) == MINUTES
+    return render_template(
+        "tasks/take_back.html", task=task, found=found, subject=subject, now=read.now, is_minutes=is_minutes
+    )

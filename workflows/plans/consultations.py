@@ -237,3 +237,11 @@ def opinions_in(session: Session, instance_id: str) -> Sequence[Opinion]:
     """Return the opinions of the round of a run."""
     of_run = select(Consultation.id).where(Consultation.process_instance_id == int(instance_id))
     return session.scalars(select(Opinion).where(Opinion.consultation_id.in_(of_run)).order_by(Opinion.id)).all()
+
+
+def accepted_on(session: Session, instance_id: str, edition: int) -> int:
+    """Return how many opinions the round of a run has accepted; none where it consulted on another edition."""
+    of_run = select(Consultation.edition_number).where(Consultation.process_instance_id == int(instance_id))
+    if edition not in session.scalars(of_run).all():
+        return 0
+    return sum(one.disposition in TAKEN for one in opinions_in(session, instance_id))

@@ -96,6 +96,7 @@ class Heard:
     answers: Mapping[str | None, int]
     notice: MeetingNotice | None
     left_out: RoundLeftOut
+    opened_at: dt.datetime
 
 
 @dataclass(frozen=True, slots=True)
@@ -280,7 +281,14 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     left_out = left_out_of_rounds(session, held)
     for row in held:
         heard = Heard(
-            row.round, row.held_on, row.summary, came[row.id], answers[row.id], notices.get(row.id), left_out[row.id]
+            row.round,
+            row.held_on,
+            row.summary,
+            came[row.id],
+            answers[row.id],
+            notices.get(row.id),
+            left_out[row.id],
+            row.opened_at,
         )
         found[row.document_id].append(heard)
     return found

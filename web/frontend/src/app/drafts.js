@@ -9,6 +9,7 @@ export function startDrafts() {
   const changed = new WeakMap();
   const kept = new WeakMap();
   const sending = new WeakMap();
+  const typedInto = new WeakMap();
   const onTheWay = new Set();
   const held = new Map(); // by which button a form is to be sent as soon as the save before it is through
   const following = new Map(); // by draft: the other form of its task, and its button, that goes once all is saved
@@ -17,6 +18,7 @@ export function startDrafts() {
     const form = event.target.closest("form[data-draft]");
     if (!form) return;
     changed.set(form, (changed.get(form) ?? 0) + 1);
+    typedInto.set(form, event.target.closest(".field"));
     tellUnsaved(form);
   });
 
@@ -45,6 +47,7 @@ export function startDrafts() {
       return;
     }
     kept.set(form, sending.get(form));
+    tellEnded(form, typedInto.get(form));
     if (changed.get(form) !== kept.get(form)) {
       tellUnsaved(form);
       return;
@@ -144,6 +147,17 @@ function tellUnsaved(form) {
   const state = form.querySelector(".draft-state");
   if (!state || state.querySelector("[role=alert]") || state.textContent === state.dataset.unsaved) return;
   state.textContent = state.dataset.unsaved;
+}
+
+// That the task has ended is said again at the field: a telephone's keyboard covers the edges of the page.
+function tellEnded(form, field) {
+  const ended = form.querySelector("[data-draft-ended]");
+  if (!ended || !field?.isConnected || field.previousElementSibling?.matches(".ended-here")) return;
+  form.querySelector(".ended-here")?.remove();
+  const notice = Object.assign(document.createElement("div"), { className: "notice notice-due ended-here" });
+  notice.append(...ended.cloneNode(true).children);
+  field.before(notice);
+  notice.scrollIntoView({ block: "nearest", behavior: "instant" });
 }
 
 function tellFailed(form) {
