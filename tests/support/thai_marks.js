@@ -81,7 +81,8 @@ window.thaiMarks = (() => {
       for (const element of document.querySelectorAll(`:is(${within}) *`)) {
         if (element.matches("option, select:not(:has(:checked))") || !(element.matches(FIELDS) || texts(element).length)) continue;
         const shape = element.closest(".djs-element")?.dataset.elementId.endsWith("_label") ? " beside a shape" : "";
-        const kind = `${named(element.parentElement)} > ${named(element)}${shape}`;
+        const own = element.closest("whole-words")?.parentElement ?? element; // a wrapper of words is no kind of its own
+        const kind = `${named(own.parentElement)} > ${named(own)}${shape}`;
         if (!kinds.has(kind) && isSeen(element)) kinds.set(kind, element);
       }
       const opaque = [...document.querySelectorAll("*")].filter((one) => getComputedStyle(one).backgroundColor !== "rgba(0, 0, 0, 0)");
