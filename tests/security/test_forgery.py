@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import io
 from collections.abc import Iterator
 from typing import Any, Final
 
@@ -12,7 +13,7 @@ from werkzeug.test import TestResponse
 from tests.support.identities import Identity, identities
 from tests.support.turns import in_turn
 from tests.support.wall_requests import address_of, form_of
-from tests.support.walls import Walls
+from tests.support.walls import LAMPANG, Walls
 from web.core.access_terms import Answer, Route, Thing
 from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
@@ -31,12 +32,18 @@ LEFT_BY_FOLLOWING: Final = {("note_notification", "read_at")}  # Route.trace say
 LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in FileRead.__table__.columns}
 LEFT_BY: Final = {
     "notifications.follow": LEFT_BY_FOLLOWING,
+    "findings.pins": LEFT_BY_DOWNLOADING,
+    "findings.summary": LEFT_BY_DOWNLOADING,
     "papers.download": LEFT_BY_DOWNLOADING,
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
     "plans.returns.download": LEFT_BY_DOWNLOADING,
     "feeds.feed": {("note_address", "used_at")},
 }
+NOT_IN_THE_WALLS: Final = {"projects.show", "projects.remove_form", "projects.list_show", "projects.list_returned"}
+"""The access table asks them for what is not there; a test of their own reads a project and a list that are."""
+NOTHING_TO_SHOW: Final = {"findings.pins"}
+"""Refused with 409, as the access table says: no task of the walls is a national body's decision on content."""
 
 
 def name_of(route: Route) -> str:
@@ -130,9 +137,23 @@ def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, metho
     walls.product.clock.advance(minutes=-3)
 
     is_there = {line.thing for line in route.lines} != {Thing.UNKNOWN}  # of what this installation has not set up
-    assert answer.status_code in ({200, 204, 303} if is_there else {404})
+    is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS
+    expected = {409} if route.endpoint in NOTHING_TO_SHOW else {200, 204, 303} if is_there else {404}
+    assert answer.status_code in expected
     assert method == "GET" or answer.text == ""
     assert set(differences(walls, before)) <= allowed
+
+
+def test_reading_a_project_or_a_list_leaves_the_database_as_it_was(walls: Walls) -> None:
+    who, plan = "home-province_strategy", f"/plans/{LAMPANG}"
+    project = walls.ask(who, "POST", f"{plan}/projects", {"name": "ฝาย"}).location
+    file = io.BytesIO(walls.ask(who, "GET", f"{plan}/export").data)
+    sent = walls.ask(who, "POST", f"{plan}/import", {"file": (file, "a.xlsx")}).location
+    before = walls.dump()
+
+    for address in (project, f"{project}/remove", sent, f"{sent}/returned"):
+        assert walls.ask(who, "GET", address).status_code == 200, address
+    assert set(differences(walls, before)) <= LEFT_BY_READING
 
 
 @pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=4), ids=name_of)  # the router is the same for all

@@ -17,6 +17,7 @@ from tests.support.turns import in_turn
 from tests.support.wall_requests import form_of
 from tests.support.walls import LAMPANG, Walls
 from web.core.access_terms import Route
+from workflows.content import commands
 from workflows.definitions import bundle
 from workflows.organization import appointments
 
@@ -48,9 +49,10 @@ FRESH: Final = {
 
 
 @pytest.fixture(autouse=True)
-def _new_people_are_called_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
-    """Let two requests that add a person write the same rows: their keys are drawn at random otherwise."""
+def _new_people_and_parts_are_called_the_same(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Let two requests that add a person or a part of a plan write the same rows: their keys are random otherwise."""
     monkeypatch.setattr(appointments, "secrets", SimpleNamespace(token_hex=lambda size: "f" * 2 * size))
+    monkeypatch.setattr(commands, "new_uid", lambda: "ffffffff-ffff-4fff-bfff-ffffffffffff")
 
 
 @cache

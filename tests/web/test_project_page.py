@@ -117,6 +117,7 @@ def test_two_who_write_at_once_lose_nothing(drafting: Product) -> None:
     typed = {"reason": "ของคนที่สอง", "outcome": "น้ำพอใช้"}
     plain = other.send(typed, "text/html")
     assert (plain.status_code, said(plain, "//*[@id='reason']")) == (409, ["ของคนที่สอง"])
+    assert len(said(plain, "//*[@data-clashes]//*[@data-side='theirs']")) == 1
     both = html.fromstring(other.save(typed))
     assert [side.text_content() for side in both.find_class("writing-version")] == ["ของคนที่สอง", "ของคนแรก"]
     assert (plan(drafting).items["p"].body.outcome, other.values["a:money.2028/1"]) == ("น้ำพอใช้", "5")

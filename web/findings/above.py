@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask import flash, redirect, render_template, request, url_for
+from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.refusal_words import own_words
 from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
 from web.plans.content_words import name_of
@@ -41,6 +42,10 @@ class Chain:
 @signed_in
 def above(cycle: str, unit: str) -> str:
     """Show the chains; with `uid` that of one object, and the nodes that can be chosen for it."""
+    return _page(cycle, unit)
+
+
+def _page(cycle: str, unit: str, *, problem: str = "", reason: str = "") -> str:
     words = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
     with reading() as read:
         space = workspace(read, cycle, unit)
@@ -55,7 +60,7 @@ def above(cycle: str, unit: str) -> str:
         return render_template(
             "findings/above.html", space=space, one=one, trees=trees, served=served, offered=offered, words=words,
             chains=_chains(content, [one] if one else [*content.every(Issue), *content.every(ProjectSet)]),
-            most=MOST_FOUND,
+            most=MOST_FOUND, problem=problem, reason=reason,
         )  # fmt: skip
 
 
@@ -68,7 +73,10 @@ def align(cycle: str, unit: str) -> Response:
     uid, serves = request.args.get("uid", ""), "remove" not in request.form
     tree, _sign, node = clean_text(request.form.get("node" if serves else "remove", "")).partition(":")
     wanted = Alignment(tree=tree, node=node, reason=whole(clean_text(request.form.get("reason", "")), LONGEST_REASON))
-    transact(lambda uow: answers.align(uow, plan, uid, wanted, serves=serves))
+    try:
+        transact(lambda uow: answers.align(uow, plan, uid, wanted, serves=serves))
+    except answers.NodeRefused as refused:
+        return make_response(_page(cycle, unit, problem=own_words(refused), reason=wanted.reason), 422)
     flash(_("The link is saved.") if serves else _("The link is taken away."), "done")
     return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=uid), code=303)
 

@@ -15,6 +15,7 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import Reading, reading, reading_at_hand, transact
 from web.core.done_by_two import who_did
+from web.core.refusal_words import own_words
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
@@ -45,6 +46,10 @@ _LONGEST_SOURCE: Final = 100_000
 @oversees
 def index() -> str:
     """Show the versions, and a new one that begins as the newest or as the one that is asked for."""
+    return _page(_beginning(), {})
+
+
+def _beginning() -> dict[str, str]:
     with reading() as read:
         known = versions.versions(read.session)
         year = day_of(read.now).year + BUDDHIST_ERA
@@ -52,7 +57,7 @@ def index() -> str:
     usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT, source="")
     last = next((one for one in known if asked in {None, str(one.id)}), usual)
     typed = {name: str(getattr(last, name)) for name in _FIELDS}
-    return _page(typed | {"source": last.source or shipped_source(), "note": ""}, {})
+    return typed | {"source": last.source or shipped_source(), "note": ""}
 
 
 @blueprint.post("/forms")
@@ -93,6 +98,15 @@ def save() -> Response:
 @requires_role(ADMINISTRATOR)
 def add_font() -> Response:
     """Keep the file of a font, so that a version can name it."""
+    try:
+        family = _keep_font()
+    except FontRefused as refused:
+        return make_response(_page(_beginning(), {"file": own_words(refused)}), 422)
+    flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
+    return redirect(url_for("papers.index"), code=303)
+
+
+def _keep_font() -> str:
     sent = request.files.get("file")
     body = sent.read(versions.LARGEST_FONT + 1) if sent is not None else b""
     if not 0 < len(body) <= versions.LARGEST_FONT:
@@ -100,8 +114,7 @@ def add_font() -> Response:
     with ONE_AT_A_TIME:
         family = family_of(body)
     transact(lambda uow: versions.keep_font(uow.session, body, family, now=uow.now))
-    flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
-    return redirect(url_for("papers.index"), code=303)
+    return family
 
 
 def _choices(read: Reading) -> dict[str, Mapping[str, object]]:

@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Mapping
 from typing import Any, Final, cast
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from markupsafe import Markup
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -88,7 +88,7 @@ def page(
     *,
     focus: str,
     left: Outcome | None = None,
-    clashes: str = "",
+    clashing: Mapping[str, Any] | None = None,
 ) -> str:
     """Return the page; where a save has met another's, with the form as that left it."""
     content, own = space.content, provinces_around(space.document.unit)
@@ -101,7 +101,7 @@ def page(
     else:
         slots, values, base = slots_in(left.base), left.values, left.base
     return render_template(
-        "projects/project.html", space=space, project=project, focus=focus, clashes=Markup(clashes),  # noqa: S704
+        "projects/project.html", space=space, project=project, focus=focus, clashing=clashing,
         slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         offered={kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)},

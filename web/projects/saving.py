@@ -45,10 +45,11 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     if outcome.clashes:
         with reading() as read:
             space = workspace(read, cycle, unit, around_project(uid))
-            both = render_template("writing/_clashes.html", **clashes_in_words(read, space, outcome))
+            clashing = clashes_in_words(read, space, outcome)
             if not is_script:
-                shown = page(read, space, project_of(space, uid), focus=uid, left=outcome, clashes=both)
+                shown = page(read, space, project_of(space, uid), focus=uid, left=outcome, clashing=clashing)
                 return make_response(shown, HTTPStatus.CONFLICT)
+            both = render_template("writing/_clashes.html", **clashing)
     if is_script:
         return jsonify(values=outcome.values, base=outcome.base, behind=outcome.behind, clashes=both, said=said)
     flash(said, "done")

@@ -48,6 +48,7 @@ SPEAK_OF_ONE = {
     "content carry-over": ("FY2571-NEW/TH-52",),
     "content export": ("FY2571-NEW/TH-52", "--format", "json", "{folder}/x.json"),
     "content import": ("{folder}/staff.csv", "--plan", "FY2571-NEW/TH-52"),
+    "content reindex": (),
     "content show": ("FY2571-NEW/TH-52",),
     "db current": (),
     "db downgrade": ("base", "--yes"),
@@ -57,6 +58,8 @@ SPEAK_OF_ONE = {
     "privacy anonymise": ("x", "--reason", "x", "--yes"),
     "privacy export": ("x", "--out", "{folder}/x.json"),
     "privacy sweep": (),
+    "references import": ("{folder}/tree.json", "--tree", "x", "--title", "x", "--from", "2571", "--source", "x"),
+    "references list": (),
     "serve": (),
     "signal": ("x",),
     "start": ("x", "--subject", "x"),
@@ -98,6 +101,7 @@ def test_every_command_is_one_that_makes_needs_or_speaks_of_a_database() -> None
 def test_no_command_makes_a_database_unasked(name: str, size: int | None, tmp_path: Path) -> None:
     place = tmp_path / "place"
     (tmp_path / "days.csv").write_text("2026-12-24,x")
+    (tmp_path / "tree.json").write_text('[{"id": "1", "name": "x"}]')
     (tmp_path / "staff.csv").write_text("ชื่อ-สกุล,ตำแหน่ง,หน่วยงาน\nนายสมมติ ใจดี,นักวิเคราะห์,สำนักงานจังหวัดลำปาง\n", "utf-8")
     if size is not None:
         place.mkdir()
