@@ -19,7 +19,7 @@ from tests.web.test_audit_page import search
 from tests.web.test_audit_signatures import LAST, TEAM, said, to_signature
 from tests.web.test_left_out_pages import BOTH
 from tests.web.test_skips_in_messages import skip
-from tests.web.test_what_is_signed import LAMPANG, add, story, take_out, words
+from tests.web.test_what_is_signed import LAMPANG, PLANNER, add, story, take_out, words
 from web.accounts.models import Account
 from web.accounts.passwords import hash_password
 from web.accounts.service import disable_account
@@ -79,6 +79,10 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: B
     add(story, "หลง.pdf", "minutes")
     take_out(story, "หลง.pdf")
 
+    history = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=history")
+    assert words(history, "//li[contains(div, 'ไฟล์ที่เก็บไว้กับแผนเปลี่ยนไป')]/ul/li") == (
+        "นำไฟล์ออก: หลง.pdf เพิ่มไฟล์: หลง.pdf เพิ่มไฟล์: สำรวจ.pdf ไฟล์เดิมที่ถูกแทนที่: สำรวจ.pdf"
+    )
     accepted = exported(story, "edition_decided")[-1]
     way = {"kind": "slip_used", "asked_by": FIRST, "approved_by": "", "at": used.isoformat()}
     assert accepted["authority"]["ways_in"] == [way]

@@ -81,7 +81,8 @@ def test_a_draft_begun_meanwhile_is_told_to_writer_signer_and_auditor(story: Bod
     asked = story.post(task, "/complete", {**sent, **SIGN})
 
     assert told.startswith("ฉบับที่ 1 ยังอยู่ที่")
-    assert f"“{task.name}” สิ่งที่ท่านแก้ไขจะอยู่ในฉบับที่ 2" in told
+    assert f"“{task.name}” สิ่งที่ท่านแก้ไขในไฟล์ของฉบับนี้จะอยู่ในฉบับที่ 2" in told
+    assert told.endswith("รายงานการประชุมและรายงานผลการสำรวจเก็บไว้กับแผน ผู้พิจารณาจะเห็นทันที")
     assert asked.status_code == 409
     assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in refusal(asked)
     assert fields_of(asked)["v:document_number"] == SIGN["v:document_number"]

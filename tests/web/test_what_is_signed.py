@@ -331,6 +331,9 @@ def test_a_late_signature_of_the_invitation_is_told_to_signer_screener_and_audit
     screener = story.page(story.task("screen", plan=LAMPANG))
     auditor = story.browser("auditor@TH").get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
 
+    own = story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=consultations")
+    assert "โปรดแทนที่ไฟล์รายงานการประชุม" in words(own, "//*[@data-record-stays]")
+    assert "data-record-stays" not in auditor.text
     assert "ไม่บังคับ" not in reason_label(signer), "forms and minutes are missing"
     report = story.browser("auditor@TH").get(f"/audit/plans/{story.key(LAMPANG)}")
     for page in (signer, screener, auditor, report):

@@ -57,12 +57,12 @@ def history_of(
     *,
     substitutions: Mapping[str, str],
     checks: Sequence[Check],
-    taken_back: Sequence[Happening],
+    of_runs: Sequence[Happening],
 ) -> list[Happening]:
     """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
     decided = [*_circulars(circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
-    steps = [*_steps(page, answers, checks), *taken_back, *_repairs(page)]
+    steps = [*_steps(page, answers, checks), *of_runs, *_repairs(page)]
     found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
     away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
     found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]

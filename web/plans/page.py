@@ -24,6 +24,7 @@ from web.plans.at_the_centre import AtTheCentre, at_the_centre
 from web.plans.edition_panel import sent_without, unsigned_without
 from web.plans.findings import findings_of
 from web.plans.history import history_of
+from web.plans.kept_changes import kept_changes
 from web.plans.rejections import open_objection, said_in_steps
 from web.plans.runs import chosen_run, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
@@ -282,8 +283,9 @@ def render_page(
         answers = said_in_steps(read, view.page)
         away = substitutions(read, [step.task_id for step in view.page.steps])
         checks = checks_of(read, [document.plan_key])[document.plan_key]
-        if undone := taken_back(read, view.page):  # a step that is open again names nobody
-            more = directory().names_then(read.session, sorted({one.actor for one in undone}))
+        changes = kept_changes(read, view.page, reader_of(current_user.actor.capacity, document))
+        if lines := [*changes, *taken_back(read, view.page)]:  # the register names nobody of them
+            more = directory().names_then(read.session, sorted({one.actor for one in lines}))
             view = replace(view, names=NamesThen({**view.names.people, **more.people}))
         happenings = history_of(
             view.page,
@@ -293,7 +295,7 @@ def render_page(
             answers,
             substitutions=away,
             checks=checks,
-            taken_back=undone,
+            of_runs=lines,
         )
     return render_template(
         "plans/plan.html",

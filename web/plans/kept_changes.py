@@ -1,0 +1,48 @@
+"""Files kept with a plan that came or went after a decision, as the history of its run tells them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.history_lines import read_lines
+from web.plans.history import Happening
+from workflows.plans.papers import KEPT_CHANGED, SUPERSEDED_BY
+from workflows.plans.queries import PlanPage
+from workflows.plans.reach import Reader, reads_kind
+from workflows.plans.values import rows, text
+
+
+def kept_changes(read: Reading, page: PlanPage, reader: Reader) -> list[Happening]:
+    """Return each change with the names of those files that this reader reads, the latest first."""
+    run = page.summary.instance_id
+    if not run or not (page.files or reader is Reader.OWN):
+        return []
+    return [
+        Happening(
+            at=line.at,
+            icon="file-earmark-text",
+            text=str(_("Files kept with the plan changed after a decision")),
+            actor=line.actor,
+            capacity=line.capacity,
+            remarks=files,
+            weighty=True,
+        )
+        for line in read_lines(read, str(run), (KEPT_CHANGED,))
+        if (files := tuple(_files(line.details, reader)))
+    ][::-1]
+
+
+def _files(details: Mapping[str, object], reader: Reader) -> Iterator[str]:
+    def listed(name: str) -> list[Mapping[str, object]]:
+        return [one for one in rows(details.get(name)) if reads_kind(reader, text(one, "role"))]
+
+    for one in listed("added"):
+        yield _("File added: %(name)s", name=text(one, "name"))
+        for old in listed("kept"):
+            if isinstance(later := old.get(SUPERSEDED_BY), list | tuple) and one.get("sha256") in later:
+                yield _("File replaced: %(name)s", name=text(old, "name"))
+    for one in listed("removed"):
+        yield _("File taken out: %(name)s", name=text(one, "name"))
