@@ -42,7 +42,7 @@ STAFFING = (
 """Pages with one form, and forms in the folds of other pages, by what they do."""
 MEASURE = """act => {
   const forms = [...document.querySelectorAll("main form[method=post]")];
-  const form = forms.find(each => act ? each.querySelector(`[name=act][value=${act}]`) : each.querySelector("input:not([type=hidden])"));
+  const form = forms.find(each => act ? each.querySelector(`[name=act][value=${act}]`) : each.querySelector("input:not([type=hidden])")?.checkVisibility());
   const fold = act && form.closest("details");
   if (fold) fold.open = true;
   const [first] = [...form.querySelectorAll("input:not([type=hidden]), select, textarea")].filter(each => each.checkVisibility());

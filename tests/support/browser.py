@@ -210,5 +210,5 @@ def look(page: Page, name: str) -> None:
     """Look whether a page is accessible and within its width; with `SHOTS` its picture is kept there."""
     if os.environ.get("SHOTS"):
         page.screenshot(path=f"{os.environ['SHOTS']}/{name}-{page.viewport_size['width']}.png", full_page=True)
-    assert violations(page) == []
+    assert (found := violations(page)) == [], found
     assert overflow(page) <= 0

@@ -121,7 +121,7 @@ def test_who_can_appoint_is_told_at_once_when_a_closed_account_leaves_tasks_to_n
 
     def told(person: str) -> set[str]:
         bell = product.browser(person).get("/notifications").text
-        return set(re.findall("“ตรวจ (offered|his|shared|later|named_later)” ไม่ถึงผู้ใด[^<]*ถูกปิด", bell))
+        return set(re.findall("“ตรวจ (offered|his|shared|later|named_later)” ไม่ถึงผู้ใด[^<]*ปิดแล้ว", bell))
 
     with product.engine.unit_of_work() as uow:
         account = uow.session.scalars(select(Account).where(Account.person_id == head)).one()
@@ -152,7 +152,7 @@ def test_it_is_told_when_the_last_holder_leaves_whose_account_is_open(product: P
             end_holding(uow.session, held, end=uow.now, reason="ย้าย", actor=SYSTEM)
     product.engine.run_due()
 
-    assert re.search("“ตรวจ stayed” ไม่ถึงผู้ใด[^<]*ถูกปิด", product.browser(FIRST).get("/notifications").text)
+    assert re.search("“ตรวจ stayed” ไม่ถึงผู้ใด[^<]*ปิดแล้ว", product.browser(FIRST).get("/notifications").text)
 
 
 def test_no_administrator_says_who_does_a_step_of_the_law(product: Product, admin: Browser) -> None:

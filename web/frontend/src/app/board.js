@@ -7,9 +7,9 @@ export function startBoard() {
   const more = document.querySelector("[data-board-more]");
   const before = document.querySelector("[data-board-before]");
   const hint = () => {
-    more.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
-    before.classList.toggle("is-seen", board.scrollLeft < 1);
-    board.style.setProperty("--board-unit", `${board.querySelector(".board-unit").offsetWidth}px`);
+    more?.classList.toggle("is-seen", board.scrollLeft + board.clientWidth >= board.scrollWidth - 1);
+    before?.classList.toggle("is-seen", board.scrollLeft < 1);
+    board.style.setProperty("--board-unit", `${board.querySelector(".board-unit")?.offsetWidth ?? 0}px`);
   };
   document.fonts.ready.then(() => showPresent(board));
   board.addEventListener("scroll", hint, { passive: true });

@@ -2,7 +2,7 @@
 
 const TERMS = /(บูรณาการ(?:กลาง)?|(?:การ|รอ|ผล)?กลั่นกรอง|แผนกลุ่ม|แผนกลับ|ยุทธศาสตร์ฯ?)/;
 const PLACES = ".capacity, h1, h2, summary, .chip, .timeline, .task-rows, .table";
-const LEFT_ALONE = "whole-words, .typed, textarea, select, svg";
+const LEFT_ALONE = "whole-words, .typed, [data-own-width], textarea, select, svg";
 
 export function startWholeWords() {
   keepWhole();
