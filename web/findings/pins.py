@@ -71,7 +71,7 @@ def pin(task_id: str) -> Response:
     uid, text = request.form.get("uid", ""), with_plain_lines(clean_text(request.form.get("text", ""))).strip()
     removes = request.form.get("remove")
     if removes is None and not 0 < len(text) <= LONGEST:
-        problem = told_too_long(len(text), LONGEST) if text else _("Write the remark.")
+        problem = told_too_long(len(text), LONGEST) if text else _("Write the observation.")
         return _page(task_id, refused=uid, text=text, problem=problem)
 
     def act(uow: UnitOfWork) -> None:
