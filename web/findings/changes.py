@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask import g, url_for
 from flask_babel import gettext as _
@@ -21,22 +21,32 @@ from web.plans.files import readable_file
 from web.plans.page import may_draft
 from web.plans.workspace import content_address, place_of
 from web.text.content import KINDS
-from workflows.content.comparison import asked_for, changes_between, done_to
+from workflows.content.comparison import asked_for, done_to
 from workflows.content.errors import SealBroken
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of, file_of
+from workflows.content.side_by_side import Compared, side_by_side
 from workflows.content.tree import Content
 from workflows.content.working_copy import Act
 from workflows.plans.documents import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Observation
+from workflows.plans.models import Document, Edition, Observation
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.states import FINAL_STATES
 
 MOST: Final = 6
 """Lines of a list that has to fit one sheet."""
+_FIRST: Final = slice(MOST)
 _AT_HAND: Final = 4  # contents of one request: an agenda goes from plan to plan
+
+
+class Written(NamedTuple):
+    """The file of an edition's content, found intact."""
+
+    document: Document
+    file_id: int
+    file: bytes
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,26 +104,35 @@ def became(old: Content, new: Opened, uid: str, act: Act | None) -> Became:
 
 
 def differences(
-    read: Reading, document: Document, old: Content, new: Opened, *, satang: tuple[int, int] | None = None,
-    shown: Callable[[int], slice] = lambda _count: slice(MOST),
-) -> Differences:  # fmt: skip
-    """Return in what an edition differs from an earlier content; `satang` are their sums, where parts are left out."""
-    changes = changes_between(old, new.content)
-    first = [became(old, new, one.item.uid, one.act) for one in changes[shown(len(changes))]]
+    read: Reading, document: Document, compared: Compared, file_id: int, shown: slice = _FIRST
+) -> Differences:
+    """Return in what the edition of a file differs from an earlier content, and some of that in words."""
+    old, new = compared.old, Opened(compared.new, file_id)
+    first = [became(old, new, one.item.uid, one.act) for one in compared.changes[shown]]
     about = select(Observation.about).where(Observation.unit == document.unit, Observation.about.is_not(None))
     pinned = set(read.session.scalars(about.distinct())) if first and _reads_remarks(document) else set()
     remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
-    before, after = satang or (sum(one.money().values()) for one in (old, new.content))
-    return Differences(first, [one.act for one in changes], before, after, remarked)
+    return Differences(first, [one.act for one in compared.changes], compared.before, compared.after, remarked)
+
+
+def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
+    """Return the content of an edition; None where it has none, it is not for the person, or its seal is broken."""
+    if edition is None or (file := file_of(read.session, edition)) is None:
+        return None
+    try:
+        document, _file = readable_file(read, read.session.get_one(Document, edition.document_id).plan_key, file.id)
+        return Written(document, file.id, bytes_of(read.session, file))
+    except (PlanNotFound, SealBroken):
+        return None
 
 
 @blueprint.app_template_global()
 def differences_between(plan_key: str, before: int, number: int) -> Differences | None:
-    """Return the same of two editions; None unless the person reads the content of both."""
+    """Return the differences of two editions; None unless the person reads the content of both."""
     with reading_at_hand() as read:
         document = get_document(read.session, plan_key)
-        old, new = _opened(document.id, before), _opened(document.id, number)
-        return differences(read, document, old.content, new) if old and new else None
+        old, new = (readable_bytes(read, find_edition(read.session, document, one)) for one in (before, number))
+        return differences(read, document, side_by_side(old.file, new.file), new.file_id) if old and new else None
 
 
 @blueprint.app_template_global()
@@ -173,16 +192,10 @@ def _open(document_id: int, number: int | None) -> Opened | None:
         session = read.session
         document = session.get_one(Document, document_id)
         edition = last_edition(session, document) if number is None else find_edition(session, document, number)
-        file = file_of(session, edition) if edition is not None else None
-        if edition is None or file is None:
-            return None
-        try:
-            readable_file(read, document.plan_key, file.id)
-            content = from_file(bytes_of(session, file))
-        except (PlanNotFound, SealBroken):
+        if (found := readable_bytes(read, edition)) is None:
             return None
         writes = number is None and may_draft(current_user, document) and document.state not in FINAL_STATES
-        return Opened(content, file.id, is_theirs=writes)
+        return Opened(from_file(found.file), found.file_id, is_theirs=writes)
 
 
 def _fields(old: Content, new: Content, uid: str) -> list[str]:
@@ -199,7 +212,7 @@ def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]
             said[str(KINDS[item.body.kind])].append(name_of(item))
         if other.items.get(item.uid) == item:
             continue
-        one = told(content, item)
+        one = told(content, item, with_parts=False)
         if one.blocks:
             said[_("Text of the chapter")].append(one.blocks)
         for title, value in (*one.facts, *one.figures):

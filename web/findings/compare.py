@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from contextlib import suppress
 from typing import NamedTuple
 
 from flask import make_response, render_template, request
@@ -14,15 +13,14 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.route_guards import signed_in
 from web.findings.blueprint import blueprint
-from web.findings.changes import Opened, differences
-from web.plans.files import damaged, readable_content, readable_file, write_down
+from web.findings.changes import differences, readable_bytes
+from web.plans.files import damaged, readable_content, write_down
 from web.staffing.paging import AT_ONCE, part_of
 from workflows.content.errors import SealBroken
-from workflows.content.sealing import bytes_of, file_of
+from workflows.content.sealing import bytes_of
 from workflows.content.side_by_side import side_by_side
 from workflows.plans.copies import announced_last
 from workflows.plans.enclosures import SIGNING
-from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, Sending
 from workflows.plans.read_log import ReadingWay
 from workflows.plans.states import EditionState
@@ -49,12 +47,9 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
         earlier = earlier_than(read, document, edition, request.args.get("since", ""))
         changes = part = None
         if earlier is not None:
-            old, new = side_by_side(earlier.written, written)
-            changes = differences(
-                read, document, old.content, Opened(new.content, file.id), satang=(old.satang, new.satang),
-                shown=lambda count: slice(skip := part_of("page", count).skip, skip + AT_ONCE),
-            )  # fmt: skip
-            part = part_of("page", len(changes.acts))
+            compared = side_by_side(earlier.written, written)
+            part = part_of("page", len(compared.changes))
+            changes = differences(read, document, compared, file.id, slice(part.skip, part.skip + AT_ONCE))
         page = render_template(
             "findings/compare.html", document=document, edition=edition, file=file, cycle=cycle, unit=unit,
             earlier=earlier, changes=changes, part=part,
@@ -65,14 +60,10 @@ def compare(cycle: str, unit: str, file_id: int) -> Response:
 
 def earlier_than(read: Reading, document: Document, edition: Edition, number: str = "") -> Earlier | None:
     """Return the first that the person reads of those with which an edition is compared, or the one of a number."""
-    session = read.session
     for other in filter(None, _tried(read, document, edition, number)):
-        plan, file = session.get_one(Document, other.document_id), file_of(session, other)
-        if file is not None:
-            with suppress(PlanNotFound, SealBroken):
-                readable_file(read, plan.plan_key, file.id)
-                called = _("Edition %(number)s", number=other.number) if plan.id == document.id else plan.title
-                return Earlier(called, bytes_of(session, file))
+        if found := readable_bytes(read, other):
+            is_own = found.document.id == document.id
+            return Earlier(_("Edition %(number)s", number=other.number) if is_own else found.document.title, found.file)
     return None
 
 

@@ -6,29 +6,28 @@ from collections import Counter
 from typing import Final
 
 from flask import make_response, render_template, request, url_for
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
 from web.core.route_guards import signed_in
 from web.core.skipped_tasks import skipped_decision
+from web.findings.around import deciding_on
 from web.findings.blueprint import blueprint
-from web.findings.changes import MOST, Opened, differences, is_untouched, remarks_until
+from web.findings.changes import MOST, differences, is_untouched, remarks_until
 from web.findings.compare import earlier_than
+from web.findings.shortfalls import shortfalls_of
 from web.findings.shown import before_signature, is_own, shown
 from web.plans.content_words import name_of
-from web.plans.edition_panel import short_notices, unheard_sectors
 from web.plans.files import damaged, readable_content, write_down
-from web.plans.page import build_view
 from web.text.content import GAPS, KINDS
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
 from workflows.content.kinds import Indicator, Project, Target
 from workflows.content.old_books import old_books
-from workflows.content.rows import from_file
+from workflows.content.sealing import bytes_of
+from workflows.content.side_by_side import side_by_side
 from workflows.content.sums import money_by_issues, money_by_source, unread_amounts
 from workflows.content.values import Kind
-from workflows.plans.enclosures import SIGNING
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.read_log import ReadingWay
@@ -45,13 +44,15 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
         try:
-            content, findings = examined(read.session, file)
+            written = bytes_of(read.session, file)
         except SealBroken:
             return damaged(file)
+        content, findings = examined(read.session, file, written)
         earlier, money = earlier_than(read, document, edition), dict.fromkeys(content.frame.years, 0) | content.money()
-        changes = differences(read, document, from_file(earlier.written), Opened(content, file.id)) if earlier else None
+        compared = side_by_side(earlier.written, written, known=content) if earlier else None
+        changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
-        view = build_view(read, current_user, document)
+        deciding = deciding_on(document, edition)
         page = render_template(
             "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
@@ -61,8 +62,8 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             changes=changes, by_source=money_by_source(content), old_books=old_books(read.session, file),
             blocks=before_signature(read, document, findings), untouched=_untouched(document, edition.number),
             skipped=skipped_decision(read, signature.id) if signature else "",
-            view=view, short=short_notices(view.page, edition.number), signing=SIGNING, unread=unread_amounts(content),
-            unheard=unheard_sectors(view.page, edition.number),
+            deciding=deciding, unread=unread_amounts(content),
+            shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=[
                 one.body for one in content.every(Indicator)
                 if (above := content.above(one)) is not None and above.body.kind in _MEASURED

@@ -69,9 +69,10 @@ def origin_words(origin: Origin) -> str:
     return _joined(area_name(unit), cycle, _("Edition %(number)s", number=origin.edition))
 
 
-def told(content: Content, item: Item[Body]) -> Told:
+def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
     """Return all that an object says; a project with its activities and indicators."""
     body, above = item.body, content.above(item)
+    parts = content.within(item.uid)[1:] if with_parts and isinstance(body, Project) else ()
     return Told(
         uid=item.uid,
         kind=str(KINDS[body.kind]),
@@ -81,7 +82,7 @@ def told(content: Content, item: Item[Body]) -> Told:
         facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
         figures=[(title, years) for title, years in _figures(body) if years],
         blocks=body.blocks if isinstance(body, Section) else (),
-        parts=[told(content, one) for one in content.within(item.uid)[1:]] if isinstance(body, Project) else (),
+        parts=[told(content, one) for one in parts],
     )
 
 

@@ -13,6 +13,7 @@ from workflows.plans.enclosures import DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
+from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, Sector, Subject
 from workflows.plans.steps import CORRECTING
 from workflows.plans.unamended import with_the_draft_of
@@ -66,7 +67,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
         passed_over=passed_over,
         unchanged=_unchanged(page, task) if edition is not None else None,
         unamended=_unamended(page, task, number),
-        unheard=unheard_sectors(page, number) if task.element_id == SIGNING else {},
+        unheard=unheard_sectors(page.consultations, number) if task.element_id == SIGNING else {},
         unsigned=signed if is_unsigned and leaves_the_unit else None,
         wanted_back=_wanted_back(page, task, decisions),
         signed_at=signatures[-1] if signatures else None,
@@ -75,28 +76,28 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     )
 
 
-def sent_without(page: PlanPage, number: int) -> list[SendingView]:
+def sent_without(sendings: Sequence[SendingView], number: int) -> list[SendingView]:
     """Return where an edition went on, on its last way, without files that were asked for."""
-    return [one for one in _last_way([one for one in page.sendings if one.edition == number]) if one.missing]
+    return [one for one in _last_way([one for one in sendings if one.edition == number]) if one.missing]
 
 
-def short_notices(page: PlanPage, number: int) -> list[MeetingNotice]:
+def short_notices(consultations: Sequence[ConsultationView], number: int) -> list[MeetingNotice]:
     """Return the notices that were too short, of the consultations on an edition and on those before it."""
-    rounds = (one for one in page.consultations if (one.edition or 0) <= number)
+    rounds = (one for one in consultations if (one.edition or 0) <= number)
     return [one.notice for one in rounds if one.notice is not None and one.notice.is_short]
 
 
-def unheard_sectors(page: PlanPage, number: int) -> dict[int, list[Sector]]:
+def unheard_sectors(consultations: Sequence[ConsultationView], number: int) -> dict[int, list[Sector]]:
     """Return by round, up to an edition, the sectors of which nobody was invited and nobody came."""
-    rounds = (one for one in page.consultations if (one.edition or 0) <= number and one.sectors)
+    rounds = (one for one in consultations if (one.edition or 0) <= number and one.sectors)
     had = {one.round: {count.sector for count in one.sectors} for one in rounds}
     return {at: lacks for at, its in had.items() if (lacks := [one for one in _TO_INVITE if one not in its])}
 
 
-def unsigned_without(page: PlanPage, edition: EditionView) -> tuple[str, ...]:
-    """Return the papers that an edition lacks whose signature was skipped: no signer has put them on record."""
-    last = last_word([one for one in page.decisions if one.edition == edition.number], SIGNERS)
-    return edition.missing if last is not None and last.outcome == Outcome.SKIPPED else ()
+def went_unsigned(decisions: Sequence[DecisionView], number: int) -> bool:
+    """Tell whether the signature of an edition was skipped: no signer has put on record which papers it lacks."""
+    last = last_word([one for one in decisions if one.edition == number], SIGNERS)
+    return last is not None and last.outcome == Outcome.SKIPPED
 
 
 def sent_unresolved(page: PlanPage) -> int | None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from functools import cache
+from functools import cache, partial
 
 from flask import render_template
 from flask_babel import LazyString
@@ -22,7 +22,7 @@ from web.core.partners import as_read, hides_giver
 from web.core.signers import signature_of
 from web.core.visibility import sight_of
 from web.plans.at_the_centre import AtTheCentre, at_the_centre
-from web.plans.edition_panel import sent_without, unsigned_without
+from web.plans.edition_panel import sent_without, went_unsigned
 from web.plans.findings import findings_of
 from web.plans.history import history_of
 from web.plans.rejections import open_objection, said_in_steps
@@ -131,11 +131,11 @@ class PlanView:
 
     def sent_without(self, edition: int) -> list[SendingView]:
         """Return where an edition went on without files, with the reason."""
-        return sent_without(self.page, edition)
+        return sent_without(self.page.sendings, edition)
 
     def unsigned_without(self, edition: EditionView) -> tuple[str, ...]:
         """Return the papers without which an edition went on unsigned."""
-        return unsigned_without(self.page, edition)
+        return edition.missing if went_unsigned(self.page.decisions, edition.number) else ()
 
     def usual_upload(self, step: str = "") -> Wanted:
         """Return what the upload proposes, beside the task of a step or on the plan's page."""
@@ -229,6 +229,11 @@ def may_see_readers(user: SignedIn, document: Document) -> bool:
     return may_draft(user, document) or watches or is_head_of(user.actor.groups, document.unit)
 
 
+def sent_as(read: Reading, sending: SendingView) -> str:
+    """Return the posts in which somebody has sent an edition on."""
+    return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
+
+
 def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     """Return what the page of a plan shows to somebody who may see it."""
     session, people = read.session, directory()
@@ -268,7 +273,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         names=people.names_then(session, _people(page, dates)),
         title_of=title_of,
         capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
-        signed_as=lambda one: " ".join(signature_of(session, one.actor, one.capacity, one.at).posts),
+        signed_as=partial(sent_as, read),
         outlook=None
         if page.is_kept
         else forecast_plan(

@@ -95,13 +95,14 @@ def blocking(findings: Iterable[Finding], rules: Mapping[Gap, Rule]) -> list[Fin
     ]
 
 
-def examined(session: Session, file: PlanFile) -> tuple[Content, list[Finding]]:
-    """Return a file of content with all its findings, answered ones too.
+def examined(session: Session, file: PlanFile, written: bytes | None = None) -> tuple[Content, list[Finding]]:
+    """Return a file of content with all its findings, answered ones too; `written` is its `bytes_of`, if at hand.
 
     Raises:
         SealBroken: It is not what was sealed.
     """
-    content, sealed_at = from_file(bytes_of(session, file)), session.get_one(Edition, file.edition_id).sealed_at
+    content = from_file(written or bytes_of(session, file))
+    sealed_at = session.get_one(Edition, file.edition_id).sealed_at
     return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at))
 
 

@@ -39,7 +39,12 @@ class _Unfit(Exception):
 
 def dumps(value: object) -> str:
     """Return plain values as canonical JSON."""
-    return orjson.dumps(value, option=orjson.OPT_SORT_KEYS).decode()
+    return encoded(value).decode()
+
+
+def encoded(value: object) -> bytes:
+    """Return the same as bytes."""
+    return orjson.dumps(value, option=orjson.OPT_SORT_KEYS)
 
 
 def plain(value: Any) -> Any:
@@ -85,7 +90,7 @@ def checked(body: B) -> B:
         raise _refused("values", "each year once", "one twice")
     if isinstance(kept, Section) and len({one.id for one in kept.blocks}) < len(kept.blocks):
         raise _refused("blocks", "each id once", "one twice")
-    if len(dumps(plain(kept)).encode()) > _LARGEST:
+    if len(encoded(plain(kept))) > _LARGEST:
         raise _refused("", f"at most {_LARGEST} bytes", "more")
     return kept
 

@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from functools import lru_cache
-from typing import Any, Final, Protocol, TypeVar
+from typing import Any, Final, NamedTuple, Protocol, TypeVar, cast
 
 import orjson
 from sqlalchemy import ColumnElement, Row, func, select
 from sqlalchemy.orm import Session, aliased
 
-from workflows.content.codec import dumps, plain, read
+from workflows.content.codec import encoded, plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.models import ContentObject
 from workflows.content.tree import Content, Frame, Item, Node, Origin, by_parent, walk
@@ -22,6 +22,8 @@ SCHEMA: Final = 1
 """Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
 MOST_OBJECTS: Final = 20_000
 _LARGEST_KEPT: Final = 3_000_000
+_ENTRY: Final = b'{"body":'
+"""Begins each object of a file and nothing else: keys are sorted, no value has such a field, texts escape quotes."""
 _ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
 
 
@@ -96,7 +98,30 @@ def entry_of(row: ContentObject) -> dict[str, object]:
 
 def as_file(frame: Frame, rows: Iterable[ContentObject]) -> bytes:
     """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
-    return dumps({"schema": SCHEMA, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}).encode()
+    return encoded({"schema": SCHEMA, "frame": plain(frame), "objects": [entry_of(row) for row in rows]})
+
+
+class Cut(NamedTuple):
+    """An object of a canonical file whose body has not been read."""
+
+    uid: str
+    kind: str
+    parent: str | None
+    rest: bytes  # all that follows `_ENTRY`, with a comma behind
+
+    def entry(self) -> Mapping[str, Any]:
+        """Return it as the file has it."""
+        return cast("Mapping[str, Any]", orjson.loads(_ENTRY + self.rest[:-1]))
+
+
+def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
+    """Return the frame of a canonical file and its objects by uid; only where each stands is read."""
+    head, *rests = file.split(_ENTRY)
+    if rests:
+        rests[-1] = rests[-1].rpartition(b"]")[0] + b","
+    ends = orjson.loads(b"[{%b]" % b",{".join(one[one.rindex(b'"kind":') : -1] for one in rests)) if rests else ()
+    cuts = {end["uid"]: Cut(end["uid"], end["kind"], end["parent"], one) for end, one in zip(ends, rests, strict=True)}
+    return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), cuts
 
 
 def from_file(file: bytes) -> Content:

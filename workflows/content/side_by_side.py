@@ -1,60 +1,65 @@
-"""Two files of content read for a comparison, without making objects of the bulk of what is the same in both."""
+"""Two files of content compared by their bytes, without reading the bulk of what is the same in both."""
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Mapping
-from typing import Any, NamedTuple
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final, NamedTuple
 
-import orjson
-
-from workflows.content.codec import read
-from workflows.content.rows import item_in
+from workflows.content.comparison import Change, changes_between
+from workflows.content.kinds import BODIES, Body
+from workflows.content.rows import Cut, cut_up, item_in
 from workflows.content.sums import asked_in
-from workflows.content.tree import Content, Frame
+from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.values import Kind
 
-_Entry = Mapping[str, Any]
+_EMPTY: Final = {str(kind): body() for kind, body in BODIES.items()}
 
 
-class Side(NamedTuple):
-    """One of the two; chapters that are the same lack their text, and such projects their activities."""
+class Compared(NamedTuple):
+    """The changes between two contents; of the objects that play no part in them, these know at most the place."""
 
-    content: Content
-    satang: int  # of the whole plan
-
-
-def side_by_side(old: bytes, new: bytes) -> tuple[Side, Side]:
-    """Return what two canonical files say, as far as their changes need it."""
-    files = orjson.loads(old), orjson.loads(new)
-    was, now = ({one["uid"]: one for one in file["objects"]} for file in files)
-    before, after = _by_project(was), _by_project(now)
-    same = {uid for uid, entry in now.items() if was.get(uid) == entry}
-    left_out: set[str] = set()
-    for project, *parts in (whole for uid, whole in after.items() if before.get(uid) == whole):
-        if project["parent"] is None or project["parent"] in same:  # a set that has changed is told with its sum
-            left_out.update(
-                one["uid"] for one in parts if one["kind"] == Kind.ACTIVITY or one["parent"] != project["uid"]
-            )
-    shared = {uid: item_in(_without_text(now[uid])) for uid in same - left_out}
-
-    def side(frame: object, entries: Mapping[str, _Entry]) -> Side:
-        items = (shared.get(uid) or item_in(one) for uid, one in entries.items() if uid not in left_out)
-        return Side(Content(read(Frame, frame), items), asked_in(entries.values()))
-
-    return side(files[0]["frame"], was), side(files[1]["frame"], now)
+    old: Content
+    new: Content
+    changes: Sequence[Change]
+    before: int  # satang of the whole plan
+    after: int
 
 
-def _by_project(entries: Mapping[str, _Entry]) -> dict[str, list[_Entry]]:
-    """Return each project with its parts, which follow it in a file."""
-    owners: dict[str | None, str] = {}
-    found: dict[str, list[_Entry]] = defaultdict(list)
-    for uid, one in entries.items():
-        if owner := uid if one["kind"] == Kind.PROJECT else owners.get(one["parent"]):
-            owners[uid] = owner
-            found[owner].append(one)
-    return found
+def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Compared:
+    """Compare two canonical files; `known` is what the new one says, where that has been read."""
+    (old_frame, was), (new_frame, now) = cut_up(old), cut_up(new)
+    same = {uid for uid, one in now.items() if was.get(uid) == one}
+    wanted = _concerned(was, now, same)
+    come = {uid: known.items[uid] if known else item_in(now[uid].entry()) for uid in wanted & now.keys()}
+    gone = {uid: item_in(was[uid].entry()) for uid in (wanted & was.keys()) - same}
+    linked = {link.uid for one in (*come.values(), *gone.values()) for link in one.body.links}
+    come |= {uid: item_in(now[uid].entry()) for uid in same - wanted if uid in linked}
+    above, unread = {one.parent for one in now.values()}, [now[uid] for uid in same - come.keys()]
+    come |= {one.uid: _placed(one) for one in unread if one.kind != Kind.ACTIVITY or one.uid in above}
+    sides = (
+        Content(old_frame, filter(None, map((come | gone).get, was))),
+        Content(new_frame, filter(None, map(come.get, now))),
+    )
+    rest = asked_in(one.entry() for one in unread if one.kind == Kind.ACTIVITY)
+    before, after = (rest + sum(one.money().values()) for one in sides)
+    return Compared(*sides, changes_between(*sides), before, after)
 
 
-def _without_text(entry: _Entry) -> _Entry:
-    return {**entry, "body": {**entry["body"], "blocks": []}} if entry["kind"] == Kind.SECTION else entry
+def _concerned(was: Mapping[str, Cut], now: Mapping[str, Cut], same: Collection[str]) -> set[str]:
+    """Return what differs, or is a project in which something does, with all that stands below it."""
+    before, after = by_parent(was.values()), by_parent(now.values())
+    tops = {uid for uid in (*was, *now) if uid not in same}
+    reordered = {uid for uid in same if before.get(uid) != after.get(uid)}
+    tops |= {project for uid in tops | reordered for cuts in (was, now) if (project := _project_of(cuts, uid))}
+    return tops | {one.uid for uid in tops for parts in (before, after) for one in walk(parts, uid)}
+
+
+def _project_of(cuts: Mapping[str, Cut], uid: str) -> str | None:
+    one = cuts.get(uid)
+    while one is not None and one.kind != Kind.PROJECT:
+        one = cuts.get(one.parent or "")
+    return one.uid if one else None
+
+
+def _placed(cut: Cut) -> Item[Body]:
+    return Item(uid=cut.uid, parent=cut.parent, body=_EMPTY[cut.kind])

@@ -3,48 +3,70 @@
 from __future__ import annotations
 
 import random
-from dataclasses import replace
+from dataclasses import fields, is_dataclass, replace
+from types import SimpleNamespace
 
 import pytest
 
 from web.cli.bench import content_plans as plans
+from workflows.content import kinds, rows, values
 from workflows.content.codec import dumps, plain
 from workflows.content.comparison import asked_for, changes_between
-from workflows.content.rows import from_file
+from workflows.content.kinds import Activity, Indicator, Project
+from workflows.content.rows import cut_up, from_file, item_in
 from workflows.content.side_by_side import side_by_side
-from workflows.content.tree import Content
+from workflows.content.tree import Content, Item
+from workflows.content.values import Kind
 
 
 def as_file(items) -> bytes:
-    entries = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "body": plain(one.body), "derived_from": None}
+    written = (
+        SimpleNamespace(
+            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(plain(one.body)), derived_from=None
+        )
         for one in Content(plans.FRAME, items).within(None)
-    ]
-    return dumps({"frame": plain(plans.FRAME), "objects": entries}).encode()
+    )
+    return rows.as_file(plans.FRAME, written)
+
+
+def test_a_file_is_cut_only_where_an_object_begins() -> None:
+    odd = '{"body":,"kind":"],"objects":\\'
+    items = [Item(uid=odd, body=Project(name=odd)), Item(uid="a", parent=odd, body=Activity())]
+    frame, cuts = cut_up(as_file(items))
+
+    assert (frame, [item_in(one.entry()) for one in cuts.values()]) == (plans.FRAME, items)
+    assert [one[:3] for one in cuts.values()] == [(odd, "project", None), ("a", "activity", odd)]
+    assert cut_up(as_file([])) == (plans.FRAME, {})
+    records = [one for one in (*vars(kinds).values(), *vars(values).values()) if is_dataclass(one)]
+    assert "body" not in {field.name for one in records for field in fields(one)}
 
 
 def told(old: Content, new: Content) -> list[tuple[object, ...]]:
-    return [
-        (one.act, one.item.uid, one.satang, asked_for(old, one.item.uid), asked_for(new, one.item.uid))
-        for one in changes_between(old, new)
-    ]
+    def said(content: Content, uid: str) -> object:
+        parts = content.within(uid) if uid in content.items else []
+        return asked_for(content, uid), parts, [content.linked(link) for one in parts for link in one.body.links]
+
+    return [(one, said(old, one.item.uid), said(new, one.item.uid)) for one in changes_between(old, new)]
 
 
 @pytest.mark.parametrize("seed", range(8))
 def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
     dice, items = random.Random(seed), list(plans.objects(20, chapters=3))
+    items += [Item(uid=f"i{at}", parent=plans.uid(Kind.ACTIVITY, at), body=Indicator()) for at in range(0, 60, 4)]
     sides = [
         [
-            replace(one, body=replace(one.body, name="อื่น")) if dice.random() < 0.05 else one
+            replace(one, body=replace(one.body, name="อื่น")) if dice.random() < 0.03 else one
             for one in items
             if dice.random() > 0.02
         ]
         for _side in range(2)
     ]
+    sides[1].sort(key=lambda one: one.uid == plans.uid(Kind.ACTIVITY, 3 * seed))  # it is the last of its project now
     files = [as_file(one) for one in sides]
+    whole = [from_file(one) for one in files]
 
-    (old, new), whole = side_by_side(*files), [from_file(one) for one in files]
+    found = side_by_side(*files, known=whole[1] if seed % 2 else None)
 
-    assert told(old.content, new.content) == told(*whole) != []
-    assert [old.satang, new.satang] == [sum(one.money().values()) for one in whole]
-    assert len(new.content.items) < len(whole[1].items)
+    assert told(found.old, found.new) == told(*whole) != []
+    assert [found.before, found.after] == [sum(one.money().values()) for one in whole]
+    assert len(found.new.items) < len(whole[1].items)
