@@ -8,9 +8,6 @@ from typing import Final
 from engine.bpmn.model import EventKind, TimerKind
 from engine.bpmn.vocabulary import EVENTS
 from engine.problems import Rule
-from engine.validation.catalogue import GATE_RULES
-from engine.validation.timers import TIMED
-from engine.validation.unknown_elements import HARMLESS_ATTRIBUTES, HARMLESS_ELEMENTS, HARMLESS_VALUES
 from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Position
 
 _OPENING = """# What of BPMN 2.0 is executed
@@ -43,18 +40,30 @@ RULE: Final = (
 """What the gate does with what a file says; each of its rules is held against this."""
 
 _ROWS = """
-`saanphaen validate --json` gives each finding its `rule`, `severity`, `element` and `clause` (of BPMN 2.0.2; empty
-where this engine or another dialect asks for something).
-
-The gate is a whitelist. Each row below says `executed`, or the code of the rule that refuses it. The page is written
-from `engine/validation/whitelist.py`; tests try each row.
+`saanphaen validate --rules` prints all rules, each with weight, clause of BPMN 2.0.2, message and remedy.
+The gate is a whitelist: this page is written from `engine/validation/whitelist.py`, and tests try each entry.
 """
 
-_CYCLES = """
-A timeCycle is cron, or an ISO 8601 repeating interval in any of its forms: with a duration, with a start and a
-duration, with a duration and an end, with a start and an end. Where an event comes once, so does its timeCycle: at its
-first moment. Days and months are those of the zone that the start or end names (`…+01:00[Europe/Berlin]`,
-`…@Europe/Berlin`), through summer time, else of the engine's.
+_GROUPS: Final = (
+    ("Start of a process", (Position.START,)),
+    ("Start of a sub-process", (Position.SUB_PROCESS_START,)),
+    (
+        "Start of an event sub-process, interrupting or not",
+        (Position.EVENT_SUB_PROCESS_START, Position.EVENT_SUB_PROCESS_NON_INTERRUPTING),
+    ),
+    ("Intermediate catch", (Position.CATCH,)),
+    ("Intermediate throw", (Position.THROW,)),
+    ("End", (Position.END,)),
+    ("Boundary, interrupting or not", (Position.BOUNDARY, Position.BOUNDARY_NON_INTERRUPTING)),
+)
+"""The positions of events; those of one line take the same events."""
+
+_PASSED_OVER = """\
+`engine/validation/unknown_elements.py` lists these elements and attributes, some with the only values that they may
+have. An `association` means something in one place: from a compensation boundary event to what undoes.
+
+Any other element or attribute of the standard or of `zeebe:` is refused. For other engines' extensions see
+[other tools](other-tools.md).
 """
 
 DATA: Final = (
@@ -93,45 +102,20 @@ def _lines() -> Iterator[str]:
     yield from _table(("what a file says", "the gate", "for example"), RULE)
     yield _ROWS
     yield "## Activities and gateways\n"
-    yield from _table(("element", "gate"), ((k.value, _cell(r)) for k, r in KINDS.items() if k not in EVENTS))
-    yield "\n## Events\n"
-    yield from _table(
-        ("event", *(position.value for position in Position)),
-        ((event.value, *(_cell(EVENTS_AT[event, position]) for position in Position)) for event in EventKind),
-    )
-    yield "\n## Timers\n"
-    yield from _table(
-        ("position", *(kind.value for kind in TimerKind)),
-        ((position.value, *("executed" for _ in TimerKind)) for position in TIMED),
-    )
-    yield _CYCLES
+    yield _verdicts((kind.value, rule) for kind, rule in KINDS.items() if kind not in EVENTS)
+    yield "\n## Events\n\nExecuted:\n"
+    for name, positions in _GROUPS:
+        (executed,) = {tuple(event.value for event in EventKind if EVENTS_AT[event, at] is None) for at in positions}
+        yield f"- **{name}**: {', '.join(executed)}"
+    refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
+    yield f"\nAll others are refused ({', '.join(refusals)})."
+    yield f"Every timer takes {', '.join(kind.value for kind in TimerKind)} ([their forms](engine.md#time))."
     yield "\n## Markers\n"
-    yield from _table(("marker", "gate"), ((marker.name, _cell(marker.rule)) for marker in MARKERS))
+    yield _verdicts((marker.name, marker.rule) for marker in MARKERS)
     yield "\n## Data\n"
     yield from _table(("element", "gate"), DATA)
     yield "\n## Read, and without effect on a token\n"
-    yield "Elements: " + ", ".join(f"`{name}`" for name in sorted(HARMLESS_ELEMENTS)) + ".\n"
-    yield "An `association` means something in one place: from a compensation boundary event to what undoes.\n"
-    yield "Attributes: " + ", ".join(f"`{name}`" for name in sorted(HARMLESS_ATTRIBUTES)) + ".\n"
-    yield "Attributes with just this value: " + ", ".join(
-        f"`{name}` ({' or '.join(sorted(filter(None, values))) or 'empty'})" for name, values in HARMLESS_VALUES.items()
-    )
-    yield (
-        "\nAny other element or attribute of the standard or of `zeebe:` is refused. "
-        "For other engines' extensions see [other tools](other-tools.md).\n"
-    )
-    yield "## What a refusal says\n"
-    named = {*KINDS.values(), *EVENTS_AT.values(), *(marker.rule for marker in MARKERS)}
-    yield from _table(
-        ("rule", "says"),
-        (
-            (f"`{code}`", rule.message)
-            for code, rule in GATE_RULES.items()
-            if rule in named or any(f"`{code}`" in gate for _, gate in DATA)
-        ),
-    )
-    yield "\n`saanphaen validate --rules` prints all rules of the gate, each with weight, clause, message and remedy."
-    yield ""
+    yield _PASSED_OVER
 
 
 def _table(head: Sequence[str], rows: Iterable[Sequence[str]]) -> Iterator[str]:
@@ -145,5 +129,9 @@ def _row(cells: Sequence[str]) -> str:
     return f"| {' | '.join(cell.replace('|', chr(92) + '|') for cell in cells)} |"
 
 
-def _cell(rule: Rule | None) -> str:
-    return "executed" if rule is None else f"`{rule.code}`"
+def _verdicts(entries: Iterable[tuple[str, Rule | None]]) -> str:
+    """Name in one paragraph what is executed, and in one for each rule what that refuses."""
+    names: dict[str, list[str]] = {}
+    for name, rule in entries:
+        names.setdefault("Executed" if rule is None else f"Refused by `{rule.code}`", []).append(name)
+    return "\n\n".join(f"{verdict}: {'; '.join(each)}." for verdict, each in names.items())

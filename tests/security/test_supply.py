@@ -109,7 +109,7 @@ def test_the_page_of_licences_lists_every_part(listed: list[licences.Licensed]) 
 
     for one in listed:
         under_it = ", ".join(re.findall(rf"^- \*\*{re.escape(one.licence)}\*\*: (.+)", text, re.MULTILINE))
-        assert f"{one.part.name} {one.part.version}" in under_it.split(", "), "run `make licences`"
+        assert one.part.name in under_it.split(", "), "run `make licences`"
     python, front_end = listed[: len(python_parts())], listed[len(python_parts()) :]
     assert text == licences.page(python, front_end), "run `make licences`"
 

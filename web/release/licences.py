@@ -125,8 +125,9 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
     yield from (
         "# Licences of all parts",
         "",
-        "Written by `make licences` from the two locks; a test fails where a part is missing here or its licence does",
-        "not fit. Saanphaen itself: Apache-2.0. The texts of what is bundled for the browser are served with it",
+        "Written by `make licences` from the two locks, which have the versions (`constraints.txt`,",
+        "`web/frontend/package-lock.json`); `make sbom` lists what is shipped with version and licence.",
+        "Saanphaen itself: Apache-2.0. The texts of what is bundled for the browser are served with it",
         "(`third-party-licences.txt`); Python packages bring theirs when they are installed.",
     )
     for heading, found, shipped in (
@@ -138,7 +139,7 @@ def _page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> Iterator
         parts: dict[str, list[str]] = {}
         for one in found:
             if one.part.shipped is shipped:
-                parts.setdefault(one.licence or "none stated", []).append(f"{one.part.name} {one.part.version}")
+                parts.setdefault(one.licence or "none stated", []).append(one.part.name)
         yield from ("", f"## {heading}", "")
         yield from (f"- **{licence}**: {', '.join(parts[licence])}" for licence in sorted(parts))
     yield from ("", "## Copied into the product", "")

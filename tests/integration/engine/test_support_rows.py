@@ -1,4 +1,4 @@
-"""Each row of docs/bpmn-support.md that says `executed` is deployed and run: its element is met, and the run comes to its end."""
+"""All that docs/bpmn-support.md calls executed is deployed and run: its element is met, and the run comes to its end."""
 
 from __future__ import annotations
 

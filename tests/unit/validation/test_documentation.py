@@ -6,7 +6,8 @@ from pathlib import Path
 
 from engine.problems import Severity
 from engine.validation import GATE_RULES
-from engine.validation.support_page import as_markdown
+from engine.validation.support_page import _GROUPS, as_markdown
+from engine.validation.whitelist import Position
 
 PAGE = Path(__file__).resolve().parents[3] / "docs" / "bpmn-support.md"
 
@@ -15,6 +16,7 @@ def test_the_page_is_written_from_the_table():
     assert PAGE.read_text("utf-8") == as_markdown(), (
         "write as_markdown() of engine/validation/support_page.py to the page"
     )
+    assert [position for _, positions in _GROUPS for position in positions] == list(Position)
 
 
 def test_every_rule_says_what_is_wrong_and_what_to_do():
