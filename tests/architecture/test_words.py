@@ -25,8 +25,9 @@ NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม",
 def _rules() -> list[tuple[str, list[str], list[str]]]:
     """Return each word of the glossary with those that it replaces, and the phrases in which these may stand."""
     table = (ROOT / "docs" / "glossary.md").read_text("utf-8").split("\n## ")[1]
-    rows = [line.split("|")[2:5] for line in table.splitlines() if line.startswith("|")][2:]
-    return [(word.strip(), re.findall("[ก-๙]+", never), re.findall("[ก-๙]+", but)) for word, never, but in rows]
+    cells = [line.split("|")[2:4] for line in table.splitlines() if line.startswith("|")][2:]
+    rows = [(word.strip(), *others.partition("(")) for word, others in cells]
+    return [(word, re.findall("[ก-๙]+", never), re.findall("[ก-๙]+", but)) for word, never, _, but in rows]
 
 
 @cache
