@@ -94,7 +94,7 @@ class Token(Task):
         return f"{self.id}:{self.firing}" if self.firing else self.id
 
     def mark(self, state: int) -> None:
-        """Set the state."""
+        """Set the state directly: the library would build a log record."""
         self._state = state
 
 
@@ -153,7 +153,7 @@ class FlowNode(TaskSpec):
 
 
 class ScopeSpec(BpmnProcessSpec):
-    """A process or sub-process. The library's own Start, End and EndJoin are not made."""
+    """A process or sub-process, over when only listeners are left: without the library's Start, End and EndJoin."""
 
     def __init__(self, scope_id: str) -> None:
         WorkflowSpec.__init__(self, name=scope_id)
