@@ -132,6 +132,10 @@ _TWICE: Final[Mapping[str | None, LazyString]] = {
     "indicator": _l("The same indicator, area and year stand here and in %(other)s."),
 }
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
+_OF_THE_READ: Final = _l(
+    "This total differs from the sum of its rows by %(difference)s baht; "
+    "amounts that could not be read are not in that sum."
+)
 _IN_MEASURE: Final = _l(
     "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; "
     "if it is none, take it out of the heading."
@@ -175,6 +179,8 @@ def finding_words(finding: Finding) -> str:
         words = _TWICE.get(finding.kind, words)
     elif finding.code is Code.TOTAL_MISMATCH and finding.field:
         words = _OF_YEAR
+    elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
+        words = _OF_THE_READ
     elif finding.code is Code.BESIDE_YEAR and finding.kind:
         words = _IN_MEASURE
     return str(words) % facts

@@ -29,7 +29,7 @@ class Code(StrEnum):
     SHEET_UNUSED = "sheet_unused"  # it holds no list of the kind that was asked for
     SMALL_AMOUNTS = "small_amounts"  # no unit is named, and as baht they are too small for projects
     SUM_MISMATCH = "sum_mismatch"  # the years of a project do not add up to its total
-    TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows
+    TOTAL_MISMATCH = "total_mismatch"  # a total is not the sum of its rows; `kind` `unreadable`: some are no number
     UNCOMPUTED = "uncomputed"  # formulas saved without their values, from `at` on; `text` names their cells
     UNKNOWN_AREA = "unknown_area"  # a place, `text`, names what is no area here, or fits several
     UNREADABLE = "unreadable"  # a cell that cannot be what its column says; `text` is what stands there

@@ -6,6 +6,7 @@ from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
+from workflows.lists.figures import YEAR
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.project_money import Money, sums_of
 
@@ -24,21 +25,22 @@ class Total:
 
 
 def wrong_totals(rows: Sequence[Money], totals: Sequence[Total]) -> Iterator[Finding]:
-    """Yield each total that is the sum of none of its spans, with the difference from the nearest."""
+    """Yield each total that is the sum of none of its spans, with the difference from the nearest, as far as it was read."""
     running: list[Sums] = [Counter()]
     unread = [0]
     for money in rows:
         running.append(running[-1].copy())
         running[-1].update(sums_of(money))
-        unread.append(unread[-1] + bool(money.unreadable))
+        unread.append(unread[-1] + any(name != YEAR for name in money.unreadable))
     carried = 0  # a grand total may add up the subtotals as they are written
     for total in totals:
         spans = [(first, end) for first, end in total.spans if first < end]
         found = [(_difference(total.money, running[first], running[end]), first, end) for first, end in spans]
         difference, first, end = min(found, key=lambda each: abs(each[0]), default=(0, 0, 0))
-        if difference and unread[first] == unread[end] and not (difference == carried and first == 0):
+        if difference and not (difference == carried and first == 0):
             carried += difference
-            yield Finding(code=Code.TOTAL_MISMATCH, at=total.at, text=total.text, difference=difference)
+            kind = Code.UNREADABLE if unread[first] < unread[end] else None
+            yield Finding(code=Code.TOTAL_MISMATCH, at=total.at, kind=kind, text=total.text, difference=difference)
 
 
 def _difference(written: Money, before: Mapping[int | str, int], after: Mapping[int | str, int]) -> int:

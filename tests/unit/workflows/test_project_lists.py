@@ -151,6 +151,13 @@ def test_sums_that_do_not_add_up_name_the_difference_once() -> None:
         ]
 
 
+@pytest.mark.parametrize(("grand", "gaps"), [(900_000, [("unreadable", 40_000_000)]), (500_000, [])])
+def test_a_total_over_an_unreadable_amount_names_its_gap(grand, gaps) -> None:
+    found = read(quoted(("โครงการ", 2571), (WEIR, 500_000), ("ขุดสระ", "ราวสี่แสน"), ("รวมทั้งสิ้น", grand)))
+
+    assert [(one.kind, one.difference) for one in found.findings if one.code == "total_mismatch"] == gaps
+
+
 def test_the_same_works_are_a_duplicate_only_in_the_same_place() -> None:
     rows = [
         (f"{WEIR} {HERE}", HERE),
