@@ -127,7 +127,7 @@ def findings_at(content: Content, uid: str | None = None, field: str | None = No
         own = (one for one in known[content] if one.finding.uid == uid)
         return [one for one in own if field in {one.finding.field, one.finding.field.partition(".")[0]}]
     within = {one.uid for one in content.within(uid)}
-    return [one for one in known[content] if one.finding.uid in within]
+    return [one for one in known[content] if one.finding.uid in within and one.finding.code not in OF_THE_PLAN]
 
 
 @blueprint.app_template_global()

@@ -25,7 +25,7 @@ from web.writing.offices import assignment_form, give_part
 from workflows.content import commands
 from workflows.content.assigned import assigned_parts
 from workflows.content.done_by_others import done_by_others
-from workflows.content.findings import Gap
+from workflows.content.findings import OF_THE_PLAN, Gap
 from workflows.content.kinds import Project, ProjectSet
 from workflows.content.models import ContentObject
 from workflows.content.summaries import summary_of
@@ -83,7 +83,7 @@ def _marks(content: Content, listed: list[str]) -> dict[str, Any]:
     """Return how many open findings each listed project has with its parts, and which projects seem to be one."""
     counts: Counter[str] = Counter()
     doubles: set[str | None] = set()
-    for finding in (one.finding for one in waiting_in(content, among=listed)):
+    for finding in (one.finding for one in waiting_in(content, among=listed) if one.finding.code not in OF_THE_PLAN):
         item = content.items[finding.uid]
         while not isinstance(item.body, Project) and (above := content.above(item)) is not None:
             item = above

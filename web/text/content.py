@@ -73,6 +73,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.EMPTY_CHAPTER: _l("The chapter has no text yet."),
     Gap.PLAN_WITHOUT_TARGET: _l("The plan has issues, but no development target."),
     Gap.PLAN_WITHOUT_ISSUE: _l("The plan has a development target, but no issue."),
+    Gap.PLAN_ONLY_PROJECTS: _l("The plan has projects, but neither a development target nor an issue."),
     Gap.NEED_WITHOUT_ISSUE: _l("No development issue answers this need."),
     Gap.ISSUE_WITHOUT_NEED: _l("The issue answers no need."),
     Gap.ISSUE_WITHOUT_GUIDELINE: _l("The issue has no guideline."),

@@ -47,6 +47,7 @@ class Gap(StrEnum):
     EMPTY_CHAPTER = "empty_chapter"  # it has neither text nor subchapters
     PLAN_WITHOUT_TARGET = "plan_without_target"  # it stands at the first issue
     PLAN_WITHOUT_ISSUE = "plan_without_issue"  # it stands at the first target
+    PLAN_ONLY_PROJECTS = "plan_only_projects"  # neither target nor issue; it stands at the first project
     NEED_WITHOUT_ISSUE = "need_without_issue"
     ISSUE_WITHOUT_NEED = "issue_without_need"
     ISSUE_WITHOUT_GUIDELINE = "issue_without_guideline"
@@ -81,7 +82,7 @@ class Gap(StrEnum):
     ALIKE = "alike"  # the same works as `other`, in another stretch or close by
 
 
-OF_THE_PLAN: Final = (Gap.PLAN_WITHOUT_TARGET, Gap.PLAN_WITHOUT_ISSUE)
+OF_THE_PLAN: Final = (Gap.PLAN_WITHOUT_TARGET, Gap.PLAN_WITHOUT_ISSUE, Gap.PLAN_ONLY_PROJECTS)
 """What the plan's writers mend, and not in the object at which it stands."""
 
 
@@ -147,7 +148,7 @@ def all_findings(
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)
-    found = [one for one in found if one.code in of_projects or one.uid in beside]
+    found = [one for one in found if one.code in of_projects or one.uid in beside or one.code in OF_THE_PLAN]
     found.sort(key=lambda one: content.places[one.uid])
     if Gap.DUPLICATE in of_projects or Gap.ALIKE in of_projects:
         found += [one for one in _doubles(content, among) if one.code in of_projects]
@@ -161,6 +162,8 @@ def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Find
         yield from (Finding(Gap.PLAN_WITHOUT_TARGET, one.uid) for one in content.every(Issue)[:1])
     if not content.every(Issue):
         yield from (Finding(Gap.PLAN_WITHOUT_ISSUE, one.uid) for one in content.every(Target)[:1])
+    if not content.every(Target) and not content.every(Issue):
+        yield from (Finding(Gap.PLAN_ONLY_PROJECTS, one.uid) for one in content.every(Project)[:1])
     for item in items:
         yield from _of_any(content, item)
         if isinstance(item.body, Need) and item.uid not in joined and not _links(content, item, Kind.ISSUE):

@@ -92,8 +92,9 @@ def test_sums_are_computed_by_stage_and_a_whole_plan_has_no_finding() -> None:
         (plan(indicator={"baseline": None, "typed": (Typed(field="baseline_year", text="2568"),)}), "indicator:no_baseline"),
         (plan(without="target programme"), "issue:plan_without_target"),
         (plan(without="need issue guideline indicator set project activity"), "target:plan_without_issue"),
+        (plan(without="need target programme issue guideline indicator", project={"links": ()}), "project:plan_only_projects project:project_without_guideline project:project_without_indicator"),
     ],
-    ids=range(18),
+    ids=range(19),
 )  # fmt: skip
 def test_a_finding_names_the_missing_link_in_both_directions(content, found: str) -> None:
     assert [f"{one.uid}:{one.code}" for one in findings_of(content)] == found.split()
