@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 
 from web.cli.output import say, say_json, table
 from web.cli.read import finding_as_json, show_findings
-from web.text.content import GAPS, KINDS, STATES, cell_words, gap_words
+from web.text.content import GAPS, KINDS, STATES, cell_words, gap_words, lacking_words
 from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
 from workflows.content.codec import plain
 from workflows.content.findings import Finding, Gap, findings_of
@@ -37,6 +37,7 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 "done": done,
                 "counts": {str(state): counts[state] for state in State},
                 "lines": [_line(line, done=done) for line in proposal.lines],
+                "not_in_plan": list(proposal.lacking),
                 "list_findings": list(map(finding_as_json, proposal.findings)),
                 "findings": list(map(_finding, findings_of(proposal.after))),
             }
@@ -53,6 +54,8 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 say(f"    {cell_words(cell, line.kind)}")
     for words, lines in doubts.items():
         say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {words}")
+    if proposal.lacking:
+        say(lacking_words(proposal.lacking))
     show_findings(len(proposal.lines), proposal.findings)
     _show_gaps(proposal.after, findings_of(proposal.after))
     told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])

@@ -35,7 +35,7 @@ from web.projects.space import plan_for_lists, project_space
 from web.staffing.import_store import KEPT_FOR
 from web.staffing.imports import MOST_LINES, too_long
 from web.staffing.paging import AT_ONCE, part_of
-from web.text.content import STATES
+from web.text.content import STATES, lacking_words
 from web.text.lists import place_words, refusal_words
 from workflows.content.codec import clean
 from workflows.content.imports.columns import columns_of, to_keep
@@ -123,6 +123,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str | Response:
         review = Review(preview(read, document.plan_key, listed, actor=current_user.actor))
         about["home"] = review.proposal.after.linked(share.home) if share and share.home else None
         about["lacking"] = lacking(review.proposal.after, review.meant())
+        about["not_in_plan"] = lacking_words(review.proposal.lacking) if review.proposal.lacking else ""
         show = next((state for state in SHOWN if state == request.args.get("show")), "")
         lines = review.lines(show)
         part = part_of("page", len(lines))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from decimal import Decimal
 from typing import Final
 
@@ -148,6 +148,15 @@ def cell_words(cell: Cell, kind: ListKind) -> str:
         return f"{field}: {old} → {new}"
     other = full_name(cell.taken_for) or _("An administrator")
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": other}
+
+
+def lacking_words(kinds: Sequence[Kind]) -> str:
+    """Return what is said once of a list that names kinds of which the plan has none."""
+    return _(
+        "The plan has none of these yet: %(kinds)s. "
+        "Their names are kept as typed, and can be matched for all projects at once.",
+        kinds=", ".join(str(KINDS[kind]) for kind in kinds),
+    )
 
 
 def cell_title(field: str, kind: ListKind) -> str:

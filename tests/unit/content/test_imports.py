@@ -74,6 +74,21 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
 
 
+def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> None:
+    file = workbook(
+        ("ชื่อโครงการ", "ประเด็นการพัฒนา", "แผนงาน", "ปี 2571"),
+        ("สร้างฝาย", "ท่องเที่ยว", "เมืองเก่า", 500_000),
+        ("ขุดสระ", "ท่องเที่ยว", "เมืองเก่า", "รอสำรวจ"),
+    )
+
+    empty, written = lay(Content(FRAME, []), file), lay(plan(), file)
+
+    assert (empty.lacking, written.lacking) == (["issue", "programme"], [])
+    assert told(empty) == [("new", {}), ("new", {"money.2028": "unreadable"})]
+    assert [link.typed for link in empty.after.every(Project)[0].body.links] == ["ท่องเที่ยว", "เมืองเก่า"]
+    assert told(written)[0] == ("new", dict.fromkeys(("issue", "programme"), "kept_as_typed"))
+
+
 def test_money_is_read_as_people_write_it_and_what_is_none_is_kept() -> None:
     file = workbook(
         ("ชื่อโครงการ", "ปี 2571", "ปี 2575", "รวม", "หน่วยงาน"),

@@ -13,6 +13,7 @@ from workflows.content.kinds import BODIES, Activity, Project, ProjectSet
 from workflows.content.matching import Names, Surroundings, is_of_the_plan, key_of
 from workflows.content.points import point_words, read_point
 from workflows.content.tree import Content, Item
+from workflows.content.typed_names import objects_for
 from workflows.content.values import Kind, Link, Part, Party, Place
 from workflows.content.working_copy import new_uid
 from workflows.lists.findings import Code
@@ -61,6 +62,8 @@ class ProjectLines:
             kind: Names([one for one in content.every(BODIES[kind]) if is_of_the_plan(content, one)])
             for kind in _LINKED
         }
+        self.lacking = [kind for kind in _LINKED if kind is not Kind.INDICATOR and not objects_for(content, kind)]
+        """The kinds of which the plan has none: no name of them can be known, so that is no doubt of a line."""
         links = (link for project in content.every(Project) for link in project.body.links)
         self._guidelines = {key_of(link.typed) for link in links if link.kind is Kind.GUIDELINE and link.uid}
 
@@ -126,7 +129,7 @@ class ProjectLines:
                 return known
             found, is_guessed = self._names[name].find(typed)
             if found is None:
-                if name is not Kind.INDICATOR:  # that is the project's own
+                if name is not Kind.INDICATOR and name not in self.lacking:  # an indicator is the project's own
                     outcome.doubts[name] = (Doubt.KEPT_AS_TYPED, "")
                 return known or Link(kind=name, typed=typed)
             if is_guessed:

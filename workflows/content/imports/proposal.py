@@ -29,6 +29,7 @@ from workflows.content.kinds import Body, Indicator, Project
 from workflows.content.matching import Surroundings
 from workflows.content.shares import Share
 from workflows.content.tree import Content, Item
+from workflows.content.values import Kind
 from workflows.lists.findings import Code, Finding, Place
 
 NAMES: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
@@ -74,6 +75,7 @@ class Proposal:
     items: Sequence[Item[Body]]  # those that are new or another, parents first
     after: Content
     meant: Collection[str]  # the objects that its lines are about, taken or not
+    lacking: Sequence[Kind]  # what its lines name, and the plan has none of
 
     @property
     def is_whole(self) -> bool:
@@ -147,7 +149,10 @@ def propose(
         proposed = _proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, namesakes=free, same_as=same_as) if free else proposed)
     after = Content(content.frame, {**content.items, **items}.values())
-    return Proposal(lines=lines, findings=listed.findings, items=list(items.values()), after=after, meant=meant)
+    lacking = [kind for kind in projects.lacking if any(line.text(kind) for line, _outcome in laid)]
+    return Proposal(
+        lines=lines, findings=listed.findings, items=list(items.values()), after=after, meant=meant, lacking=lacking
+    )
 
 
 def field_of(finding: Finding, kind: ListKind) -> str:
