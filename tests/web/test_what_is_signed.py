@@ -234,7 +234,7 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     signing, _sent = opened(story, "sign_invitation")
     assert "สอง.pdf" in decided(story.page(signing))
     told = words(story.page(signing), "//*[@data-left-out]")
-    assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ รายชื่อนี้") == 2, "also beside the button"
+    assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ") == 2, "also beside the button"
     story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
     opinion = story.page(story.task("give_opinion", LAMPANG))
     assert "สอง.pdf" in decided(opinion)

@@ -14,12 +14,11 @@ from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
 from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, Sector, Subject
+from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, Sector, Subject, uninvited
 from workflows.plans.steps import CORRECTING
 from workflows.plans.unamended import with_the_draft_of
 
 _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})
-_TO_INVITE: Final[list[Sector]] = [one for one in Sector if one is not Sector.CITIZEN]  # as the meeting's form asks
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +90,7 @@ def unheard_sectors(consultations: Sequence[ConsultationView], number: int) -> d
     """Return by round, up to an edition, the sectors of which nobody was invited and nobody came."""
     rounds = (one for one in consultations if (one.edition or 0) <= number and one.sectors)
     had = {one.round: {count.sector for count in one.sectors} for one in rounds}
-    return {at: lacks for at, its in had.items() if (lacks := [one for one in _TO_INVITE if one not in its])}
+    return {at: lacks for at, its in had.items() if (lacks := uninvited(its))}
 
 
 def went_unsigned(decisions: Sequence[DecisionView], number: int) -> bool:

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 
 from web.task_forms.answer_checks import Doubter
 from web.task_forms.bound import BoundForm, Control, FormError
-from web.task_forms.checks import Doubt, confirmed, doubt_about, to_confirm
+from web.task_forms.checks import Doubt, confirmed, to_confirm
 from web.task_forms.date_limits import Days
 from web.task_forms.decisions import asked_by, is_said_beside, needed_for, needs_reason
 from web.task_forms.filled_texts import filled_text, spoken
@@ -117,12 +117,6 @@ class TaskForm:
     def answered(self, variables: Mapping[str, object], typed: Raw | None = None) -> BoundForm:
         """Show the form of a task that is over: the variables hold its answers, `typed` what came too late."""
         return BoundForm(self.schema, self._controls(self._read(variables, typed, answered=True), {}))
-
-    def question_at(self, key: str, scope: Mapping[str, object]) -> str:
-        """Return what the checks of a field say of these answers, for somebody else than who gave them."""
-        checks = [check for entry in self.schema.walk() if entry.key == key for check in entry.checks]
-        found = doubt_about(checks, key, None, scope, evaluate=self._evaluate, say=self._text)
-        return found.message if found else ""
 
     def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
         """Check what was typed; the result has errors, or the values of all visible fields."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
-from typing import Final
+from typing import Final, NamedTuple
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
@@ -25,6 +25,13 @@ NAMED: Final = 3
 """Positions that are named where a task is for many, and tasks where many follow."""
 
 
+class Holder(NamedTuple):
+    """Who has a task, as a reader is told."""
+
+    words: str = ""
+    is_hidden: bool = False  # the words name nobody
+
+
 def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None = None) -> dict[str, str]:
     """Return in words who has each task now, by its id; asks for all names at once.
 
@@ -33,6 +40,11 @@ def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None 
         tasks: Those that are shown.
         reader: Who is told "with you" of what they have; nobody where it is told of a third person.
     """
+    return {task: one.words for task, one in held_by(read, tasks, reader=reader).items()}
+
+
+def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) -> dict[str, Holder]:
+    """Return the same, and of which tasks the reader is not told who has them."""
     me = reader.person_id if reader else None
     people = {person for task in tasks for person in ((task.assignee,) if task.assignee else task.candidate_users)} - {
         me
@@ -43,8 +55,9 @@ def holders_of(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None 
     groups = {group for some in able.values() for group in some[:NAMED]}
     titles = _titles(read, groups) if groups else {}
     held = {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
-    hidden = [task.id for task in tasks if reader and task.ended_at is None and hides_giver(read, task)]
-    return held | dict.fromkeys(hidden, an_invited_office()) | skipped_tasks(read, tasks)
+    hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(read, task)}
+    held |= dict.fromkeys(hidden, an_invited_office()) | skipped_tasks(read, tasks)
+    return {task: Holder(words, is_hidden=task in hidden) for task, words in held.items()}
 
 
 def whom(read: Reading, positions: Sequence[str]) -> str:

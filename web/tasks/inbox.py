@@ -14,9 +14,9 @@ from engine import COUNT_LIMIT, PART_LIMIT, CameLate, InboxFilter, Task, TaskLis
 from web.core.composition import Reading
 from web.core.identity import SignedIn
 from web.core.panels import Panels, Subject
-from web.core.partners import an_invited_office
 from web.core.people import DayCounter
 from web.core.visibility import task_filter
+from web.tasks.holders import Holder
 from web.tasks.matter_numbers import matter_numbers, subject_cited
 from web.tasks.other_words import Meant, as_typed, otherwise
 from web.tasks.recorded import told_decided
@@ -40,8 +40,8 @@ NAMED = {TaskList.MINE: COUNT_LIMIT, TaskList.TAKEABLE: COUNT_LIMIT, TaskList.WA
 What a person has to do is counted further than what others have.
 """
 
-Holders = Callable[[Sequence[Task]], Mapping[str, str]]
-"""Answers in words who has tasks now, by their ids."""
+Holders = Callable[[Sequence[Task]], Mapping[str, Holder]]
+"""Answers who has tasks now, by their ids."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -88,6 +88,7 @@ class Row(NamedTuple):
     working_days: int | None
     came: dt.datetime
     holder: str = ""  # with whom it waits
+    is_hidden: bool = False  # the reader is not told with whom
     decided: str = ""  # what a body has recorded in it
     matter: str = ""  # its number
 
@@ -148,7 +149,7 @@ def read_inbox(
             subjects.get(task.business_key or ""),
             count_days(late_from(task.due_at, came[task.id]), unit_of(task.candidate_groups)),
             came[task.id],
-            held.get(task.id, ""),
+            *held.get(task.id, Holder()),
             decided.get(task.id, ""),
             matters.get(task.id, ""),
         )
@@ -240,10 +241,9 @@ def _grouped(rows: list[Row], now: dt.datetime) -> list[Group]:
 
 def _folded(rows: list[Row]) -> list[Row]:
     """Let one row stand for the tasks of a plan whose offices the reader is not told; it says for how many."""
-    unnamed = an_invited_office()
     alike: dict[tuple[str | None, str], list[Row]] = {}
     for row in rows:
-        alike.setdefault((row.task.business_key, "" if row.holder == unnamed else row.task.id), []).append(row)
+        alike.setdefault((row.task.business_key, "" if row.is_hidden else row.task.id), []).append(row)
     return [
         first._replace(holder=_("invited offices (%(count)s)", count=len(others) + 1)) if others else first
         for first, *others in alike.values()

@@ -23,7 +23,7 @@ from web.core.double_submit import was_done
 from web.core.route_guards import opens, signed_in
 from web.core.visibility import readable_task, visible_task
 from web.staffing.absent import absent
-from web.tasks.holders import holders_of
+from web.tasks.holders import held_by
 from web.tasks.inbox import Wish, read_inbox
 from web.tasks.inbox_rows import row_writer
 from web.tasks.optional_work import OptionalPage, optional_work
@@ -86,7 +86,7 @@ def inbox() -> str:
             wish,
             panels=composition().panels,
             count_days=count_days,
-            holders=lambda tasks: holders_of(read, tasks, reader=present_user()),
+            holders=lambda tasks: held_by(read, tasks, reader=present_user()),
         )
         owed = [] if found.searched else owed_inputs(read, current_user)
         above = [] if found.searched else plans_above(read, current_user)

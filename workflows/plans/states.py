@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Final
 
@@ -160,6 +160,11 @@ class Sector(StrEnum):
     CIVIL = "civil"
     BUSINESS = "business"
     CITIZEN = "citizen"
+
+
+def uninvited(invited: Collection[object]) -> list[Sector]:
+    """Return the sectors that a consultation has to hear, but for those that are invited."""
+    return [one for one in Sector if one is not Sector.CITIZEN and one not in invited]
 
 
 class Presence(StrEnum):
