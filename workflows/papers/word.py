@@ -49,7 +49,7 @@ def as_word(forms: Forms, style: Style) -> bytes:
         "word/_rels/document.xml.rels": _relations({name: f"{name}.xml" for name in _PARTS}),
         "word/document.xml": f"<w:document {_NAMES}><w:body>{body}</w:body></w:document>",
         "word/styles.xml": _styles(escape(font), size),
-        "word/header.xml": _header(forms, escape(font)),
+        "word/header.xml": _header(forms, escape(font), _run(style.number(1), size)),
         "word/footer.xml": _footer(forms, size),
     }
     file = io.BytesIO()
@@ -160,7 +160,7 @@ def _run(text: str, size: int, *, bold: bool = False) -> str:
     return f"<w:r><w:rPr>{looks}</w:rPr>{lines}</w:r>"
 
 
-def _header(forms: Forms, font: str) -> str:
+def _header(forms: Forms, font: str, first_page: str) -> str:
     mark = (
         '<w:r><w:pict><v:shapetype id="_x0000_t136" coordsize="21600,21600" path="m0,0l21600,0m0,21600l21600,21600e" '
         'xmlns:o="urn:schemas-microsoft-com:office:office" o:spt="136"><v:path textpathok="t"/>'
@@ -171,7 +171,7 @@ def _header(forms: Forms, font: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    page = '<w:fldSimple w:instr="PAGE"><w:r><w:t>1</w:t></w:r></w:fldSimple>'
+    page = f'<w:fldSimple w:instr="PAGE">{first_page}</w:fldSimple>'
     return f"<w:hdr {_NAMES}>{_paragraph(page + (mark if forms.is_draft else ''), _ALIGNED['center'])}</w:hdr>"
 
 

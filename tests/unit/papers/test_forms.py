@@ -127,6 +127,8 @@ def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprin
     assert pictures == ([pdf.qr_code(SEALED.address)] if imprint is SEALED else [])
     assert ODD in parts["word/document.xml"].itertext()
     assert parts["word/header.xml"].xpath("//@string") == (["ร่าง"] if imprint is DRAFT else [])
+    assert parts["word/document.xml"].xpath("//*[local-name()='pgNumType']/@*") == ["thaiNumbers"] * 2
+    assert parts["word/header.xml"].xpath("//*[local-name()='fldSimple']//text()") == ["๑"]
     with zipfile.ZipFile(io.BytesIO(made[Format.XLSX])) as excel:
         assert ("xl/media/image1.png" in excel.namelist()) == (imprint is SEALED)
     book = load_workbook(io.BytesIO(made[Format.XLSX]))
@@ -134,6 +136,8 @@ def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprin
     assert book["ประเด็น 1"].max_column == 11, "those of the projects: the indicators share them"
     assert book["ประเด็น 1"].print_title_rows == "$11:$12"
     assert (cells[ODD].data_type, cells[1_000_000.5].number_format) == ("s", "[$-D00041E]#,##0.00")
+    fonts = {one.font.name for text, one in cells.items() if text is not None}
+    assert (fonts, book.active.oddHeader.center.font) == ({"TH SarabunPSK"}, "TH SarabunPSK,Regular")
     assert ("(ร่าง) แบบ จ.๑" in cells) == (imprint is DRAFT)
 
 
