@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import json
 import math
 from decimal import Decimal
@@ -72,16 +73,18 @@ def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
         "place/0": "ต.ปงแสนทอง อ.เมืองลำปาง", "place/0/at": "99.49 18.29", "place/2": "บ้านลับแล", "place/2/at": "ริมห้วย",
         "place/3": "อ.งาว", "place/3/at": "13.75, 100.5",
         "code.emenscr/0": " ลป ๐๐๑๗-71-0001", "code.egp/0": "67019000123", "code.egp/2": "67019000456",
+        "code.emenscr/0/at": "๑ ต.ค. ๗๐", "code.egp/2/at": "ต้นปี", f"{new}:expense": "งบลงทุน",
     })  # fmt: skip
     assert [window.values[key] for key in ("first_year", "place/1", "place/2/at")] == ["2571", "", "ริมห้วย"]
     content = plan(drafting)
     assert content.items["p"].parent == "s"
     assert content.items["p"].body == Project(
         name="ฝาย", reason="น้ำแล้ง\nทุกปี", first_year=2028, stated_total=800_000_000,
-        links=(Link(kind=Kind.GUIDELINE, uid="g"),), typed=(Typed(field="last_year", text="ปีหน้า"),),
+        links=(Link(kind=Kind.GUIDELINE, uid="g"),), 
+        typed=(Typed(field="last_year", text="ปีหน้า"), Typed(field="code.egp", text="67019000123\n67019000456 @ ต้นปี")),
         parties=(Party(name=office, unit="TH-52-AGRI"), Party(name="ชมรมชาวนา", part="takes_part")),
         codes=(
-            Code(scheme="emenscr", value="ลป 0017-71-0001"),
+            Code(scheme="emenscr", value="ลป 0017-71-0001", since=dt.date(2027, 10, 1)),
             Code(scheme="egp", value="67019000123"), Code(scheme="egp", value="67019000456"),
         ),
         places=(
@@ -90,12 +93,13 @@ def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
             Place(text="อ.งาว", area="5205", latitude=Decimal("13.75"), longitude=Decimal("100.5")),
         ),
     )  # fmt: skip
-    money = tuple(Money(year=year, satang=250_000_000, source="งบจังหวัด") for year in (2028, 2029, 2030))
+    money = tuple(Money(year=year, satang=250_000_000, source="งบจังหวัด", expense="งบลงทุน") for year in (2028, 2029, 2030))
     assert content.items[new].body == Activity(
         name="ก่อสร้าง", money=money, typed=(Typed(field="money.2032", text="ราวล้านหนึ่ง"),)
     )
     assert (window.save({}), plan(drafting).items) == ("", content.items), "saved again, nothing changes"
-    assert Window(planner).values["code.egp/1"] == "67019000456"
+    again = [Window(planner).values[key] for key in ("code.egp/1", "code.egp/1/at", "code.emenscr/0/at", f"{new}:expense")]
+    assert again == ["67019000456", "ต้นปี", "1/10/2570", "งบลงทุน"]
     own, elsewhere = html.fromstring(planner.get(PAGE).text).xpath("//*[@hx-include='#name']/@hx-get")
     plan(drafting, Item(uid="q", body=Project(name="ฝายน้ำล้นบ้านป่าตาล")))
     window.save({"name": "โครงการฝายน้ำล้นบ้านป่าตาน"})

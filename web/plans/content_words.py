@@ -14,7 +14,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title
-from web.text.formatting import number
+from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
 from workflows.content.tree import Content, Item, Origin
@@ -142,7 +142,9 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
         node = its.nodes.get(one.node) if its else None
         named = (its.version.title, f"{node.code} {node.name}") if its and node else (one.tree, one.node)
         yield _("Serves above the plan"), _joined(*named, one.judgement, one.reason)
-    yield from ((_("Code"), _joined(SCHEMES.get(code.scheme, code.scheme), code.value)) for code in body.codes)
+    for code in body.codes:
+        since = _("since %(date)s", date=short_date(code.since)) if code.since else ""
+        yield _("Code"), _joined(SCHEMES.get(code.scheme, code.scheme), code.value, since)
     yield from ((_("%(field)s, as typed", field=field_title(one.field)), one.text) for one in body.typed)
 
 

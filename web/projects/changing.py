@@ -12,11 +12,14 @@ from web.projects.fields import (
     AS_TYPED,
     CODES,
     LINKED,
+    OF_MONEY,
     PARTIES,
     PERIOD,
     PLACE,
     SET,
     TEXTS,
+    code_in,
+    has_its_day,
     party_line,
     place_in,
     place_line,
@@ -27,7 +30,7 @@ from workflows.content.imports.project_money import SOURCE
 from workflows.content.kinds import Activity, Project
 from workflows.content.matching import Surroundings
 from workflows.content.tree import Content, Item
-from workflows.content.values import Code, Kind, Link, Money, Part, Party, Place, Stage
+from workflows.content.values import Kind, Link, Money, Part, Party, Place, Stage
 from workflows.content.working_copy import WorkingCopy
 from workflows.lists.years import read_typed_year
 from workflows.plans.errors import PlanNotFound
@@ -100,8 +103,9 @@ def _project(body: Project, fields: Mapping[str, str]) -> Project:
         links = (had.get(token) or _link(kind, token) for token in fields[kind].splitlines())
         body = replace(body, links=(*(one for one in body.links if one.kind is not kind), *links))
     for name, scheme in ((name, its) for name, its in CODES.items() if name in fields):
-        known = {one.value: one for one in body.codes if one.scheme == scheme}
-        codes = (known.get(line) or Code(scheme=scheme, value=line) for line in fields[name].splitlines())
+        lines = fields[name].splitlines()
+        codes = (code for line in lines if (code := code_in(scheme, line)).value)
+        body = body.keeping(name, "" if all(map(has_its_day, lines)) else fields[name])
         body = replace(body, codes=(*(one for one in body.codes if one.scheme != scheme), *codes))
     return replace(body, **said)
 
@@ -112,18 +116,24 @@ def _link(kind: Kind, token: str) -> Link:
 
 def _activity(body: Activity, fields: Mapping[str, str]) -> Activity:
     asked = [one for one in body.money if one.stage is Stage.ASKED]
-    known = [*(one.text for one in body.typed if one.field == SOURCE), *(one.source for one in asked), ""]
-    source = fields.get(SOURCE, known[0])
+    of_all: dict[str, Any] = {name: fields.get(name, _known(body, name, asked)) for name in OF_MONEY}
     for name in (name for name in fields if name.startswith(MONEY)):
         year, amounts = int(name.partition(".")[2]), [read_amount(text) for text in fields[name].splitlines()]
         body = body.keeping(name, fields[name] if None in amounts else "")
         had = [one for one in asked if one.year == year]
         if None in amounts and len(had) > 1:
             continue
-        parts = [*had, *[Money(year=year, satang=0, source=source)] * len(amounts)]
+        parts = [*had, *[Money(year=year, satang=0, **of_all)] * len(amounts)]
         now = [replace(one, satang=satang) for one, satang in zip(parts, amounts, strict=False) if satang is not None]
         asked = [*(one for one in asked if one.year != year), *now]
-    if SOURCE in fields:
-        asked = [replace(one, source=source) for one in asked]
+    for name, text in of_all.items():
+        asked = [replace(one, **{name: text}) for one in asked] if name in fields else asked
+        body = body.keeping(name, "" if asked else text)
     money = sorted((*asked, *(one for one in body.money if one.stage is not Stage.ASKED)), key=lambda one: one.year)
-    return replace(body, money=tuple(money)).keeping(SOURCE, "" if asked else source)
+    return replace(body, money=tuple(money))
+
+
+def _known(body: Activity, name: str, asked: Sequence[Money]) -> str:
+    """Return what holds for further money: what was typed before there was any, else what the first amount says."""
+    waiting = (one.text for one in body.typed if one.field == name)
+    return next(waiting, getattr(asked[0], name) if asked else "")

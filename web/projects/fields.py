@@ -14,13 +14,14 @@ from web.text.content import SCHEMES
 from web.text.lists import baht
 from workflows.content.codec import clean
 from workflows.content.imports.lines import MONEY, TOTAL
-from workflows.content.imports.project_money import SOURCE
+from workflows.content.imports.project_money import EXPENSE, SOURCE
 from workflows.content.kinds import Activity, Project
 from workflows.content.points import point_words, read_point
 from workflows.content.tree import Content, Item
-from workflows.content.values import YEARS, Kind, Link, Part, Party, Place, Stage
+from workflows.content.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
 from workflows.lists.amounts import says_nothing
 from workflows.lists.areas import full_name
+from workflows.lists.dates import read_date
 from workflows.lists.project_headings import BRIEF
 from workflows.lists.years import read_typed_year
 from workflows.thai import BUDDHIST_ERA, canonical
@@ -31,13 +32,17 @@ LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
 PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
 PLACE, SET = "place", "set"
+OF_MONEY: Final = (SOURCE, EXPENSE)
+"""What is typed once for all the money that an activity asks for."""
+EXPENSES: Final = ("งบดำเนินงาน", "งบลงทุน", "งบเงินอุดหนุน", "งบรายจ่ายอื่น", "งบบุคลากร")
+"""The kinds of expense of the national budget; another may be typed."""
 AS_TYPED: Final = "?"
 """Stands before the name of a link that leads to nothing yet."""
 
 _AT: Final = " @ "
 _OF_BOTH: Final = ("name", PLACE, *PARTIES)
 _OF_PROJECT: Final = frozenset({*_OF_BOTH, *TEXTS, *PERIOD, *LINKED, *CODES, SET, TOTAL})
-_OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH)}|{SOURCE}|{MONEY}\.(?P<year>[0-9]{{4}}))")
+_OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH + OF_MONEY)}|{MONEY}\.(?P<year>[0-9]{{4}}))")
 
 
 def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
@@ -46,7 +51,7 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
     said = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
     said |= {name: str(year + BUDDHIST_ERA) for name in PERIOD if (year := getattr(body, name))}
     said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
-    said |= {name: _lines(one.value for one in body.codes if one.scheme == its) for name, its in CODES.items()}
+    said |= {name: _lines(code_line(one) for one in body.codes if one.scheme == its) for name, its in CODES.items()}
     said |= {SET: project.parent or "", TOTAL: baht(body.stated_total)}
     activities = content.parts(project.uid, Activity)
     for activity in activities:
@@ -74,10 +79,10 @@ def spelt(name: str, entries: Iterable[str]) -> str:
     if field in PERIOD:
         return _lines(str(year + BUDDHIST_ERA) if (year := read_typed_year(text)) else text for text in texts)
     if field in CODES:
-        return _lines(map(canonical, texts))
+        return _lines(code_line(code_in(CODES[field], text)) if has_its_day(text) else text for text in texts)
     if field == PLACE:
         return _lines(place_line(place_in(text)) for text in texts if text)
-    return " ".join(filter(None, texts)) if field in ("name", SOURCE) else _lines(texts)
+    return " ".join(filter(None, texts)) if field in ("name", *OF_MONEY) else _lines(texts)
 
 
 def token_of(link: Link) -> str:
@@ -93,16 +98,34 @@ def party_line(party: Party) -> str:
 def place_line(place: Place) -> str:
     """Return the entry of a place, its coordinates behind its name."""
     name = " ".join((place.text or full_name(place.area or "")).split())
-    return joined_place(name, point_words(place)).strip()
+    return joined_halves(name, point_words(place)).strip()
 
 
-def joined_place(name: str, point: str) -> str:
-    """Return the entry of a place from its two inputs."""
-    return f"{name}{_AT}{point}" if point.strip() else name
+def code_line(code: Code) -> str:
+    """Return the entry of a code, its day behind it."""
+    day = code.since
+    return joined_halves(code.value, f"{day.day}/{day.month}/{day.year + BUDDHIST_ERA}" if day else "")
+
+
+def code_in(scheme: str, line: str) -> Code:
+    """Return the code of an entry, without a day where that cannot be read."""
+    value, day = halves(line)
+    return Code(scheme=scheme, value=canonical(value), since=read_date(day))
+
+
+def has_its_day(line: str) -> bool:
+    """Tell whether all of a code's entry can be read: it names no day, or a code and a day."""
+    value, day = halves(line)
+    return not day or bool(value and read_date(day))
+
+
+def joined_halves(first: str, second: str) -> str:
+    """Return the entry of a place or a code from its two inputs."""
+    return f"{first}{_AT}{second}" if second.strip() else first
 
 
 def halves(line: str) -> tuple[str, str]:
-    """Return the name of a place, and what was typed as its coordinates."""
+    """Return the name of a place and what was typed as its coordinates; or a code, and its day."""
     name, _at, point = f" {line}".partition(_AT)
     return name.strip(), point
 
@@ -126,8 +149,8 @@ def _of_activity(body: Activity) -> Mapping[str, str]:
     money = {
         f"{MONEY}.{one.year}": "\n".join(baht(its.satang) for its in asked if its.year == one.year) for one in asked
     }
-    source = " · ".join(dict.fromkeys(one.source for one in asked if one.source))
-    return _of_both(body) | money | {SOURCE: source} | {one.field: one.text for one in body.typed}
+    of_all = {name: " · ".join(dict.fromkeys(filter(None, (getattr(one, name) for one in asked)))) for name in OF_MONEY}
+    return _of_both(body) | money | of_all | {one.field: one.text for one in body.typed}
 
 
 def _lines(entries: Iterable[str]) -> str:

@@ -17,7 +17,7 @@ from web.core.route_guards import signed_in
 from web.plans.workspace import Workspace
 from web.projects.beyond_office import alike_elsewhere
 from web.projects.blueprint import blueprint
-from web.projects.fields import CODES, LINKED, TEXTS, fields_of
+from web.projects.fields import CODES, EXPENSES, LINKED, TEXTS, fields_of
 from web.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
 from web.projects.slots import slots_for, slots_in, spread
 from web.projects.space import Office, plan_for_lists, project_space
@@ -124,7 +124,7 @@ def page(
         "projects/project.html", space=space, project=project, focus=focus, clashing=clashing,
         slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
-        offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES,
+        offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES, expenses=EXPENSES,
         measures=[one.body.name for one in content.within(project.uid) if isinstance(one.body, Indicator)],
         areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
         where=whereabouts(content, project), label_of=label_of,

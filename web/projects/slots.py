@@ -6,13 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from web.projects.fields import CODES, LINKED, PARTIES, PERIOD, PLACE, SET, TEXTS, halves, is_field, joined_place, spelt
+from web.projects.fields import CODES, LINKED, OF_MONEY, PARTIES, PERIOD, PLACE, SET, TEXTS, halves, is_field, joined_halves, spelt
 from workflows.content.errors import ContentRefused
 from workflows.content.imports.lines import MONEY, TOTAL
-from workflows.content.imports.project_money import SOURCE
 
 POINT: Final = "/at"
-"""Ends the input for the coordinates of a place."""
+"""Ends the input for the coordinates of a place, or the day of a code."""
 _LISTS: Final = (PLACE, *PARTIES)
 _SPARE: Final = 5
 """Empty inputs of a list; the page shows one at a time."""
@@ -30,7 +29,7 @@ def slots_for(fields: Mapping[str, str], activities: Sequence[str], years: Seque
     slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD)}
     slots |= {str(name): several(name, _SPARE) for name in (*_LISTS, *LINKED, *CODES)}
     for uid in activities:
-        slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", SOURCE)}
+        slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *OF_MONEY)}
         slots |= {f"{uid}:{name}": several(f"{uid}:{name}", _SPARE) for name in _LISTS}
         slots |= {f"{uid}:{MONEY}.{year}": several(f"{uid}:{MONEY}.{year}", 0) for year in years}
     return slots
@@ -65,14 +64,14 @@ def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | N
         if len(keys) > 1 and MONEY not in name and spelt(name, own) == text:
             entries = [spelt(name, [one]) for one in own]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
-            inputs |= dict(zip((key, key + POINT), halves(entry), strict=True)) if _is_place(name) else {key: entry}
+            inputs |= dict(zip((key, key + POINT), halves(entry), strict=True)) if _has_halves(name) else {key: entry}
     return inputs
 
 
 def _entries(name: str, keys: Sequence[str], inputs: Mapping[str, str]) -> list[str]:
-    points = [inputs.get(key + POINT, "") if _is_place(name) else "" for key in keys]
-    return [joined_place(inputs.get(key, ""), point) for key, point in zip(keys, points, strict=True)]
+    points = [inputs.get(key + POINT, "") if _has_halves(name) else "" for key in keys]
+    return [joined_halves(inputs.get(key, ""), point) for key, point in zip(keys, points, strict=True)]
 
 
-def _is_place(name: str) -> bool:
-    return name.rpartition(":")[2] == PLACE
+def _has_halves(name: str) -> bool:
+    return name.rpartition(":")[2] in (PLACE, *CODES)

@@ -113,6 +113,8 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     "baseline_year": _l("Year of the baseline (B.E.)"),
     "first_year": _l("First fiscal year (B.E.)"),
     "last_year": _l("Last fiscal year (B.E.)"),
+    "expense": _l("Kind of expense"),
+    **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
 """Those that findings name, and no list has."""
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {

@@ -203,7 +203,8 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
 
 def _waits(typed: Typed) -> bool:
     """Tell whether a text was read, and only waits for the figure to which it belongs."""
-    return typed.field == "source" or (typed.field == "baseline_year" and read_year(typed.text) is not None)
+    is_year = typed.field == "baseline_year" and read_year(typed.text) is not None
+    return is_year or typed.field in {"source", "expense"}
 
 
 def _of_issue(content: Content, issue: Item[Issue], *, is_wanted: bool) -> Iterator[Finding]:

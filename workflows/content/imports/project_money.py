@@ -13,6 +13,7 @@ from workflows.content.values import AMOUNTS, Money, Stage
 from workflows.lists.amounts import SATANG
 
 SOURCE: Final = "source"
+EXPENSE: Final = "expense"
 
 
 def money_cells(project: Project, activities: Sequence[Item[Activity]]) -> dict[str, Value]:
@@ -34,6 +35,7 @@ def with_money(
     is_divided = len(activities) > 1
     asked = _asked(*(one.body for one in activities))
     source = line.text(SOURCE) or str(outcome.before.get(SOURCE) or "")
+    expense = next((one.expense for one in asked), "")
     for year, value in line.of_years(MONEY).items():
         name, of_year = f"{MONEY}.{year}", [one for one in asked if one.year == year]
         project = replace(project, typed=outcome.keep_typed(project.typed, name, _unreadable(value, name, outcome)))
@@ -44,7 +46,8 @@ def with_money(
             continue
         kept = [one for one in activity.money if one not in of_year]
         if isinstance(value, int):
-            kept.append(replace(of_year[0], satang=value) if of_year else Money(year=year, satang=value, source=source))
+            new = Money(year=year, satang=value, source=source, expense=expense)
+            kept.append(replace(of_year[0], satang=value) if of_year else new)
         activity = replace(activity, money=tuple(sorted(kept, key=lambda one: one.year)))
         outcome.changed.add(name)
     if compared(source) != compared(outcome.before.get(SOURCE)):
