@@ -15,7 +15,7 @@ from web.findings.blueprint import blueprint
 from web.findings.changes import summary_address
 from web.findings.pins import pinning_body
 from web.findings.questions import about_answers, about_pins
-from web.findings.shown import Shown, before_signature, is_own, shown
+from web.findings.shown import Shown, before_signature, counted_twice, is_own, shown
 from web.plans.broken_seals import alarm
 from web.plans.files import readable_file
 from web.plans.workspace import place_of
@@ -90,7 +90,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
         return InTheWay(
             lines=shown(read, content, now, rules),
             later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - set(now)),
-            twice=shown(read, content, [one for one in findings if one.counts_twice]),
+            twice=counted_twice(content, findings),
             warnings=sum(one.answer is None for one in findings) - sum(one.answer is None for one in now),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
@@ -121,7 +121,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
                 "old_books": old_books(read.session, file),
                 "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
                 "pins": pending(read.session, document, editions[key], body) if body else (),
-                **(_found(read, document, file) if len(editions) == 1 else _seal(read, file)),
+                **(_found(read, task, document, file) if len(editions) == 1 else _seal(read, file)),
             }
         )
     if not plans:
@@ -130,7 +130,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
     return Panel("content", title, "findings/_panel.html", {"plans": plans}, first=True, warns="findings/_warns.html")
 
 
-def _found(read: Reading, document: Document, file: PlanFile) -> dict[str, object]:
+def _found(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     try:
         content, findings = examined(read.session, file)
     except SealBroken:
@@ -141,6 +141,7 @@ def _found(read: Reading, document: Document, file: PlanFile) -> dict[str, objec
         "open": len(findings) - len(aside),
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),
+        "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
         "sha256": file.sha256,
     }
 

@@ -95,6 +95,11 @@ def shown(
     return sorted(lines, key=lambda one: not one.blocks)
 
 
+def counted_twice(content: Content, findings: Sequence[Finding]) -> list[Shown]:
+    """Return the pairs that were called the same project, so that every total has their money twice."""
+    return [Shown(one, content) for one in findings if one.counts_twice]
+
+
 def of_working_copy(
     read: Reading, content: Content, *, with_projects: bool = True, among: Collection[str] | None = None
 ) -> list[Shown]:

@@ -16,7 +16,7 @@ from web.findings.blueprint import blueprint
 from web.findings.changes import MOST, differences, is_untouched, remarks_until
 from web.findings.compare import earlier_than
 from web.findings.shortfalls import shortfalls_of
-from web.findings.shown import before_signature, is_own, shown
+from web.findings.shown import before_signature, counted_twice, is_own, shown
 from web.plans.content_words import name_of
 from web.plans.files import damaged, readable_content, write_down
 from web.text.content import GAPS, KINDS
@@ -62,7 +62,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             changes=changes, by_source=money_by_source(content), old_books=old_books(read.session, file),
             blocks=before_signature(read, document, findings), untouched=_untouched(document, edition.number),
             skipped=skipped_decision(read, signature.id) if signature else "",
-            deciding=deciding, unread=unread_amounts(content),
+            deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=[
                 one.body for one in content.every(Indicator)
