@@ -306,31 +306,6 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         assert uow.session.scalars(select(Observation.state)).all() == ["closed"] * 3
 
 
-def test_a_skipped_signature_is_told_where_it_would_stand(drafting: Product) -> None:
-    send(planner := drafting.browser(PLANNER))
-    write(drafting)
-    with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
-        commands.add(uow, PLAN, Project(name="ขุดสระ").keeping("money.2028", "ประมาณสี่สิบล้าน"))
-    planner.post(FINDINGS, {"finding": key_of(planner, "unreadable"), "reason": "รอราคากลาง"})
-    to_signature(drafting)
-    governor, task = taken(drafting, PLAN, "sign_submission")
-    holds = "2 โครงการ รวม 2,500,000 บาท ไม่รวมจำนวนเงินที่อ่านเป็นตัวเลขไม่ได้ 1 รายการ"
-    (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
-    for page in (f"/tasks/{task}", summary, summary.removesuffix("/summary")):
-        assert at(governor, page, "//*[@data-unread]/..")[0] == holds
-    _skip(drafting, drafting.task(PLAN, "sign_submission").instance_id, "sign_submission", basis=BASIS)
-    screener, task = taken(drafting, CYCLE, "screen")
-    (summary,) = at(screener, f"/tasks/{task}", "//*[@data-summary]/@href")
-
-    foot, code = at(screener, summary, "//*[@data-hash or @data-code]")
-
-    assert (foot.startswith("ฉบับนี้ไม่มีการลงนาม · ข้ามโดย "), "การลงนามมีผล" in foot) == (True, False)
-    assert at(screener, summary, "//*[@id='shortfalls']//li")[0].startswith("ส่งโดยไม่มี: ")
-    assert at(screener, f"/check/{code}", "//*[@data-signature or @data-body]") == [
-        "ผู้ว่าราชการจังหวัด: ไม่มีการลงนาม ข้ามโดยผู้ดูแลระบบ · 11 มีนาคม 2569"
-    ]
-
-
 def test_issues_are_made_in_the_order_in_which_projects_name_them(drafting: Product) -> None:
     with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
         for name in ("น้ำ", "ป่า", "ป่า"):

@@ -80,7 +80,7 @@ def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
     assert content.items["p"].parent == "s"
     assert content.items["p"].body == Project(
         name="ฝาย", reason="น้ำแล้ง\nทุกปี", first_year=2028, stated_total=800_000_000,
-        links=(Link(kind=Kind.GUIDELINE, uid="g"),), 
+        links=(Link(kind=Kind.GUIDELINE, uid="g"),),
         typed=(Typed(field="last_year", text="ปีหน้า"), Typed(field="code.egp", text="67019000123\n67019000456 @ ต้นปี")),
         parties=(Party(name=office, unit="TH-52-AGRI"), Party(name="ชมรมชาวนา", part="takes_part")),
         codes=(
@@ -93,12 +93,16 @@ def test_what_is_typed_goes_into_its_object_once(drafting: Product) -> None:
             Place(text="อ.งาว", area="5205", latitude=Decimal("13.75"), longitude=Decimal("100.5")),
         ),
     )  # fmt: skip
-    money = tuple(Money(year=year, satang=250_000_000, source="งบจังหวัด", expense="งบลงทุน") for year in (2028, 2029, 2030))
+    money = tuple(
+        Money(year=year, satang=250_000_000, source="งบจังหวัด", expense="งบลงทุน") for year in (2028, 2029, 2030)
+    )
     assert content.items[new].body == Activity(
         name="ก่อสร้าง", money=money, typed=(Typed(field="money.2032", text="ราวล้านหนึ่ง"),)
     )
     assert (window.save({}), plan(drafting).items) == ("", content.items), "saved again, nothing changes"
-    again = [Window(planner).values[key] for key in ("code.egp/1", "code.egp/1/at", "code.emenscr/0/at", f"{new}:expense")]
+    again = [
+        Window(planner).values[key] for key in ("code.egp/1", "code.egp/1/at", "code.emenscr/0/at", f"{new}:expense")
+    ]
     assert again == ["67019000456", "ต้นปี", "1/10/2570", "งบลงทุน"]
     own, elsewhere = html.fromstring(planner.get(PAGE).text).xpath("//*[@hx-include='#name']/@hx-get")
     plan(drafting, Item(uid="q", body=Project(name="ฝายน้ำล้นบ้านป่าตาล")))

@@ -9,6 +9,7 @@ from collections.abc import Mapping, Sequence
 from typing import Final
 
 from flask_babel import gettext as _
+from flask_babel import ngettext
 
 from web.cli.output import say, say_json, table
 from web.cli.read import finding_as_json, show_findings
@@ -19,6 +20,7 @@ from workflows.content.findings import Finding, Gap, findings_of
 from workflows.content.imports.lines import State
 from workflows.content.imports.proposal import Proposal, ProposedLine
 from workflows.content.queries import EditionContent
+from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 
@@ -77,6 +79,12 @@ def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json:
     if money := content.money():
         heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
         table("", heads, [list(map(baht, (*money.values(), sum(money.values()))))], right=heads)
+        if n := unread_amounts(content):
+            say(
+                ngettext(
+                    "without %(num)d amount that could not be read", "without %(num)d amounts that could not be read", n
+                )
+            )
     _show_gaps(content, findings)
 
 

@@ -25,6 +25,7 @@ from workflows.content.kinds import Project
 from workflows.content.old_books import old_books
 from workflows.content.queries import working_copy
 from workflows.content.sealing import damage_of_sealed, files_of_content
+from workflows.content.sums import unread_amounts
 from workflows.plans.concerning import editions_before
 from workflows.plans.documents import find_document, find_edition, has_content
 from workflows.plans.enclosures import SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
@@ -46,6 +47,7 @@ class InTheWay:
     warnings: int = 0  # other open ones that go along
     projects: int = 0
     satang: int = 0
+    unread: int = 0  # amounts that it leaves out
     unseen: int = 0  # parts of a draft that nobody has looked at
     is_sealed: bool = False
     is_broken: bool = False
@@ -94,6 +96,7 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             warnings=sum(one.answer is None for one in findings) - sum(one.answer is None for one in now),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
+            unread=unread_amounts(content),
             unseen=sum(one.unseen for one in parts),
             is_sealed=is_sealed,
             address=url_for("findings.index", **place_of(document.plan_key)),

@@ -26,6 +26,7 @@ from workflows.content.errors import SealBroken
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of, file_of
 from workflows.content.side_by_side import Compared, side_by_side
+from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content
 from workflows.content.working_copy import Act
 from workflows.plans.documents import find_edition, get_document, last_edition
@@ -78,6 +79,7 @@ class Became:
     after: int | None = None
     fields: Sequence[str] = ()  # the headings under which it says something else
     is_compared: bool = True  # the earlier content may not be for this reader
+    unread: tuple[int, int] = (0, 0)  # amounts that `before` and `after` leave out
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,6 +91,7 @@ class Differences:
     before: int  # satang of the whole plan
     after: int
     remarked: Collection[str]  # the objects to which, or to a part of which, a body has pinned something
+    unread: tuple[int, int]  # amounts that `before` and `after` leave out
 
 
 def became(old: Content, new: Opened, uid: str, act: Act | None) -> Became:
@@ -100,6 +103,7 @@ def became(old: Content, new: Opened, uid: str, act: Act | None) -> Became:
         old_name=name_of(was) if was and name_of(was) != name_of(item) else "",
         before=asked_for(old, uid), after=asked_for(new.content, uid),
         fields=_fields(old, new.content, uid) if act is Act.CHANGED else (),
+        unread=(unread_amounts(old, uid) if was else 0, unread_amounts(new.content, uid) if now else 0),
     )  # fmt: skip
 
 
@@ -112,7 +116,8 @@ def differences(
     about = select(Observation.about).where(Observation.unit == document.unit, Observation.about.is_not(None))
     pinned = set(read.session.scalars(about.distinct())) if first and _reads_remarks(document) else set()
     remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
-    return Differences(first, [one.act for one in compared.changes], compared.before, compared.after, remarked)
+    unread = unread_amounts(old), unread_amounts(new.content)
+    return Differences(first, [one.act for one in compared.changes], compared.before, compared.after, remarked, unread)
 
 
 def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:

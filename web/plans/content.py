@@ -22,6 +22,7 @@ contents = Blueprint("content", __name__)
 contents.add_app_template_filter(baht)
 contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
+contents.add_app_template_global(unread_amounts)
 
 
 @contents.get("/<cycle>/<unit>/files/<int:file_id>/content")

@@ -17,6 +17,7 @@ from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
+from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
 from workflows.lists.areas import full_name
@@ -52,6 +53,7 @@ class Told:
     name: str
     above: str  # the name of its parent; empty directly in the plan
     satang: int | None  # of a set or a project
+    unread: int  # amounts that it leaves out
     facts: Sequence[_Fact]
     figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # under a heading, year by year
     blocks: Sequence[Block]
@@ -79,6 +81,7 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
         name=name_of(item),
         above=name_of(above) if above is not None else "",
         satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
+        unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
         facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
         figures=[(title, years) for title, years in _figures(body) if years],
         blocks=body.blocks if isinstance(body, Section) else (),

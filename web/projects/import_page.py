@@ -15,6 +15,7 @@ from workflows.content.imports.lines import MONEY, OF_PEOPLE, TOTAL, Doubt, List
 from workflows.content.imports.projects import project_cells
 from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
 from workflows.content.kinds import Project
+from workflows.content.sums import unread_by_project
 from workflows.content.tree import Content, Item
 from workflows.lists.areas import full_name
 from workflows.lists.findings import Code, Finding, Place
@@ -44,8 +45,10 @@ class Lacking:
 
     projects: Sequence[Item[Project]]
     satang: int
+    unread: int  # amounts that it leaves out
     all_projects: int
     all_satang: int
+    all_unread: int
 
 
 def lacking(content: Content, meant: Collection[str] | None) -> Lacking | None:
@@ -54,8 +57,11 @@ def lacking(content: Content, meant: Collection[str] | None) -> Lacking | None:
         return None
     every, listed = content.every(Project), set(meant)
     others = [one for one in every if one.uid not in listed]
-    satang = sum(sum(content.money(one.uid).values()) for one in others)
-    return Lacking(others, satang, len(every), sum(content.money().values())) if others else None
+    if not others:
+        return None
+    satang, unread = sum(sum(content.money(one.uid).values()) for one in others), unread_by_project(content)
+    left_out = sum(unread[one.uid] for one in others)
+    return Lacking(others, satang, left_out, len(every), sum(content.money().values()), unread.total())
 
 
 class Review:
@@ -108,8 +114,11 @@ class Review:
 
     def satang(self) -> int:
         """Return the money that the list names in its years."""
-        cells = (cell for line in self.proposal.lines for cell in line.cells if cell.field.startswith(f"{MONEY}."))
-        return sum(cell.new for cell in cells if isinstance(cell.new, int))
+        return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
+
+    def unread(self) -> int:
+        """Count the cells of its years that hold something else than a number."""
+        return sum(isinstance(cell.new, str) for cell in self._of_years())
 
     def meant(self) -> list[str] | None:
         """Return the objects that a list of projects is about; None for a list of indicators alone."""
@@ -143,6 +152,9 @@ class Review:
     def done(self) -> Mapping[str, int]:
         """Return how many lines are new, changed and as they were."""
         return Counter(str(line.state) for line in self.proposal.lines)
+
+    def _of_years(self) -> list[Cell]:
+        return [cell for line in self.proposal.lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
     def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
         doubts = [cell_words(cell, line.kind)] if cell.doubt else []

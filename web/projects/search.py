@@ -87,6 +87,7 @@ def _found(read: Reading) -> Found:
     form = {
         "asked": asked,
         "total": search.total(),
+        "unread_of": search.unread,
         "plans": len(among),
         "has_office": bool(seen.seat),
         "is_own": bool(office),

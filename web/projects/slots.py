@@ -6,7 +6,20 @@ from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence
 from typing import Final
 
-from web.projects.fields import CODES, LINKED, OF_MONEY, PARTIES, PERIOD, PLACE, SET, TEXTS, halves, is_field, joined_halves, spelt
+from web.projects.fields import (
+    CODES,
+    LINKED,
+    OF_MONEY,
+    PARTIES,
+    PERIOD,
+    PLACE,
+    SET,
+    TEXTS,
+    halves,
+    is_field,
+    joined_halves,
+    spelt,
+)
 from workflows.content.errors import ContentRefused
 from workflows.content.imports.lines import MONEY, TOTAL
 

@@ -29,6 +29,7 @@ from workflows.content.findings import OF_THE_PLAN, Gap
 from workflows.content.kinds import Project, ProjectSet
 from workflows.content.models import ContentObject
 from workflows.content.summaries import summary_of
+from workflows.content.sums import unread_by_project
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import writable
@@ -63,6 +64,8 @@ def _listed(cycle: str, unit: str, assignment: BoundForm | None = None) -> str:
                 by_year[year] += satang
             if one.money:
                 by_set[one.parent] += one.satang
+        unread = unread_by_project(space.whole)
+        left_out = sum(unread[one.uid] for one in found) if unread else 0
         part, of_sets = part_of("page", len(found)), part_of("sets", len(by_set))
         shares = [(sets[uid].body.name if uid in sets else None, satang) for uid, satang in by_set.most_common()]
         done = done_by_others(read.session, space.document, space.whole, office.reads) if office else []
@@ -70,7 +73,7 @@ def _listed(cycle: str, unit: str, assignment: BoundForm | None = None) -> str:
         marks = _marks(space.content, [one.uid for one in lines if one.uid in space.content.items])
         return render_template(
             "projects/index.html", space=space, sets=sets, chosen=chosen, part=part, satang=by_year.total(),
-            lines=lines, is_narrowed=bool(words or chosen), of_sets=of_sets,
+            lines=lines, is_narrowed=bool(words or chosen), of_sets=of_sets, unread=left_out, unread_by=unread,
             marks=marks, office=office, alike=alike_elsewhere(space, office),
             done=[(one, told) for one in done if (told := done_words(one, space.whole))],
             giving=None if office or chosen not in sets else _giving(read, space, chosen, assignment),

@@ -42,7 +42,7 @@ def members(cycle: str, unit: str) -> str:
         lines = [(one, among[one.sha256]) for one in search.page(skip=paged.skip, limit=AT_ONCE)]
         return render_template(
             "writing/members.html", space=space, lines=lines, paged=paged, sought=words, plans=len(among),
-            copies=copies_in(space.content),
+            copies=copies_in(space.content), unread_of=search.unread,
         )  # fmt: skip
 
 

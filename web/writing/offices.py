@@ -20,6 +20,7 @@ from web.task_forms.date_limits import TODAY
 from workflows.content.assigned import Assigned, assigned_parts
 from workflows.content.assigning import assign, offices_to_ask
 from workflows.content.handing_in import part_of_run
+from workflows.content.sums import unread_amounts
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.organization.geography import provinces_around
 from workflows.organization.offices import offices_by_name
@@ -78,6 +79,7 @@ def part_panel(read: Reading, task: Task) -> Panel | None:
     if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
         satang = sum(sum(part.whole.money(one).values()) for one in part.share.projects)
         context |= {"count": len(part.share.projects), "satang": satang, "others": part.others}
+        context["unread"] = sum(unread_amounts(part.whole, one) for one in part.share.projects)
         context["lines"] = shown(read, part.whole, part.in_the_way)
     title = _("The part that your office writes")
     return Panel("part", title, "writing/_panel_part.html", context, first=True, warns="writing/_warns_part.html")

@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from typing import Final
 
@@ -11,8 +12,10 @@ from sqlalchemy import ColumnElement, and_, func, or_, select
 from sqlalchemy.orm import Session, aliased
 
 from engine import sought_words
-from workflows.content.models import SealedProject
-from workflows.content.sums import totals_of
+from workflows.content.errors import SealBroken
+from workflows.content.models import ContentFile, SealedProject
+from workflows.content.sealing import sealed_bytes
+from workflows.content.sums import SIGNS_OF_UNREAD, totals_of, unread_in_file
 from workflows.lists.areas import DISTRICT, PROVINCE
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.reach import READS, Reached, reader_of
@@ -24,6 +27,7 @@ _MOST_WORDS: Final = 8
 _MOST_EDITIONS: Final = 2_000
 """Two of each plan: those of the whole nation in ten cycles."""
 _OF_ITS_UNIT: Final = and_(CycleUnit.cycle_id == Document.cycle_id, CycleUnit.unit == Document.unit)
+_unread: dict[str, Counter[str]] = {}
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,6 +56,7 @@ class Tally:
 
     projects: int
     satang: int
+    unread: int = 0  # amounts that `satang` leaves out
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,10 +118,21 @@ class Search:
         self._groups = session.execute(
             wanted.where(*self._fits).group_by(SealedProject.sha256, SealedProject.areas)
         ).all()
+        self._unread = _unread_of(session, among)
+        self._left_out: Counter[tuple[str, str]] = Counter()
+        if having := [sha256 for sha256, its in self._unread.items() if its]:
+            named = select(SealedProject.sha256, SealedProject.areas, SealedProject.uid)
+            for sha256, areas, uid in session.execute(named.where(*self._fits, SealedProject.sha256.in_(having))):
+                self._left_out[sha256, areas] += self._unread[sha256][uid]
+
+    def unread(self, project: SealedProject) -> int:
+        """Count the amounts of one of them that are no numbers."""
+        return self._unread[project.sha256][project.uid]
 
     def total(self) -> Tally:
         """Return what all of them come to."""
-        return Tally(sum(group[2] for group in self._groups), sum(int(group[3]) for group in self._groups))
+        count, satang = sum(group[2] for group in self._groups), sum(int(group[3]) for group in self._groups)
+        return Tally(count, satang, self._left_out.total())
 
     def page(self, *, skip: int, limit: int) -> Sequence[SealedProject]:
         """Return some of them, those that ask for most first."""
@@ -129,13 +145,15 @@ class Search:
         digits = DISTRICT if province else PROVINCE
         counts: Counter[str] = Counter()
         sums: Counter[str] = Counter()
+        unread: Counter[str] = Counter()
         for sha256, areas, count, satang in self._groups:
             named = areas.split() or [self._among[sha256].document.unit.removeprefix("TH-")]
             within = (one for one in named if one.isdecimal() and len(one) >= digits and one.startswith(province))
             for area in {one[:digits] for one in within} or {""}:
                 counts[area] += count
                 sums[area] += int(satang)
-        return {area: Tally(count, sums[area]) for area, count in counts.most_common()}
+                unread[area] += self._left_out[sha256, areas]
+        return {area: Tally(count, sums[area], unread[area]) for area, count in counts.most_common()}
 
     def points(self) -> list[tuple[str, float, float]]:
         """Return name, latitude and longitude of places; more than `MOST_POINTS` where some are left out."""
@@ -143,6 +161,20 @@ class Search:
         found = self._session.execute(wanted.order_by(SealedProject.satang.desc()).limit(MOST_POINTS + 1))
         pairs = ((name, point.split(",")) for name, points in found for point in points.split())
         return [(name, float(latitude), float(longitude)) for name, (latitude, longitude) in pairs]
+
+
+def _unread_of(session: Session, hashes: Collection[str]) -> dict[str, Counter[str]]:
+    """Return by project the unreadable amounts of sealed files; each is looked through once, by the database."""
+    found = {sha256: its for sha256 in hashes if (its := _unread.get(sha256)) is not None}
+    if new := {sha256: Counter[str]() for sha256 in hashes if sha256 not in found}:
+        may_have = or_(*(ContentFile.body.contains(sign) for sign in SIGNS_OF_UNREAD))
+        for sha256 in session.scalars(select(ContentFile.sha256).where(ContentFile.sha256.in_(new), may_have)).all():
+            with suppress(SealBroken):
+                new[sha256] = unread_in_file(sealed_bytes(session, sha256))
+        if len(_unread) >= _MOST_EDITIONS:
+            _unread.clear()
+        _unread.update(new)
+    return found | new
 
 
 def _conditions(wish: Wish) -> list[ColumnElement[bool]]:

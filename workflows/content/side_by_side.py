@@ -8,7 +8,7 @@ from typing import Final, NamedTuple
 from workflows.content.comparison import Change, changes_between
 from workflows.content.kinds import BODIES, Body
 from workflows.content.rows import Cut, cut_up, item_in
-from workflows.content.sums import asked_in
+from workflows.content.sums import asked_in, may_have_unread
 from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.values import Kind
 
@@ -29,7 +29,8 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
     """Compare two canonical files; `known` is what the new one says, where that has been read."""
     (old_frame, was), (new_frame, now) = cut_up(old), cut_up(new)
     same = {uid for uid, one in now.items() if was.get(uid) == one}
-    wanted = _concerned(was, now, same)
+    to_count = {uid for uid in same if may_have_unread(now[uid].rest)} if may_have_unread(new) else set()
+    wanted = _concerned(was, now, same - to_count)  # both sides tell how many amounts their sums leave out
     come = {uid: known.items[uid] if known else item_in(now[uid].entry()) for uid in wanted & now.keys()}
     gone = {uid: item_in(was[uid].entry()) for uid in (wanted & was.keys()) - same}
     linked = {link.uid for one in (*come.values(), *gone.values()) for link in one.body.links}

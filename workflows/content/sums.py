@@ -22,6 +22,8 @@ from workflows.plans.models import PlanFile
 _MOST_KNOWN: Final = 2_000
 _OF_A_YEAR: Final = "money."
 _STATED: Final = "total"
+SIGNS_OF_UNREAD: Final = (f'"field":"{_OF_A_YEAR}', f'"field":"{_STATED}"')
+"""A canonical file that has neither leaves no amount out."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,8 +51,6 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     except SealBroken:
         return None
     objects = orjson.loads(written)["objects"]  # no objects are made of them: an agenda lists a hundred plans
-    typed = (text["field"] for one in objects for text in one["body"].get("typed", ()))
-    has_unread = any(field.startswith((_OF_A_YEAR, _STATED)) for field in typed)
     totals = Totals(
         projects=sum(one["kind"] == Kind.PROJECT for one in objects),
         satang=asked_in(objects),
@@ -59,7 +59,7 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
             for one in objects
             if one["kind"] == Kind.SECTION
         ),
-        unread=unread_amounts(from_file(written)) if has_unread else 0,
+        unread=unread_in_file(written).total(),
     )
     if len(_known) >= _MOST_KNOWN:
         _known.clear()
@@ -73,14 +73,30 @@ def asked_in(entries: Iterable[Mapping[str, Any]]) -> int:
     return sum(amount["satang"] for amount in money if amount["stage"] == Stage.ASKED)
 
 
-def unread_amounts(content: Content, projects: Iterable[Item[Project]] | None = None) -> int:
-    """Count the amounts that are no numbers, and so in no sum; a project's total only where it has no other."""
-    count = 0
-    for project in content.every(Project) if projects is None else projects:
-        fields = [one.field for item in content.within(project.uid) for one in item.body.typed]
-        of_years = sum(field.startswith(_OF_A_YEAR) for field in fields)
-        count += of_years or (_STATED in fields and not any(content.money(project.uid).values()))
-    return count
+def unread_amounts(content: Content, uid: str | None = None) -> int:
+    """Count the amounts of an object or the plan that are no numbers, and so in no sum."""
+    return unread_by_project(content, uid).total()
+
+
+def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
+    """Count them by project; a project's total only where it has no other. Only what keeps a text is looked at."""
+    of_years: Counter[str] = Counter()
+    stated: set[str] = set()
+    for item in [one for one in (content.within(uid) if uid else content.items.values()) if one.body.typed]:
+        project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
+        of_years.update(project for one in item.body.typed if one.field.startswith(_OF_A_YEAR))
+        stated.update(project for one in item.body.typed if one.field == _STATED)
+    return of_years | Counter(one for one in stated if not any(content.money(one).values()))
+
+
+def unread_in_file(written: bytes) -> Counter[str]:
+    """Count the same in a canonical file, which is read only where it may have any."""
+    return unread_by_project(from_file(written)) if may_have_unread(written) else Counter()
+
+
+def may_have_unread(written: bytes) -> bool:
+    """Tell whether a canonical file, or a part of one, may have such an amount."""
+    return any(sign.encode() in written for sign in SIGNS_OF_UNREAD)
 
 
 def money_by_set(content: Content) -> list[tuple[str | None, int]]:

@@ -25,7 +25,7 @@ class Total:
 
 
 def wrong_totals(rows: Sequence[Money], totals: Sequence[Total]) -> Iterator[Finding]:
-    """Yield each total that is the sum of none of its spans, with the difference from the nearest, as far as it was read."""
+    """Yield each total that is the sum of none of its spans, with the difference from the nearest."""
     running: list[Sums] = [Counter()]
     unread = [0]
     for money in rows:

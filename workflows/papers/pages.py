@@ -57,10 +57,7 @@ def summary_of(words: Wording, layout: Layout, issues: Issues) -> Iterator[Sheet
 
     def sheet(page: str, name: str, it: Subject, rows: Mapping[str, Sequence[Subject]]) -> Sheet:
         shown = (table for (table,) in layout[page][keys.TABLE] if rows[table] or table != keys.INDICATORS)
-        made = _sheet(layout[page], name, it, [table_of(layout[table], it, rows[table]) for table in shown])
-        if unread := unread_amounts(content, it.projects):
-            return replace(made, notes=[_UNREAD.format(words.style.number(unread)), *made.notes])
-        return made
+        return _sheet(layout[page], name, it, [table_of(layout[table], it, rows[table]) for table in shown])
 
     if keys.OVERVIEW in layout:
         whole = Subject(words, projects=[one for issue, _projects in issues for one in issue.projects])
@@ -99,12 +96,14 @@ def _indicators(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
 def _sheet(page: Section, name: str, it: Subject, tables: Sequence[Table]) -> Sheet:
     wide = page[keys.PAPER][0][0] == keys.WIDE
     lines = ((label, text, told(text, it)) for label, text in page[keys.LINE])
+    unread = sum(unread_amounts(it.words.content, one.uid) for one in it.projects)
+    left_out = [_UNREAD.format(it.words.style.number(unread))] if unread else []
     return Sheet(
         form=worded(page[keys.FORM][0][0], it),
         name=name,
         title=[line for (title,) in page[keys.TITLE] for line in worded(title, it).split("\n")],
         lines=[(worded(label, it), said) for label, text, said in lines if said != NOTHING or _OPTIONAL not in text],
         tables=[one.fitted(wide=wide) for one in tables],
-        notes=[worded(text, it) for (text,) in page[keys.NOTE]],
+        notes=[*left_out, *(worded(text, it) for (text,) in page[keys.NOTE])],
         wide=wide,
     )

@@ -91,8 +91,8 @@ def test_a_total_says_how_many_amounts_it_leaves_out(fields: str, has_money: boo
     typed = tuple(Typed(field=field, text="ประมาณสี่สิบล้าน") for field in fields.split())
     forms = filled(as_file(plan(project={"typed": typed}, activity={} if has_money else {"money": ()})), DRAFT, Style())
 
-    told = [note for sheet in forms.summary for note in sheet.notes if "ไม่รวม" in note]
-    assert told == ([f"หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่อ่านเป็นตัวเลขไม่ได้ {count} รายการ"] * 2 if count else [])
+    told = [note for sheet in (*forms.summary, *forms.briefs) for note in sheet.notes if "ไม่รวม" in note]
+    assert told == ([f"หมายเหตุ: ยอดรวมนี้ไม่รวมจำนวนเงินที่อ่านเป็นตัวเลขไม่ได้ {count} รายการ"] * 3 if count else [])
 
 
 def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:
