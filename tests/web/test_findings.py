@@ -97,13 +97,13 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     assert at(planner, f"/tasks/{task}", "//*[@data-blocking]") == []
 
     (warned,) = at(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
-    assert ("คำเตือน 9 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
+    assert ("คำเตือน 10 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
     planner.post(FINDINGS, {"finding": twice, "likeness": "same"})
     assert "งบประมาณจึงนับซ้ำ" in planner.get(FINDINGS).text
     *ways, note = at(planner, FINDINGS, "//*[@data-remove]/@href | //*[@data-twice]")
     assert (ways, "นับซ้ำ" in note) == ([f"{LAMPANG}/projects/{one}/remove" for one in (again, uid)], True)
     pair, warned, sends = at(planner, f"/tasks/{task}", "//*[@data-twice]//li | //*[@data-warnings or @data-sends]")
-    assert (pair, "คำเตือน 8 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)
+    assert (pair, "คำเตือน 9 ข้อ" in warned) == ("โครงการ: โครงการสร้างฝาย · “สร้างฝาย”", True)
     assert sends == "เนื้อหาแผน: 2 โครงการ รวม 5,000,000 บาท"
     planner.post(FINDINGS, {"finding": twice, "reopen": "1"})
 

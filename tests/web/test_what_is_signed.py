@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import io
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -16,7 +17,9 @@ from tests.acceptance.story import LETTER, MEETING
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import Product
 from tests.web.test_shown_editions import A_PDF
+from workflows import definitions
 from workflows.plans.models import Consultation, PlanFile, Sending
+from workflows.plans.states import uninvited
 
 LAMPANG = "TH-52"
 PLANNER = f"province_strategy@{LAMPANG}"
@@ -234,6 +237,8 @@ def test_a_returned_invitation_says_why_and_takes_another_edition(story: Bodies)
     signing, _sent = opened(story, "sign_invitation")
     assert "สอง.pdf" in decided(story.page(signing))
     told = words(story.page(signing), "//*[@data-left-out]")
+    asked = re.search(r"some one in (\[.*?\])", str(definitions.form("consultation-meeting")))
+    assert re.findall(r"\w+", asked[1]) == uninvited(()), "the organiser is asked about the same sectors"
     assert told.count("ยังไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, หน่วยงานอื่นของรัฐ") == 2, "also beside the button"
     story.do("sign_invitation", LETTER, "sign", unit=LAMPANG)
     opinion = story.page(story.task("give_opinion", LAMPANG))
