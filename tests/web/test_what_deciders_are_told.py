@@ -35,7 +35,8 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
     (summary,) = at(governor, f"/tasks/{task}", "//*[@data-summary]/@href")
     for page in (f"/tasks/{task}", summary, summary.removesuffix("/summary"), "/projects"):
         assert at(governor, page, f"{NOTES}/..")[0] == f"3 โครงการ รวม 5,000,000 บาท {one}"
-    assert at(governor, summary, "//tfoot/tr") == [f"รวม (บาท) {one} 5,000,000"]
+    assert at(governor, summary, "//tfoot/tr") == ["รวม (บาท) 5,000,000", one]
+    assert at(governor, summary, "//*[@id='open']//th")[0].startswith("แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมาย")
     sought = {"/projects": 2, "/projects?q=ฝาย": 0, "/projects/map": 2}
     assert {page: at(governor, page, NOTES).count(one) for page in sought} == sought
     pair = ["โครงการ: โครงการสร้างฝาย · “สร้างฝาย”"]

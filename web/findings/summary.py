@@ -22,6 +22,7 @@ from web.plans.files import damaged, readable_content, write_down
 from web.text.content import GAPS, KINDS
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
+from workflows.content.findings import OF_THE_PLAN
 from workflows.content.kinds import Indicator, Project, Target
 from workflows.content.old_books import old_books
 from workflows.content.sealing import bytes_of
@@ -53,6 +54,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
         deciding = deciding_on(document, edition)
+        waiting = Counter(one.code for one in findings if one.is_open).most_common()
         page = render_template(
             "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
             whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
@@ -68,7 +70,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
                 one.body for one in content.every(Indicator)
                 if (above := content.above(one)) is not None and above.body.kind in _MEASURED
             ],
-            waiting=[(GAPS[code], n) for code, n in Counter(one.code for one in findings if one.is_open).most_common()],
+            waiting=[(GAPS[code], n) for code, n in sorted(waiting, key=lambda one: one[0] not in OF_THE_PLAN)],
             aside=shown(read, content, [one for one in findings if not one.is_open]),
             remarks=observations(read.session, document.unit, only_open=True) if is_own(document) else (),
         )  # fmt: skip
