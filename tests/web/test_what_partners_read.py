@@ -184,6 +184,7 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     assert (sent["v:edition"], len(at(planner, f"/tasks/{task}", "//*[@data-unamended]"))) == ("2", 2)
     asked = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
     assert "ยังไม่ได้แก้ไข" in asked.xpath("string(//*[@class='field-question'])")
+    assert len(asked.xpath("//*[@data-unamended]")) == 1, "the question stands in the place of the first notice"
     sure = {"sure": asked.xpath("//input[@name='sure']/@value")[0]}
     assert planner.post(f"/tasks/{task}/complete", sent | sure).status_code == 303
     drafting.engine.run_due()
