@@ -10,7 +10,6 @@ from workflows.content import queries
 from workflows.content.kinds import Activity, Project
 from workflows.content.project_index import rebuild
 from workflows.content.project_search import Search, Searched, Tally, Wish, not_indexed, searched_by
-from workflows.content.rows import around_project
 from workflows.content.similar import in_sealed
 from workflows.content.summaries import summary_of
 from workflows.content.tree import Item
@@ -58,7 +57,7 @@ def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> N
         own = searched_by(session, Sight("TH-52"), "governor@TH-52", cycle="another")
         assert (own.sources, len(own.cycles)) == ({}, 1)
         assert list(queries.working_copy(uow, document.plan_key).of_projects(summary_of)) == ["a", "b"]
-        assert list(queries.working_copy(uow, document.plan_key, around_project("b1")).items) == ["b", "b1"]
+        assert list(queries.working_copy(uow, document.plan_key).around_project("b1").items) == ["b", "b1"]
 
         with writing(uow, document.plan_key) as copy:
             copy.remove("a")

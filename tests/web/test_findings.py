@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from sqlalchemy import select, text
+from sqlalchemy import event, select, text
 from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
@@ -129,7 +129,11 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     with drafting.engine.reading() as read:
         newest = read.session.scalar(text("SELECT max(id) FROM plan_file WHERE role = 'content'"))
     assert at(governor, summary, "//*[@id='shortfalls']//li")[0].startswith("เอกสารที่ต้องส่งยังขาด: ")
+    statements = []
+    with drafting.engine.reading() as read:
+        event.listen(read.session.connection().engine, "before_cursor_execute", lambda *one: statements.append(one[2]))
     changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", "//*[@id='changes']//*[self::h2 or self::li]")
+    assert ("plan_sending" in str(statements), "plan_cycle_due" in str(statements)) == (True, False), "not all the plan"
     assert changes[0] == "เทียบกับฉบับที่ 1"
     assert [(one[:6], one[-13:]) for one in changes[1:]] == [("ขุดสระ", "2,500,000 บาท")]
     compared = f"{LAMPANG}/files/{newest}/content/compare"

@@ -124,6 +124,14 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     last = planner.get(f"{LAMPANG}/projects?page=99")
     assert (said(last, "//*[@data-holds]"), len(said(last, "//*[@data-row-link]"))) == (["120 โครงการ รวม 120 บาท"], 20)
     assert ("plan_document" in str(statements), "content_object.body" in str(statements)) == (True, False)
+    assert sum("FROM content_finding_rule" in one for one in statements) == 1
+    statements.clear()
+    assert (planner.get(f"{LAMPANG}/projects/p7").status_code, "content_object.body" in str(statements)) == (200, False)
+    with drafting.engine.unit_of_work() as uow, writing(uow, PLAN) as copy:
+        copy.change("p7", Project(name="ขุดลอกลำห้วย"))
+    statements.clear()
+    assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
+    assert (len(statements) <= 12, sum("plan_document.plan_key =" in one for one in statements)) == (True, 1)
     assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
     shown = planner.get(upload(planner, workbook(HEADS[:4], ("ฝายที่ 0", None, None, 1))).location)
     assert said(shown, "//*[@data-lacking]//li")[-2:] == ["ฝายที่ 5", "และอีก 114 รายการ"]

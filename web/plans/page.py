@@ -8,9 +8,6 @@ from dataclasses import dataclass, replace
 from functools import cache, partial
 
 from flask import render_template
-from flask_babel import LazyString
-from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 
 from engine import Task, TaskFilter
@@ -29,6 +26,7 @@ from web.plans.rejections import open_objection, said_in_steps
 from web.plans.run_history import told_by_runs
 from web.plans.runs import chosen_run, repair_url, runs_of
 from web.plans.standing import Onlooker, Wait, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.tabs import Tab, tabs_of
 from web.plans.uploads import UploadProblem, Wanted
 from web.plans.usual_kind import usual_kind
 from web.plans.vacant import vacant_in
@@ -60,7 +58,6 @@ from workflows.plans.states import (
     DocumentState,
     EditionState,
     FileRole,
-    Level,
     ObservationState,
     StepState,
 )
@@ -73,15 +70,6 @@ ALL = "all"
 _HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
 MOST_TASKS = 200
 MOST_HAPPENINGS = 200
-
-
-@dataclass(frozen=True, slots=True)
-class Tab:
-    """A part of the page that has an address of its own."""
-
-    code: str
-    name: LazyString
-    count: int | str | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -198,9 +186,14 @@ def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
     Raises:
         PlanNotFound: There is none, or it belongs to others; both are told alike.
     """
-    document = get_document(read.session, plan_key)
+    return visible(read, user, get_document(read.session, plan_key))
+
+
+def visible(read: Reading, user: SignedIn, document: Document) -> Document:
+    """Return the same of a plan that is at hand."""
     if not (sees_plan(read.session, sight_of(user), document.cycle_id, document.unit) or in_hand(read, user, document)):
-        raise PlanNotFound(f"Expected a plan {plan_key!r} that this person sees, but it is another's.", plan=plan_key)
+        key = document.plan_key
+        raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
     return document
 
 
@@ -345,25 +338,6 @@ def render_page(
         beside=False,
         back="",
     )
-
-
-def tabs_of(page: PlanPage) -> list[Tab]:
-    """Return the tabs with what stands in them counted."""
-    files = sum(len(edition.files) for edition in page.editions) + len(page.files)
-    remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
-    opinions = sum(len(consultation.opinions) for consultation in page.consultations)
-    is_cluster = page.summary.level == Level.CLUSTER
-    came = [row.received_at for row in page.inputs] if is_cluster else [row.returned_at for row in page.owed]
-    sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
-    return [
-        Tab("documents", _l("Documents"), files),
-        Tab("history", _l("History")),
-        Tab("observations", _l("Remarks"), remarks),
-        Tab("consultations", _l("Consultation"), opinions),
-        Tab("data", _l("Input of the provinces") if is_cluster else _l("Data asked for"), sent),
-        Tab("diagram", _l("Diagram")),
-        Tab("dates", _l("Due dates")),
-    ]
 
 
 def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:

@@ -11,16 +11,16 @@ from sqlalchemy import ColumnElement
 
 from engine import NotAuthorized
 from web.core.composition import Reading
-from web.plans.page import is_kept_from_drafts, may_draft, visible_document
+from web.plans.page import is_kept_from_drafts, may_draft, visible
 from workflows.content.assigned import assigned_parts
-from workflows.content.queries import whole_and_parts, working_copy
+from workflows.content.queries import copy_of, whole_and_parts
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import POLICY, writable
 from workflows.plans.cycles import plan_key
-from workflows.plans.documents import get_document, last_edition
+from workflows.plans.documents import get_document, last_number
 from workflows.plans.models import Document
-from workflows.plans.states import FINAL_STATES, EditionState
+from workflows.plans.states import FINAL_STATES
 
 OF_PROJECTS: Final = frozenset({Kind.PROJECT_SET, Kind.PROJECT, Kind.ACTIVITY})
 """What is written on the pages of projects, with all that stands below it."""
@@ -57,7 +57,7 @@ def written_plan(read: Reading, cycle: str, unit: str) -> tuple[Document, bool]:
     document = get_document(read.session, plan_key(cycle, unit))
     if not may_draft(current_user, document) and assigned_parts(read, document, to=current_user.actor.groups):
         return document, True
-    return visible_document(read, current_user, document.plan_key), False
+    return visible(read, current_user, document), False
 
 
 def plan_to_write(read: Reading, cycle: str, unit: str) -> Document:
@@ -82,20 +82,18 @@ def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], 
     if has_parts and or_parts:
         whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
     else:
-        # A reading is the system's own, so the query by itself would refuse nobody.
         POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
         if is_kept_from_drafts(current_user, document):
             raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
-        whole = content = working_copy(read, document.plan_key, *only)
-    last = last_edition(read.session, document)
-    sealed = last.number if last is not None and last.state != EditionState.DRAFT else None
+        whole = content = copy_of(read.session, document, *only)
+    last, is_draft = last_number(read.session, document)
     return Workspace(
         document=document,
         content=content,
         whole=whole,
         may_write=may_draft(current_user, document) and document.state not in FINAL_STATES,
-        edition=1 if last is None else last.number + (sealed is not None),
-        sealed=sealed,
+        edition=last + (not is_draft),
+        sealed=last if last and not is_draft else None,
     )
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from typing import Any, TypeVar
 
@@ -36,10 +36,11 @@ from workflows.lists.years import read_typed_year
 from workflows.plans.errors import PlanNotFound
 
 B = TypeVar("B", Project, Activity)
+_Around = Callable[[], Surroundings]  # read only where a place or an office is typed
 
 
 def write(
-    copy: WorkingCopy, content: Content, project: Item[Project], changed: Mapping[str, str], around: Surroundings
+    copy: WorkingCopy, content: Content, project: Item[Project], changed: Mapping[str, str], around: _Around
 ) -> None:
     """Change a project; an activity that it does not have yet begins with the first thing that is typed into it."""
     by_object: defaultdict[str, dict[str, str]] = defaultdict(dict)
@@ -66,7 +67,7 @@ def write(
         copy.move(project.uid, own[SET] if copy.find(own[SET]) is not None else None)
 
 
-def _of_both(body: B, fields: Mapping[str, str], around: Surroundings) -> B:
+def _of_both(body: B, fields: Mapping[str, str], around: _Around) -> B:
     body = replace(body, name=fields.get("name", body.name))
     if PLACE in fields:
         had = {place_line(one): one for one in body.places if one.area}
@@ -77,7 +78,7 @@ def _of_both(body: B, fields: Mapping[str, str], around: Surroundings) -> B:
         if name in fields:
             units = {party_line(one): one.unit for one in body.parties}
             lines = fields[name].splitlines()
-            named = [Party(name=line, unit=units.get(line) or around.office(line), part=part) for line in lines]
+            named = [Party(name=line, unit=units.get(line) or around().office(line), part=part) for line in lines]
             body = replace(body, parties=_instead(body.parties, part, named))
     return body
 
@@ -86,9 +87,9 @@ def _instead(had: Sequence[Party], part: Part, named: Sequence[Party]) -> tuple[
     return tuple(sorted((*named, *(one for one in had if one.part is not part)), key=lambda one: one.part))
 
 
-def _place(place: Place, known: Mapping[str, str | None], around: Surroundings) -> Place:
+def _place(place: Place, known: Mapping[str, str | None], around: _Around) -> Place:
     """A name that only resembles an area is not taken for it: whoever types can choose it."""
-    found, doubt = around.place(place.text)
+    found, doubt = around().place(place.text)
     return replace(place, area=known.get(place.text) or (found.area if doubt is None else None))
 
 

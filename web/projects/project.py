@@ -20,7 +20,7 @@ from web.projects.blueprint import blueprint
 from web.projects.fields import CODES, EXPENSES, LINKED, TEXTS, fields_of
 from web.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
 from web.projects.slots import slots_for, slots_in, spread
-from web.projects.space import Office, plan_for_lists, project_space
+from web.projects.space import Office, plan_for_lists, space_around
 from web.writing.offices import office_names
 from web.writing.paragraphs import differences
 from web.writing.removing import remove_as_seen, say_it_stays
@@ -30,7 +30,6 @@ from workflows.content import commands
 from workflows.content.done_by_others import done_by_others
 from workflows.content.findings import OF_A_BRIEF
 from workflows.content.kinds import Activity, Indicator, Project
-from workflows.content.rows import around_project
 from workflows.content.tree import Item
 from workflows.content.values import Kind
 from workflows.content.working_copy import new_uid
@@ -47,7 +46,7 @@ _BLANK: Final = 4
 def show(cycle: str, unit: str, uid: str) -> str | Response:
     """Show a project; the address of an activity shows its project with that one open."""
     with reading() as read:
-        space, office = project_space(read, cycle, unit, around_project(uid))
+        space, office = space_around(read, cycle, unit, uid)
         if office is not None and uid not in space.content.items:
             lost = done_by_others(read.session, space.document, space.whole, office.reads)
             if any(one.uid == uid for one in lost):
@@ -141,6 +140,6 @@ def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[
 
 def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
     plan_for_lists(read, cycle, unit)
-    space, _office = project_space(read, cycle, unit, around_project(uid))
+    space, _office = space_around(read, cycle, unit, uid)
     project_of(space, uid)
     return space

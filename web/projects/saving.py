@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
+from functools import cache
 from http import HTTPStatus
 from typing import cast
 
@@ -20,14 +21,13 @@ from web.projects.changing import write
 from web.projects.fields import fields_of
 from web.projects.project import clashes_in_words, page, project_of
 from web.projects.slots import gathered, slots_in, spread
-from web.projects.space import project_space
+from web.projects.space import space_around
 from web.text.formatting import clock_time
 from web.writing.saving import Outcome, Sent, but
 from web.writing.views import gone, plan_of
 from workflows.content.kinds import Project
 from workflows.content.matching import Surroundings
 from workflows.content.merging import merge
-from workflows.content.rows import around_project
 from workflows.content.tree import Item
 from workflows.content.values import Kind
 from workflows.content.working_copy import writing_parts
@@ -46,7 +46,7 @@ def save(cycle: str, unit: str, uid: str) -> Response:
     both = ""
     if outcome.clashes:
         with reading() as read:
-            space, office = project_space(read, cycle, unit, around_project(uid))
+            space, office = space_around(read, cycle, unit, uid)
             clashing = clashes_in_words(read, space, outcome)
             if not is_script:
                 shown = page(read, space, office, project_of(space, uid), focus=uid, left=outcome, clashing=clashing)
@@ -75,7 +75,7 @@ def _saved(uow: UnitOfWork, plan_key: str, uid: str, sent: Sent) -> Outcome | No
         merged = merge(base, yours, theirs, sent.chosen)
         merged = replace(merged, kept={**merged.kept, **_lent_name(merged.kept, theirs)})
         if changed := {name: text for name, text in merged.kept.items() if text != theirs[name]}:
-            write(copy, content, project, changed, Surroundings.of(uow.session, copy.frame.unit))
+            write(copy, content, project, changed, cache(lambda: Surroundings.of(uow.session, copy.frame.unit)))
     return Outcome(
         uid,
         Kind.PROJECT,

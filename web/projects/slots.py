@@ -72,18 +72,22 @@ def spread(slots: Slots, fields: Mapping[str, str], typed: Mapping[str, str] | N
     """Return fields as inputs; a list that says what was `typed` keeps its gaps, so that nothing moves under a hand."""
     inputs: dict[str, str] = {}
     for name, keys in slots.items():
-        text, own = fields.get(name, ""), _entries(name, keys, typed or {})
+        text, has_halves = fields.get(name, ""), _has_halves(name)
         entries = [text] if keys == [name] else text.splitlines()
-        if len(keys) > 1 and MONEY not in name and spelt(name, own) == text:
-            entries = [spelt(name, [one]) for one in own]
+        if len(keys) > 1 and MONEY not in name and spelt(name, own := _entries(name, keys, typed or {})) == text:
+            entries = [one and spelt(name, [one]) for one in own]
         for key, entry in zip(keys, [*entries, *[""] * len(keys)], strict=False):
-            inputs |= dict(zip((key, key + POINT), halves(entry), strict=True)) if _has_halves(name) else {key: entry}
+            if has_halves:
+                inputs[key], inputs[key + POINT] = halves(entry)
+            else:
+                inputs[key] = entry
     return inputs
 
 
 def _entries(name: str, keys: Sequence[str], inputs: Mapping[str, str]) -> list[str]:
-    points = [inputs.get(key + POINT, "") if _has_halves(name) else "" for key in keys]
-    return [joined_halves(inputs.get(key, ""), point) for key, point in zip(keys, points, strict=True)]
+    if _has_halves(name):
+        return [joined_halves(inputs.get(key, ""), inputs.get(key + POINT, "")) for key in keys]
+    return [inputs.get(key, "") for key in keys]
 
 
 def _has_halves(name: str) -> bool:

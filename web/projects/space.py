@@ -50,6 +50,15 @@ def project_space(read: Reading, cycle: str, unit: str, *only: ColumnElement[boo
     return space, Office(reads, writes, list(at_work.values()))
 
 
+def space_around(read: Reading, cycle: str, unit: str, uid: str) -> tuple[Workspace, Office | None]:
+    """Return the same for the page of one project or activity: its unit sees no other project there."""
+    space, office = project_space(read, cycle, unit)
+    if office is None:
+        own = space.whole.around_project(uid)
+        space = replace(space, content=own, whole=own)
+    return space, office
+
+
 def plan_for_lists(read: Reading, cycle: str, unit: str, *, holds: bool = False) -> tuple[Document, Share | None]:
     """Return the plan of an address to a writer, or to an office with its share; raises as `writable_share` does."""
     return writable_share(read, written_plan(read, cycle, unit)[0].plan_key, holds=holds, actor=current_user.actor)

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import math
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass
 from functools import lru_cache
-from typing import Final
+from itertools import compress
+from typing import Final, cast
 
 from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Content, Item
@@ -34,19 +35,23 @@ class Pair:
 def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator[Pair]:
     """Yield each project that resembles an earlier one, once; those that repeat another come first.
 
-    With `among`, the others are sought only for the works of these projects.
+    With `among`, they are sought only for the works of these projects.
     """
     projects, works_by_uid = content.every(Project), content.of_projects(_works)
-    repeated = set()
-    for pair in _repeated(content, projects):
-        repeated.add(pair.again.uid)
-        yield pair
+    identities = content.of_projects(_identity)
     if among is not None:
         wanted = {works_by_uid[uid] for uid in among}
-        projects = [one for one in projects if works_by_uid[one.uid] in wanted]
+        projects = list(compress(projects, map(wanted.__contains__, works_by_uid.values())))
+        there = {identities[one.uid].where for one in projects}
+        identities = {uid: one for uid, one in identities.items() if one.where in there}
+    repeated = set()
+    for pair in _repeated(content, identities):
+        repeated.add(pair.again.uid)
+        yield pair
+    places = content.of_projects(_place)
     alike: dict[str, list[tuple[Item[Project], Place]]] = {}
     for project in projects:
-        works, place = works_by_uid[project.uid], _place(content, project)
+        works, place = works_by_uid[project.uid], places[project.uid]
         if works and project.uid not in repeated:
             earlier = alike.setdefault(works, [])
             found = [Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := _kind(place, its))]
@@ -60,10 +65,11 @@ def _works(_content: Content, project: Item[Project]) -> str:
     return _PARTICULAR.sub("", works_of(project.body.name))
 
 
-def _repeated(content: Content, projects: list[Item[Project]]) -> Iterator[Pair]:
+def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[Pair]:
     """Yield the same works in the same place, by the rule of lists; in other years they are a series."""
-    for at, later in repeats(content.of_projects(_identity).values()):
-        first, again = projects[at], projects[later]
+    uids = list(identities)
+    for both in repeats(identities.values()):
+        first, again = (cast("Item[Project]", content.items[uids[at]]) for at in both)
         one, other = ({year for year, satang in content.money(its.uid).items() if satang} for its in (first, again))
         yield Pair(again, first, Likeness.SERIES if one and other and one.isdisjoint(other) else Likeness.SAME)
 

@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import threading
 from collections import OrderedDict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
-from sqlalchemy import ColumnElement, Engine, bindparam, case, func, select
+from sqlalchemy import Engine, bindparam, func, select
 from sqlalchemy.orm import Session
 
+from engine import Prepared, PreparedOfSome
 from workflows.content.kinds import Body
 from workflows.content.models import ContentChange, ContentObject
-from workflows.content.rows import frame_of, in_order, item_of
+from workflows.content.rows import STORED, Stored, frame_of, in_order, item_of
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.working_copy import WRITES, Act
 from workflows.plans.models import Document
@@ -24,17 +25,20 @@ _MOST_SIGNS: Final = 6_000_000
 _MOST_CHANGES: Final = 500
 _OWN: Final = ContentObject.document_id == bindparam("plan")
 _LOGGED: Final = ContentChange.document_id == bindparam("plan")
-_STANDING: Final = select(
-    select(func.coalesce(func.max(ContentChange.id), 0)).where(_LOGGED).scalar_subquery(),
-    func.count(),
-    func.coalesce(func.sum(ContentObject.revision), 0),
-    func.count(case((ContentObject.unseen, 1))),
-).where(_OWN)
-_SINCE: Final = (
+_STANDING: Final = Prepared(
+    select(
+        select(func.coalesce(func.max(ContentChange.id), 0)).where(_LOGGED).scalar_subquery().label("logged"),
+        func.count().label("objects"),
+        func.coalesce(func.sum(ContentObject.revision), 0).label("revisions"),
+        func.count().filter(ContentObject.unseen).label("unseen"),
+    ).where(_OWN)
+)
+_SINCE: Final = Prepared(
     select(ContentChange.uid, ContentChange.act)
     .where(_LOGGED, ContentChange.id > bindparam("after"))
     .limit(_MOST_CHANGES)
 )
+_SOME: Final = PreparedOfSome(lambda uids: STORED.where(ContentObject.uid.in_(uids)))
 
 
 class _Row(NamedTuple):
@@ -50,7 +54,7 @@ class _Row(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class _Copy:
     logged: int  # the last line of the log that it is known to hold
-    rows: Mapping[str, _Row]
+    rows: dict[str, _Row]
     content: Content
     sums: tuple[int, ...]  # objects, revisions, unseen ones: looking at a part and erasing a name are not logged
     signs: int
@@ -64,7 +68,7 @@ def content_of(session: Session, document: Document) -> Content:
     """Return the working copy of a plan as it stands; while nothing changes it is the same value."""
     session.flush()
     connection, frame = session.connection(), frame_of(session, document)
-    logged, *sums = connection.execute(_STANDING, {"plan": document.id}).one()
+    logged, *sums = _STANDING.rows(connection, {"plan": document.id})[0].values()
     with _turn:
         copies = _copies.setdefault(connection.engine, OrderedDict())
         known = copies.get(document.id)
@@ -72,7 +76,8 @@ def content_of(session: Session, document: Document) -> Content:
     if copy is not None and copy.logged < logged:
         copy = _brought_up(session, document, copy, logged)
     if copy is None or copy.sums != tuple(sums):
-        copy = _copy(frame, logged, _read(session, document, known.rows if known is not None else {}), known)
+        stored = map(Stored._make, connection.execute(STORED, {"plan": document.id}))
+        copy = _copy(frame, logged, _read(stored, known.rows if known is not None else {}), known)
     if not session.info.get(WRITES):  # what a transaction has written may be rolled back
         with _turn:
             copies[document.id] = copy
@@ -84,14 +89,14 @@ def content_of(session: Session, document: Document) -> Content:
 
 def _brought_up(session: Session, document: Document, known: _Copy, logged: int) -> _Copy | None:
     """Return a copy with what the log names since; None where that is much."""
-    lines = session.connection().execute(_SINCE, {"plan": document.id, "after": known.logged}).all()
+    lines = _SINCE.rows(session.connection(), {"plan": document.id, "after": known.logged})
     if not 0 < len(lines) < _MOST_CHANGES:
         return None
-    uids = {line.uid for line in lines}
-    found = _read(session, document, known.rows, ContentObject.uid.in_(uids))
-    rows = {**known.rows, **found}
+    uids = {line["uid"] for line in lines}
+    found = _read((Stored(**one) for one in _SOME.rows(session.connection(), uids, {"plan": document.id})), known.rows)
+    rows = known.rows | found
     pairs = [(known.rows[uid], row) for uid, row in found.items() if uid in known.rows]
-    if len(pairs) == len(uids) and all(line.act == Act.CHANGED for line in lines):
+    if len(pairs) == len(uids) and all(line["act"] == Act.CHANGED for line in lines):
         if any(old.parent != new.parent for old, new in pairs):  # it was moved while this is read
             return None
         gone, come = (_sums(side) for side in zip(*pairs, strict=True))
@@ -108,11 +113,9 @@ def _brought_up(session: Session, document: Document, known: _Copy, logged: int)
     return _copy(known.content.frame, logged, rows, known)
 
 
-def _read(
-    session: Session, document: Document, known: Mapping[str, _Row], *only: ColumnElement[bool]
-) -> dict[str, _Row]:
+def _read(stored: Iterable[Stored], known: Mapping[str, _Row]) -> dict[str, _Row]:
     found = {}
-    for row in session.connection().execute(select(ContentObject.__table__).where(_OWN, *only), {"plan": document.id}):
+    for row in stored:
         mark, had = (
             hash((row.kind, row.parent, row.body, row.derived_from, row.revision, row.unseen)),
             known.get(row.uid),
@@ -122,7 +125,7 @@ def _read(
     return found
 
 
-def _copy(frame: Frame, logged: int, rows: Mapping[str, _Row], known: _Copy | None) -> _Copy:
+def _copy(frame: Frame, logged: int, rows: dict[str, _Row], known: _Copy | None) -> _Copy:
     items = (row.item for row in in_order(rows.values()))
     content = Content(frame, items, after=known.content if known is not None else None)
     return _Copy(logged, rows, content, _sums(rows.values()), sum(row.signs for row in rows.values()))

@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, Prepared
 from workflows.content.alignment import trees_of
 from workflows.content.errors import SealBroken
 from workflows.content.findings import Finding, Gap, all_findings
@@ -28,6 +28,11 @@ MISPRINTS: Final = (
 )  # fmt: skip
 """What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
+_FREE: Final = Rule(Demand.FREE)
+_LATEST: Final = select(func.max(FindingRule.id)).group_by(
+    FindingRule.process_id, FindingRule.element_id, FindingRule.code
+)
+_IN_FORCE: Final = Prepared(select(FindingRule.__table__).where(FindingRule.id.in_(_LATEST)))
 
 
 class FindingsBlock(DomainError):
@@ -38,23 +43,29 @@ class FindingsBlock(DomainError):
 
 def rules_at(session: Session, step: SendingStep) -> dict[Gap, Rule]:
     """Return what a step asks of each kind of finding: that it is mended, mended or set aside, or nothing."""
-    here = (FindingRule.process_id == step.process_id, FindingRule.element_id == step.element_id)
-    latest = select(func.max(FindingRule.id)).where(*here).group_by(FindingRule.code)
-    changed = {row.code: row for row in session.scalars(select(FindingRule).where(FindingRule.id.in_(latest)))}
-    shipped = dict.fromkeys(MISPRINTS, Demand.REASON) if step in HANDING_OVER else {}
+    return _rules(step, _changed(session))
+
+
+def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
+    """Return what administrators have set, by process, element and kind of finding."""
+    session.flush()
     return {
-        gap: Rule(Demand(changed[gap].demand), changed[gap].actor, changed[gap].at)
-        if gap in changed
-        else Rule(shipped.get(gap, Demand.FREE))
-        for gap in Gap
+        (row["process_id"], row["element_id"], row["code"]): Rule(Demand(row["demand"]), row["actor"], row["at"])
+        for row in _IN_FORCE.rows(session.connection(), {})
     }
+
+
+def _rules(step: SendingStep, changed: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
+    shipped = dict.fromkeys(MISPRINTS, Rule(Demand.REASON)) if step in HANDING_OVER else {}
+    return {gap: changed.get((step.process_id, step.element_id, gap)) or shipped.get(gap, _FREE) for gap in Gap}
 
 
 def rules_on_the_way(session: Session, document: Document) -> dict[Gap, Rule]:
     """Return the strictest that any step on a plan's way asks of each kind of finding."""
     signing = signing_of(document)
     steps = [one for one in HANDING_OVER if one.process_id in {signing.process_id, "consultation"}]
-    tables = [rules_at(session, step) for step in (*steps, signing)]
+    changed = _changed(session)
+    tables = [_rules(step, changed) for step in (*steps, signing)]
     return {gap: min((one[gap] for one in tables), key=lambda rule: _STRICTEST_FIRST.index(rule.demand)) for gap in Gap}
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
 from workflows.content.alignment import trees_of
@@ -48,10 +49,14 @@ def working_copy(read: UnitOfWork, plan_key: str, *only: ColumnElement[bool]) ->
         PlanNotFound: There is no such plan.
         NotAuthorized: The actor is not of its unit.
     """
-    document = _own(read, plan_key)
+    return copy_of(read.session, _own(read, plan_key), *only)
+
+
+def copy_of(session: Session, document: Document, *only: ColumnElement[bool]) -> Content:
+    """Return the same to whoever has asked the policy."""
     if not only:
-        return content_of(read.session, document)
-    return Content(frame_of(read.session, document), map(item_of, rows_of(read.session, document, *only)))
+        return content_of(session, document)
+    return Content(frame_of(session, document), map(item_of, rows_of(session, document, *only)))
 
 
 def whole_and_parts(read: UnitOfWork, plan_key: str, actor: Actor) -> tuple[Content, Content]:

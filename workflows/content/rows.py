@@ -7,9 +7,10 @@ from functools import lru_cache
 from typing import Any, Final, NamedTuple, Protocol, TypeVar, cast
 
 import orjson
-from sqlalchemy import ColumnElement, Row, func, select
-from sqlalchemy.orm import Session, aliased
+from sqlalchemy import ColumnElement, bindparam, select
+from sqlalchemy.orm import Session
 
+from engine import Prepared
 from workflows.content.codec import encoded, plain, read
 from workflows.content.kinds import BODIES, Body
 from workflows.content.models import ContentObject
@@ -25,6 +26,27 @@ _LARGEST_KEPT: Final = 3_000_000
 _ENTRY: Final = b'{"body":'
 """Begins each object of a file and nothing else: keys are sorted, no value has such a field, texts escape quotes."""
 _ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
+_YEARS: Final = Prepared(
+    select(Cycle.plan_from, Cycle.plan_to, Cycle.fiscal_year).where(Cycle.id == bindparam("cycle"))
+)
+
+
+class Stored(NamedTuple):
+    """A row that is read as a `ContentObject` is, at a fraction of its cost."""
+
+    uid: str
+    kind: str
+    parent: str | None
+    position: int
+    body: str
+    derived_from: str | None
+    revision: int
+    unseen: bool
+
+
+STORED: Final = select(*(ContentObject.__table__.c[name] for name in Stored._fields)).where(
+    ContentObject.document_id == bindparam("plan")
+)
 
 
 class Placed(Node, Protocol):
@@ -46,8 +68,9 @@ P = TypeVar("P", bound=Placed)
 
 def frame_of(session: Session, document: Document) -> Frame:
     """Return whose plan it is, and for which years."""
-    cycle = session.get_one(Cycle, document.cycle_id)
-    first, last, fiscal = (year - BUDDHIST_ERA for year in (cycle.plan_from, cycle.plan_to, cycle.fiscal_year))
+    session.flush()
+    (years,) = _YEARS.rows(session.connection(), {"cycle": document.cycle_id})
+    first, last, fiscal = (year - BUDDHIST_ERA for year in years.values())
     return Frame(
         plan=document.plan_key, unit=document.unit, level=document.level, first_year=first, last_year=last,
         fiscal_year=fiscal,
@@ -60,20 +83,12 @@ def rows_of(session: Session, document: Document, *only: ColumnElement[bool]) ->
     return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
 
 
-def around_project(uid: str) -> ColumnElement[bool]:
-    """Return the condition on rows that leaves out chapters, and all projects but that of an id or activity."""
-    row, part = ContentObject, aliased(ContentObject)
-    its = select(part.parent).where(part.document_id == row.document_id, part.uid == uid, part.kind == Kind.ACTIVITY)
-    project = func.coalesce(its.scalar_subquery(), uid)
-    return row.kind.not_in((Kind.SECTION, Kind.PROJECT, Kind.ACTIVITY)) | (row.uid == project) | (row.parent == project)
-
-
 def in_order(rows: Iterable[P]) -> list[P]:
     """Return rows as a plan has them: each followed by its parts, these by kind and position."""
     return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
 
 
-def item_of(row: ContentObject | Row[Any]) -> Item[Body]:
+def item_of(row: ContentObject | Stored) -> Item[Body]:
     """Return the object of a row."""
     return Item(
         uid=row.uid,

@@ -29,7 +29,7 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
     """Compare two canonical files; `known` is what the new one says, where that has been read."""
     (old_frame, was), (new_frame, now) = cut_up(old), cut_up(new)
     same = {uid for uid, one in now.items() if was.get(uid) == one}
-    to_count = {uid for uid in same if may_have_unread(now[uid].rest)} if may_have_unread(new) else set()
+    to_count = {uid for uid in same if now[uid].kind != Kind.SECTION and may_have_unread(now[uid].rest)}
     wanted = _concerned(was, now, same - to_count)  # both sides tell how many amounts their sums leave out
     come = {uid: known.items[uid] if known else item_in(now[uid].entry()) for uid in wanted & now.keys()}
     gone = {uid: item_in(was[uid].entry()) for uid in (wanted & was.keys()) - same}

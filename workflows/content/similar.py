@@ -36,8 +36,8 @@ def in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project
     """Return the projects of a plan that are most alike, without the one whose name it is."""
     if len(wanted := _triples(typed)) < _FEWEST:
         return []
-    bits, projects = content.of_projects(_bits_of_project), content.every(Project)
-    near = _nearest(wanted, [bits[one.uid] for one in projects])
+    projects = content.every(Project)
+    near = _nearest(wanted, list(content.of_projects(_bits_of_project).values()))
     return _best(wanted, ((projects[at].body.name, projects[at]) for at in near if projects[at].uid != but))
 
 

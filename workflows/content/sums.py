@@ -82,7 +82,7 @@ def unread_by_project(content: Content, uid: str | None = None) -> Counter[str]:
     """Count them by project; a project's total only where it has no other. Only what keeps a text is looked at."""
     of_years: Counter[str] = Counter()
     stated: set[str] = set()
-    for item in [one for one in (content.within(uid) if uid else content.items.values()) if one.body.typed]:
+    for item in [one for one in content.within(uid) if one.body.typed] if uid else content.with_typed:
         project = item.parent if isinstance(item.body, Activity) and item.parent else item.uid
         of_years.update(project for one in item.body.typed if one.field.startswith(_OF_A_YEAR))
         stated.update(project for one in item.body.typed if one.field == _STATED)

@@ -7,9 +7,9 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property
 from itertools import count
-from typing import Any, Generic, Protocol, TypeVar, cast
+from typing import Any, Generic, NamedTuple, Protocol, TypeVar, cast
 
-from workflows.content.kinds import Activity, Body, Project, ProjectSet
+from workflows.content.kinds import Activity, Body, Project, ProjectSet, Section
 from workflows.content.values import Link, Stage
 
 B_co = TypeVar("B_co", bound=Body, covariant=True)
@@ -55,22 +55,32 @@ class Frame:
         return range(self.first_year, self.last_year + 1)
 
 
+class _Begun(NamedTuple):
+    """What was reckoned of the projects of an earlier state."""
+
+    said: dict[str, Any]
+    stale: frozenset[str] = frozenset()
+    is_in_order: bool = True  # the same projects stand in the same order
+
+
 class Content:
     """All objects of a plan, parents before their parts. It never changes, so it keeps what was reckoned of it."""
 
     def __init__(self, frame: Frame, items: Iterable[Item[Body]], *, after: Content | None = None) -> None:
         """With `after`, an earlier state of the same plan, go on from what was reckoned of its projects."""
         self.frame = frame
-        self.items: Mapping[str, Item[Body]] = {item.uid: item for item in items}
+        self._items = {item.uid: item for item in items}
+        self.items: Mapping[str, Item[Body]] = self._items
         self._parts = by_parent(self.items.values())
         self._kinds: dict[type[Body], list[Any]] = {}
-        self._reckoned: dict[object, Mapping[str, Any]] = {}
+        self._reckoned: dict[object, dict[str, Any]] = {}
         self._begun = self._untouched(after, _differing(after, self)) if after and after.frame == frame else {}
 
     def saying(self, changed: Mapping[str, Item[Body]]) -> Content:
         """Return it with some objects that say something else and stand where they stood; the others are not read."""
         new = Content(self.frame, ())
-        new.items, new._parts, new._kinds = {**self.items, **changed}, self._parts.copy(), self._kinds.copy()
+        new.items = new._items = self._items | dict(changed)
+        new._parts, new._kinds = self._parts.copy(), self._kinds.copy()
         for parent in {one.parent for one in changed.values()}:
             new._parts[parent] = [changed.get(one.uid, one) for one in self._parts[parent]]
         for kind, items in new._kinds.items():
@@ -79,7 +89,9 @@ class Content:
         new.places = self.places
         if not any(one.body.alignments or self.items[uid].body.alignments for uid, one in changed.items()):
             new.aligned = self.aligned
-        new._begun = new._untouched(self, changed)
+        if not any(one.body.typed or self.items[uid].body.typed for uid, one in changed.items()):
+            new.with_typed = self.with_typed
+        new._begun = new._untouched(self, changed, is_in_order=True)
         return new
 
     def every(self, kind: type[B]) -> list[Item[B]]:
@@ -100,6 +112,11 @@ class Content:
         return [item for item in self.items.values() if item.body.alignments]
 
     @cached_property
+    def with_typed(self) -> Sequence[Item[Body]]:
+        """The objects that keep a text as it was typed."""
+        return [item for item in self.items.values() if item.body.typed]
+
+    @cached_property
     def places(self) -> Mapping[str, int]:
         """Where each object stands among all, by uid."""
         return dict(zip(self.items, count()))
@@ -111,11 +128,15 @@ class Content:
         what these say.
         """
         if reckon not in self._reckoned:
-            had = self._begun.get(reckon, {})
-            projects = self.every(Project)
-            self._reckoned[reckon] = {
-                one.uid: had[one.uid] if one.uid in had else reckon(self, one) for one in projects
-            }
+            had, stale, is_in_order = self._begun.get(reckon) or _Begun({}, is_in_order=False)
+            if is_in_order:
+                said = had | {uid: reckon(self, cast("Item[Project]", self.items[uid])) for uid in stale}
+            else:
+                said = {
+                    one.uid: had[one.uid] if one.uid in had and one.uid not in stale else reckon(self, one)
+                    for one in self.every(Project)
+                }
+            self._reckoned[reckon] = said
         return self._reckoned[reckon]
 
     def parts(self, parent: str | None, kind: type[B]) -> list[Item[B]]:
@@ -135,6 +156,13 @@ class Content:
         above = self.above(project)
         return [*self.within(project.uid), *([above] if above is not None else [])]
 
+    def around_project(self, uid: str) -> Content:
+        """Return it without chapters, and without all projects but that of an id or an activity."""
+        own = _projects_at(self, uid)[:1] if uid in self.items else ()
+        beside = (one for one in self.beside_projects if not isinstance(one.body, Section))
+        kept = [*beside, *self.every(ProjectSet), *(one for project in own for one in self.within(project.uid))]
+        return Content(self.frame, sorted(kept, key=lambda one: self.places[one.uid]))
+
     def linked(self, link: Link) -> Item[Body] | None:
         """Return what a link leads to; None where it is not matched yet, or that was removed."""
         return self.items.get(link.uid) if link.uid is not None else None
@@ -153,8 +181,8 @@ class Content:
                         sums[amount.year] += amount.satang
         return dict(sorted(sums.items()))
 
-    def _untouched(self, old: Content, changed: Iterable[str]) -> dict[object, dict[str, Any]]:
-        """Return what was reckoned of those projects of an earlier state that the changed objects do not touch."""
+    def _untouched(self, old: Content, changed: Iterable[str], *, is_in_order: bool = False) -> dict[object, _Begun]:
+        """Return what was reckoned of the projects of an earlier state, and which of them the changed objects touch."""
         had, touched = old.items, set()
         for uid in changed:
             sides = [content for content in (old, self) if uid in content.items]
@@ -162,11 +190,11 @@ class Content:
             if not projects and (len(sides) == 1 or had[uid].parent != self.items[uid].parent):
                 return {}
             touched.update(projects)
-        kept = {reckon: dict(said) for reckon, said in (old._begun | old._reckoned).items()}
-        for said in kept.values():
-            for uid in touched:
-                said.pop(uid, None)
-        return kept
+        kept = old._begun | {reckon: _Begun(said) for reckon, said in old._reckoned.copy().items()}
+        return {
+            reckon: _Begun(one.said, one.stale | touched, one.is_in_order and is_in_order)
+            for reckon, one in kept.items()
+        }
 
 
 def _differing(old: Content, new: Content) -> list[str]:

@@ -7,10 +7,10 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import replace
 from enum import StrEnum
-from typing import TYPE_CHECKING, Final, NamedTuple, cast
+from typing import TYPE_CHECKING, Final, cast
 
 import orjson
-from sqlalchemy import bindparam, insert, select
+from sqlalchemy import insert
 from sqlalchemy.orm import make_transient_to_detached
 
 from engine import Actor, NotAuthorized
@@ -20,7 +20,7 @@ from workflows.content.errors import ContentMisplaced, ContentRefused, ContentTo
 from workflows.content.kinds import BODIES, Body
 from workflows.content.matching import key_of
 from workflows.content.models import ContentChange, ContentObject
-from workflows.content.rows import MOST_OBJECTS, as_file, entry_of, frame_of, in_order, item_of, rows_of
+from workflows.content.rows import MOST_OBJECTS, STORED, Stored, as_file, entry_of, frame_of, in_order, item_of, rows_of
 from workflows.content.sealing import name_in_draft
 from workflows.content.shares import Share
 from workflows.content.tree import Content, Item, by_parent, walk
@@ -51,24 +51,6 @@ class Act(StrEnum):
     CHANGED = "changed"
     MOVED = "moved"
     REMOVED = "removed"
-
-
-class _Untouched(NamedTuple):
-    """Is read as a `ContentObject` is, at a fraction of its cost; `WorkingCopy._to_write` makes one of it."""
-
-    uid: str
-    kind: str
-    parent: str | None
-    position: int
-    body: str
-    derived_from: str | None
-    revision: int
-    unseen: bool
-
-
-_ROWS: Final = select(*(ContentObject.__table__.c[name] for name in _Untouched._fields)).where(
-    ContentObject.document_id == bindparam("plan")
-)
 
 
 def new_uid() -> str:
@@ -149,7 +131,7 @@ class WorkingCopy:
         self._uow = uow
         uow.session.info[WRITES] = True
         uow.session.flush()
-        found = map(_Untouched._make, uow.session.connection().execute(_ROWS, {"plan": document.id}).all())
+        found = map(Stored._make, uow.session.connection().execute(STORED, {"plan": document.id}).all())
         self._rows = {row.uid: row for row in in_order(cast("Iterator[ContentObject]", found))}
         self._parts = by_parent(self._rows.values())
         self._log: list[dict[str, object]] = []
@@ -275,7 +257,7 @@ class WorkingCopy:
     def _to_write(self, row: ContentObject) -> ContentObject:
         """Return a row as an object of the session, which stands in its place from now on."""
         read: object = row
-        if not isinstance(read, _Untouched):
+        if not isinstance(read, Stored):
             return row
         made = ContentObject(document_id=self.document.id, **read._asdict())
         make_transient_to_detached(made)

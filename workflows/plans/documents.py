@@ -24,6 +24,12 @@ _HAS_CONTENT: Final = (
 _OF_KEY: Final = Prepared(
     select(Document.id, _HAS_CONTENT.label("content")).where(Document.plan_key == bindparam("key"))
 )
+_LAST: Final = Prepared(
+    select(Edition.number, Edition.state)
+    .where(Edition.document_id == bindparam("plan"))
+    .order_by(Edition.number.desc())
+    .limit(1)
+)
 _WITH_CONTENT: Final = "plans_with_content"
 
 
@@ -105,6 +111,13 @@ def last_edition(session: Session, document: Document) -> Edition | None:
     """Return the edition with the highest number, None where there is none yet."""
     editions = select(Edition).where(Edition.document_id == document.id)
     return session.scalar(editions.order_by(Edition.number.desc()).limit(1))
+
+
+def last_number(session: Session, document: Document) -> tuple[int, bool]:
+    """Return the number of that edition, 0 where there is none, and whether it is a draft."""
+    session.flush()
+    last = _LAST.row(session.connection(), {"plan": document.id})
+    return (0, False) if last is None else (last["number"], last["state"] == EditionState.DRAFT)
 
 
 def get_edition(session: Session, document: Document, number: int) -> Edition:

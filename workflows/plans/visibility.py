@@ -10,7 +10,7 @@ from typing import Final
 from sqlalchemy import BindParameter, ColumnElement, Select, Text, bindparam, case, false, literal, or_, select, true
 from sqlalchemy.orm import Session, aliased
 
-from engine import Withheld
+from engine import Prepared, Withheld
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
 from workflows.plans.states import Level
 
@@ -50,8 +50,18 @@ class Sight:
 
 def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
     """Tell whether the plan of a unit in a cycle may be seen."""
-    wanted = select(CycleUnit.unit).where(CycleUnit.cycle_id == cycle_id, CycleUnit.unit == unit, sight.of_units())
-    return session.scalar(wanted) is not None
+    if not sight.home:
+        return False
+    session.flush()
+    wanted = _seen_unit(national=sight.is_national, upward=sight.upward)
+    return wanted.scalar(session.connection(), {"cycle": cycle_id, "unit": unit, **sight.places}) is not None
+
+
+@cache
+def _seen_unit(*, national: bool, upward: bool) -> Prepared:
+    sees = true() if national else _sees(_HOME, _SEAT, upward=upward)
+    its = (CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.unit == bindparam("unit"))
+    return Prepared(select(CycleUnit.unit).where(*its, sees))
 
 
 def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> set[str]:

@@ -34,7 +34,12 @@ def project(uid: str, name: str, area: str | None, *, year: int = 2028, north: s
 
 
 def pairs(*items: Item) -> list[str]:
-    return [f"{one.code}:{one.likely}" for one in findings_of(Content(FRAME, items)) if one.other]
+    content = Content(FRAME, items)
+    found = [one for one in findings_of(content) if one.other]
+    for uid in {uid for one in found for uid in (one.uid, one.other)}:  # as a page of the list asks for them
+        own = [one for one in found if uid in (one.uid, one.other)]
+        assert [one for one in all_findings(content, Trees(), among=[uid]) if one in own] == own
+    return [f"{one.code}:{one.likely}" for one in found]
 
 
 @pytest.mark.parametrize(

@@ -15,6 +15,7 @@ from workflows.content.comparison import asked_for, changes_between
 from workflows.content.kinds import Activity, Indicator, Project
 from workflows.content.rows import cut_up, from_file, item_in
 from workflows.content.side_by_side import side_by_side
+from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
 
@@ -53,6 +54,8 @@ def told(old: Content, new: Content) -> list[tuple[object, ...]]:
 def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
     dice, items = random.Random(seed), list(plans.objects(20, chapters=3))
     items += [Item(uid=f"i{at}", parent=plans.uid(Kind.ACTIVITY, at), body=Indicator()) for at in range(0, 60, 4)]
+    unreadable = Activity(typed=(values.Typed(field="money.2028", text="ราว ๆ"),))
+    items += [Item(uid=f"u{at}", parent=plans.uid(Kind.PROJECT, at), body=unreadable) for at in range(0, 20, 3)]
     sides = [
         [
             replace(one, body=replace(one.body, name="อื่น")) if dice.random() < 0.03 else one
@@ -69,4 +72,5 @@ def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
 
     assert told(found.old, found.new) == told(*whole) != []
     assert [found.before, found.after] == [sum(one.money().values()) for one in whole]
+    assert [unread_amounts(found.old), unread_amounts(found.new)] == [unread_amounts(one) for one in whole]
     assert len(found.new.items) < len(whole[1].items)

@@ -1,0 +1,40 @@
+"""The parts of a plan's page."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from workflows.plans.queries import PlanPage
+from workflows.plans.states import Level, ObservationState
+
+
+@dataclass(frozen=True, slots=True)
+class Tab:
+    """A part of the page that has an address of its own."""
+
+    code: str
+    name: LazyString
+    count: int | str | None = None
+
+
+def tabs_of(page: PlanPage) -> list[Tab]:
+    """Return the tabs with what stands in them counted."""
+    files = sum(len(edition.files) for edition in page.editions) + len(page.files)
+    remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
+    opinions = sum(len(consultation.opinions) for consultation in page.consultations)
+    is_cluster = page.summary.level == Level.CLUSTER
+    came = [row.received_at for row in page.inputs] if is_cluster else [row.returned_at for row in page.owed]
+    sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
+    return [
+        Tab("documents", _l("Documents"), files),
+        Tab("history", _l("History")),
+        Tab("observations", _l("Remarks"), remarks),
+        Tab("consultations", _l("Consultation"), opinions),
+        Tab("data", _l("Input of the provinces") if is_cluster else _l("Data asked for"), sent),
+        Tab("diagram", _l("Diagram")),
+        Tab("dates", _l("Due dates")),
+    ]
