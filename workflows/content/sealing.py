@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Mapping
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import select
+from sqlalchemy import LargeBinary, cast, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -87,9 +87,12 @@ def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
 
 def sealed_bytes(session: Session, sha256: str) -> bytes:
     """Return sealed content by its hash; raises SealBroken where it is gone or another."""
-    body = session.scalar(select(ContentFile.body).where(ContentFile.sha256 == sha256))
-    if body is None or hashlib.sha256(written := body.encode()).hexdigest() != sha256:
-        raise SealBroken(sha256=sha256, damage=Damage.GONE if body is None else Damage.ALTERED)
+    is_sqlite = session.connection().dialect.name == "sqlite"  # it hands out a text's bytes, in a tenth of the time
+    column = cast(ContentFile.body, LargeBinary) if is_sqlite else ContentFile.body
+    body: Any = session.scalar(select(column).where(ContentFile.sha256 == sha256))
+    written: bytes | None = body.encode() if isinstance(body, str) else body
+    if written is None or hashlib.sha256(written).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.GONE if written is None else Damage.ALTERED)
     return written
 
 
