@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterator
 from functools import lru_cache
+from typing import TypeVar
 
 import pytest
 from flask import Flask
@@ -19,6 +21,9 @@ from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 ALWAYS = {"far-province_strategy", "far-governor", "far-cluster_office", "far-regional_subcommittee"}
+APART = {ANONYMOUS, NO_POSITION, ELSEWHERE, "system_admin"}  # no other standing speaks for these
+NOT_THERE = {Thing.UNKNOWN, Thing.UNKNOWN_PLAN}
+_Case = TypeVar("_Case")
 FEW = 6  # where no more are let in, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
@@ -71,16 +76,44 @@ def role_now(who: Identity) -> str:
     return "" if who.standing == NO_POSITION else who.role
 
 
-def asking(route: Route, line: Line) -> list[Identity]:
-    """Return who asks. Each standing that is refused does; in short, many who are let in, or stand alike, take turns."""
+def taking_part(route: Route) -> list[Identity]:
+    """Return somebody of each standing; in short, many who stand alike take turns."""
     alike: dict[str, list[Identity]] = {}
     for who in identities():
         is_one_of_many = who.standing in {ANONYMOUS, NO_POSITION, ELSEWHERE} and who.name not in ALWAYS
         alike.setdefault(who.standing if is_one_of_many else who.name, []).append(who)
-    chosen = [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
-    let_in = [who for who in chosen if line.answer(who.standing) is Answer.YES]
-    resting = set(let_in) - set(in_turn(let_in, route.endpoint + line.thing, every=4)) if len(let_in) > FEW else set()
-    return [who for who in chosen if who not in resting]
+    return [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
+
+
+def speakers(walls: Walls, route: Route, chosen: list[Identity]) -> set[Identity]:
+    """Return one for all who have the same objects and are answered alike; in full each speaks for themselves."""
+    alike: dict[tuple[object, ...], list[Identity]] = {}
+    rule = rule_of(walls.product.app, route)
+    for who in chosen:
+        answers = [address_of(walls, who, rule, line.thing) and line.answer(who.standing) for line in route.lines]
+        alike.setdefault((who.standing if who.standing in APART else "", *answers), []).append(who)
+    return {who for some in alike.values() for who in in_turn(some, route.endpoint + route.method, every=len(some))}
+
+
+def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
+    """Yield who asks for what. In short: for the first object each standing that is refused, for the others speakers."""
+    chosen, first = taking_part(route), route.lines[0]
+    speaking = speakers(walls, route, chosen)
+    for line in route.lines:
+        let_in = [who for who in chosen if line.answer(who.standing) is Answer.YES]
+        wanted = (
+            set(chosen) - resting_of(let_in, route.endpoint + line.thing, every=4) if line is first else set(speaking)
+        )
+        if len(let_in) <= FEW:
+            wanted |= set(let_in)
+        if line.thing in NOT_THERE:  # what they were told of the first is compared with this
+            wanted |= {who for who in chosen if first.answer(who.standing) is Answer.UNKNOWN}
+        yield from ((line, who) for who in chosen if who in wanted)
+
+
+def resting_of(cases: list[_Case], name: str, *, every: int) -> set[_Case]:
+    """Return those whose turn it is not."""
+    return set(cases) - set(in_turn(cases, name, every=every)) if cases else set()
 
 
 def ask(walls: Walls, route: Route, line: Line, who: Identity) -> TestResponse | None:
@@ -119,34 +152,38 @@ def test_what_stands_in_an_address_has_a_line_for_what_is_unknown(walls: Walls) 
 
 @pytest.mark.parametrize("route", ROUTES, ids=lambda route: f"{route.method}-{route.endpoint}")
 def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
-    wrong: list[str] = []
+    kept_out = [who for who in identities() if is_kept_out(walls, route, who)]
+    wrong = [
+        f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in"
+        for line in route.lines
+        for who in kept_out
+        if line.answer(who.standing) is not Answer.FORBIDDEN
+    ]
     unknown: dict[str, object] = {}
     foreign: list[tuple[Identity, Thing, object]] = []
-    refused: set[str] = set()  # roles: a declaration refuses them whatever they ask for, wherever they are
-    for line in route.lines:
-        for who in asking(route, line):
-            if is_kept_out(walls, route, who) and role_now(who) in refused:
-                if line.answer(who.standing) is not Answer.FORBIDDEN:
-                    wrong.append(f"{line.thing} as {who.name}: {line.answer(who.standing)}, but none of them is let in")
-                continue
-            answer = ask(walls, route, line, who)
-            if answer is None:
-                continue
-            got, expected = answered(route, answer), line.answer(who.standing)
-            if got is Answer.FORBIDDEN:
-                refused.add(role_now(who))
-            if got != expected:
-                wrong.append(f"{line.thing} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
-            if walls.has_changed():
-                walls.restore()
-                if (route.method == "GET" and route.trace is None) or got not in {Answer.YES, Answer.CHECKED}:
-                    allowed = got is Answer.CONFLICT and route.endpoint == "tasks.complete"  # keeps what was typed
-                    if not allowed:
-                        wrong.append(f"{line.thing} as {who.name}: {got}, and yet something was written")
-            if got is Answer.UNKNOWN and line.thing in {Thing.UNKNOWN, Thing.UNKNOWN_PLAN}:
-                unknown[who.name] = told(answer)
-            elif got is Answer.UNKNOWN:
-                foreign.append((who, line.thing, told(answer)))
+    # A declaration refuses roles whatever they ask for, wherever they are: those of these who ask take turns.
+    refused = resting_of(sorted({role_now(who) for who in kept_out}), route.method + route.endpoint, every=6)
+    for line, who in asking(walls, route):
+        if who in kept_out and role_now(who) in refused:
+            continue
+        answer = ask(walls, route, line, who)
+        if answer is None:
+            continue
+        got, expected = answered(route, answer), line.answer(who.standing)
+        if got is Answer.FORBIDDEN:
+            refused.add(role_now(who))
+        if got != expected:
+            wrong.append(f"{line.thing} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
+        if walls.has_changed():
+            walls.restore()
+            if (route.method == "GET" and route.trace is None) or got not in {Answer.YES, Answer.CHECKED}:
+                allowed = got is Answer.CONFLICT and route.endpoint == "tasks.complete"  # keeps what was typed
+                if not allowed:
+                    wrong.append(f"{line.thing} as {who.name}: {got}, and yet something was written")
+        if got is Answer.UNKNOWN and line.thing in NOT_THERE:
+            unknown[who.name] = told(answer)
+        elif got is Answer.UNKNOWN:
+            foreign.append((who, line.thing, told(answer)))
 
     for who, thing, page in foreign:
         if page != unknown.get(who.name):
