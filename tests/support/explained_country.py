@@ -89,7 +89,8 @@ class Country:
     def plans_of(self, act: Callable[[], object]) -> list[str]:
         """Do something; return how each statement of it is carried out."""
         with self.recorded() as statements:
-            act()
+            answer = act()
+        assert getattr(answer, "status_code", 200) < 500, "a page that fails half way has not sent its statements"
         assert statements
         return self.explained(statements)
 

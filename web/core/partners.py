@@ -65,4 +65,7 @@ def hides_giver(read: Reading, task: Task) -> bool:
 
 def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
     """Tell the same of a line that names a task; only that of an opinion is looked up."""
-    return element_id == OPINING[1] and task_id is not None and hides_giver(read, read.tasks.get(str(task_id)))
+    if element_id != OPINING[1] or task_id is None:
+        return False
+    found = read.tasks.named([str(task_id)])  # without the state of its run
+    return all(hides_giver(read, task) for task in found.values())
