@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 import pytest
+import structlog
 from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
@@ -23,7 +24,7 @@ from tests.support.longest_first import place_of
 from tests.support.made_once import migrate_empty_files_once, servers
 from tests.support.no_installation import know_no_installation
 from tests.support.quick_storage import UNSYNCED, OnOneLine, keep_temporary_files_in_memory
-from tests.support.turns import IN_FULL
+from tests.support.turns import IN_FULL, in_turn
 from tests.support.warm_starts import Starter, starter
 from web.accounts import passwords
 from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
@@ -40,6 +41,8 @@ settings.load_profile("shared machine")
 if not IN_FULL and "FUZZ_RUNS" not in os.environ:
     # Else each worker reads all of our source for texts and numbers to try, and any edit changes the examples.
     providers._get_local_constants = lambda: providers._local_constants
+# Where no log is set up, an accident is written as Python does: drawn with all its variables it takes seconds.
+structlog.get_config()["processors"][-1].exception_formatter = structlog.dev.plain_traceback
 keep_temporary_files_in_memory()
 know_no_installation()
 share_what_is_compiled()
@@ -48,7 +51,7 @@ _known_paper = cache(manuscripts.printed)
 
 
 def pytest_configure(config: pytest.Config) -> None:
-    """Name the mark that is acted on here; give the workers, and nothing that they start, memory in large pages."""
+    """Name the marks that are acted on here; give the workers, and nothing that they start, memory in large pages."""
     if hasattr(config, "workerinput"):
         os.environ.pop("GLIBC_TUNABLES", None)
     elif config.getoption("numprocesses", None):
@@ -56,12 +59,14 @@ def pytest_configure(config: pytest.Config) -> None:
     config.addinivalue_line(
         "markers", "repeats_sql: others send its statements to PostgreSQL; there it runs only in full"
     )
+    config.addinivalue_line("markers", "cases_repeat_sql: all its cases run on SQLite; on PostgreSQL they take turns")
 
 
 @pytest.hookimpl(trylast=True)
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Begin with the modules that take longest, so that at the end no worker is alone with one."""
-    items[:] = [item for item in items if IN_FULL or not _repeats_sql(item)]
+    resting = set() if IN_FULL else set(_repeating_sql(items))
+    items[:] = [item for item in items if item not in resting]
     items.sort(key=lambda item: place_of(item.nodeid))
 
 
@@ -246,9 +251,19 @@ def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice
         yield opened
 
 
-def _repeats_sql(item: pytest.Item) -> bool:
-    is_marked = isinstance(item, pytest.Function) and item.get_closest_marker("repeats_sql") is not None
-    return is_marked and item.callspec.params["database_url"] == "postgresql"  # type: ignore[attr-defined]
+def _repeating_sql(items: list[pytest.Item]) -> Iterator[pytest.Item]:
+    """Yield the runs on PostgreSQL that are left to the full form."""
+    cases: dict[str, list[pytest.Item]] = {}
+    for item in items:
+        given = item.callspec.params if hasattr(item, "callspec") else {}
+        if given.get("database_url", given.get("opened")) != "postgresql":
+            continue
+        if item.get_closest_marker("repeats_sql"):
+            yield item
+        elif item.get_closest_marker("cases_repeat_sql"):
+            cases.setdefault(item.nodeid.partition("[")[0], []).append(item)
+    for name, alike in cases.items():
+        yield from set(alike) - set(in_turn(sorted(alike, key=lambda item: item.nodeid), name, every=4))
 
 
 def _prepared(url: str) -> Iterator[Postgres]:

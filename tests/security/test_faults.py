@@ -26,6 +26,7 @@ from tests.support.bpmn import process
 from tests.support.drafting import open_drafting, prepare_drafting
 from tests.support.driver import Driver
 from tests.support.product import Product
+from tests.support.turns import in_turn
 from tests.support.web import Browser
 from web.core.config.settings import Settings
 from web.core.logs import configure_logging
@@ -129,8 +130,8 @@ def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
     _break_views(product.app, monkeypatch)
 
     references = []
-    for _endpoint, method, address in asked:
-        for headers in ACCEPTS.values():
+    for endpoint, method, address in asked:
+        for headers in in_turn(ACCEPTS.values(), method + endpoint, every=3):  # one handler answers for all views
             answer = planner.client.open(address, method=method, headers=headers)
             references.append(_is_clean(answer, status=500))
             assert "เกิดข้อผิดพลาดในระบบ" in _words_of(answer)

@@ -112,7 +112,8 @@ def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: Walls, r
     asked = set(honest_form(walls, route)) | {"v:note"} | OWN_NAMES.get(route.endpoint, set())
 
     status, honest = after(walls, who.name, address, honest_form(walls, route) | token)
-    for names in poisons():
+    plain, *others = poisons()
+    for names in (plain, *in_turn(others, route.endpoint, every=2)):
         added = {name: value for name, value in names.items() if name not in asked}
         poisoned, found = after(walls, who.name, address, added | honest_form(walls, route) | token)
 

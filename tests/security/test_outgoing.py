@@ -20,6 +20,7 @@ from tests.support.bpmn import process
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
+from tests.support.turns import in_turn
 from tests.support.watch import CONNECTS, watching
 from tests.support.web import Browser
 
@@ -123,7 +124,7 @@ def test_no_entry_of_any_form_is_followed(worn: Product, office: str) -> None:
     assert sent >= 5
 
 
-@pytest.mark.parametrize("address", ADDRESSES)
+@pytest.mark.parametrize("address", in_turn(ADDRESSES, "task", every=4))
 def test_no_address_in_a_task_a_header_or_a_query_is_followed(product: Product, address: str) -> None:
     browser = _signed_in(product, "province_strategy@TH-52")
     task = product.engine.tasks(business_key=LAMPANG, element_id="draft")[0]
@@ -172,7 +173,7 @@ def _form(address: str) -> bytes:
     return json.dumps({"type": "default", "id": "f", "components": kinds}).encode()
 
 
-@pytest.mark.parametrize("address", ADDRESSES)
+@pytest.mark.parametrize("address", in_turn(ADDRESSES, "diagram", every=4))
 def test_no_address_in_a_diagram_or_its_form_is_followed(product: Product, address: str) -> None:
     admin = _signed_in(product, "system_admin@TH")
     quoted = address.replace("&", "&amp;").replace('"', "&quot;")

@@ -284,6 +284,7 @@ def test_a_role_may_ask_for_the_second_step(office: Accounts, roles: set[str], p
     assert is_open(browser) is not needed
 
 
+@pytest.mark.repeats_sql
 def test_until_it_is_set_up_nothing_else_is_answered(office: Accounts) -> None:
     office.configure(second_factor_roles=frozenset({"system_admin"}))
     browser = office.sign_in("admin")

@@ -47,6 +47,7 @@ def with_moments_of(found: Seen, old: Seen) -> Seen:
     return {**found, "tasks": moved("tasks"), "jobs": moved("jobs")}
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", STATES)
 def test_after_a_migration_a_run_is_what_a_run_of_the_new_version_is(driver: Driver, name: str) -> None:
     state = STATES[name]
@@ -57,7 +58,7 @@ def test_after_a_migration_a_run_is_what_a_run_of_the_new_version_is(driver: Dri
             driver.deploy(old_version(state, key))
             driver.deploy(new_version(state, key, change))
         other = driver.url.startswith("postgresql")  # has each of both the other way round
-        if (number + list(STATES).index(name)) % (rounds(8, 4) if other else rounds(2, 1)):
+        if (number + list(STATES).index(name)) % (rounds(8, 4) if other else rounds(4, 1)):
             continue  # another part for each state; the rules are the same on PostgreSQL, where less tries the statements
         suspended, restarts = (number % 2 == 1) is not other, (number // 2 % 2 == 1) is not other
         where = f"{change}, {choice}, {suspended=}, {restarts=}"

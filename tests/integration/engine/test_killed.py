@@ -11,8 +11,9 @@ from tests.soak.harness.oracle import examine
 from tests.support.bpmn import process
 from tests.support.driver import Driver
 from tests.support.killed import work_until_killed
+from tests.support.turns import rounds
 
-ROUNDS = 12
+ROUNDS = rounds(6, 12)
 
 
 def work(tell: Connection[Any, Any], url: str) -> None:

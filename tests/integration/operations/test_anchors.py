@@ -17,9 +17,10 @@ from tests.integration.operations.conftest import Installation, unguard
 from tests.integration.operations.forging import WITH_HASHES, WITHOUT_HASHES, Forger
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
+from tests.support.turns import rounds
 from web.audit.anchors.delivery import write_anchor
 
-TAMPERINGS = {"sqlite": 1_000, "postgresql": 130}
+TAMPERINGS = {"sqlite": rounds(200, 1_000), "postgresql": rounds(40, 130)}
 
 
 @pytest.fixture
