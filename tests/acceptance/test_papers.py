@@ -13,9 +13,10 @@ from tests.acceptance.test_plan_content import doing
 from tests.acceptance.test_sealed_editions import LAMPANG, at_once, edition
 from workflows.content import commands
 from workflows.content.kinds import Project
-from workflows.papers import manuscripts, orders
+from workflows.papers import books, manuscripts, orders
 from workflows.papers.errors import NotPrinted, PapersNotReady, PapersSettled, Trouble
-from workflows.papers.models import Paper, Printing, Template
+from workflows.papers.forms import BookFormat
+from workflows.papers.models import BookPrinting, Paper, Printing, Template
 from workflows.papers.press import LEASE, Press
 from workflows.papers.queries import checked
 from workflows.plans.enclosures import missing_at, signing_of
@@ -113,3 +114,27 @@ def test_an_edition_is_returned_without_waiting(story: Story) -> None:
     resolve(story, "return")
 
     assert "committee_resolution" not in story.open(LAMPANG)
+
+
+def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(manuscripts, "printed_book", lambda *_given: {form: form.encode() for form in BookFormat})
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    project = doing(story)(commands.add, Project(name="ฝาย"))
+    with story.engine.reading() as read:
+        file = read.session.scalars(select(PlanFile).where(PlanFile.role == FileRole.CONTENT)).one()
+
+    def ask() -> None:
+        with story.engine.unit_of_work() as uow:
+            books.ask_for_book(uow, file)
+
+    assert at_once(ask, ask) == [None, None]
+    assert sorted(at_once(*[books.Bindery(story.engine, site="").print_due] * 2)) == [0, 1]
+
+    with story.engine.reading() as read:
+        assert books.kept_book(read.session, file, BookFormat.DOCX) == b"book-docx"
+    doing(story)(commands.remove, project.item.uid, revision=project.item.revision)
+    with story.engine.reading() as read:
+        assert read.session.scalars(select(BookPrinting.file_id)).all() == []

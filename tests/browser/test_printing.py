@@ -12,6 +12,7 @@ from tests.support.drafting import LAMPANG, open_drafting, prepare_drafting
 from web.papers.views import ONE_AT_A_TIME
 from workflows.content import commands
 from workflows.content.kinds import Project
+from workflows.papers.books import Bindery
 
 pytestmark = pytest.mark.browser
 
@@ -32,6 +33,14 @@ def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
             expect(link).to_contain_text("กำลัง")
         assert download.value.suggested_filename == "แบบ จ.1 และ จ.1-1 (ร่างฉบับที่ 1).docx"
         expect(link).to_contain_text("Word")
+
+        desk.locator("a[href$='/papers#book']").first.click()
+        desk.get_by_role("button", name="จัดพิมพ์เล่มแผน").click()
+        expect(desk.locator("[data-book=waiting] progress")).to_be_visible()
+        Bindery(product.engine, site="").print_due()
+        with desk.expect_download() as download:
+            desk.locator("a[href$='/book-pdf']").click()
+        assert (download.value.suggested_filename, flaws(desk)) == ("เล่มแผน (ร่างฉบับที่ 1).pdf", [])
 
         desk.context.clear_cookies()
         sign_in(desk, site, "ผู้ดูแลระบบ")

@@ -95,7 +95,7 @@ def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_offi
         assert admin.post("/forms/fonts", sent, content_type="multipart/form-data").status_code == status
     form = {"unit": "TH-52", "from_year": "๒๕๗๑", "digits": "arabic", "money": "baht", "font": "TH Test"}
     form |= {"note": "ใช้แบบอักษรของจังหวัด", "source": shipped_source()}
-    form["layout"] = shipped_layout() + "แถว = 12. รหัส | {รหัส}"
+    form["layout"] = shipped_layout() + "[หน้าโครงการ]\nแถว = 12. รหัส | {รหัส}"
 
     refused = admin.post("/forms", form | {"layout": "[หน้าโครงการ]\r\nแถว = ก | {ผิด}"})
     assert (refused.status_code, "รูปแบบบรรทัดที่ 2" in refused.text, refused.text.count("{ผิด}")) == (422, True, 2)

@@ -12,6 +12,7 @@ from web.cli.language import language_option, speaking
 if TYPE_CHECKING:
     from workflows.content.imports.proposal import Proposal
     from workflows.content.queries import EditionContent
+    from workflows.papers.errors import NotPrinted
 
 
 def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
@@ -73,18 +74,24 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
 @_plan
 @click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
 @click.option(
-    "--format", "form", required=True, type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx", "form-pdf"])
+    "--format",
+    "form",
+    required=True,
+    type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx", "form-pdf", "book-pdf", "book-docx"]),
 )
 @_edition
 def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     """Write an edition: json is its very file, xlsx its projects and indicators, which can be imported again.
 
-    pdf and docx are the forms จ.1 and จ.1-1, form-xlsx and form-pdf are จ.1 alone: as they were printed for the
-    edition, else printed now.
+    pdf and docx are the forms จ.1 and จ.1-1, form-xlsx and form-pdf are จ.1 alone, book-pdf and book-docx the plan
+    book: as they were printed for the edition, else printed now.
     """
     from web.core.spreadsheet_writer import Sheet, as_workbook
     from workflows.content.imports.workbook import tables_of
 
+    if form.startswith("book-"):
+        file.write_bytes(_book(plan, edition, form))
+        return
     if form not in {"json", "xlsx"}:
         file.write_bytes(_paper(plan, edition, "xlsx" if form == "form-xlsx" else form))
         return
@@ -149,7 +156,24 @@ def _paper(plan: str, edition: int | None, form: str) -> bytes:
         found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
     if isinstance(found, bytes):
         return found
-    return found.print(Format(form), lambda version, error: click.echo(f"{version}: {error.message}", err=True))[0]
+    return found.print(Format(form), _tell_failed)[0]
+
+
+def _book(plan: str, edition: int | None, form: str) -> bytes:
+    from web.cli.context import opened, read_settings
+    from workflows.content.queries import content_file
+    from workflows.papers.books import book_manuscript, kept_book
+    from workflows.papers.forms import BookFormat
+
+    with opened() as engine, engine.reading() as read:
+        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        manuscript = book_manuscript(read.session, file, site=site, now=read.now)
+        kept = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
+    return kept or manuscript.print_book(_tell_failed)[0][BookFormat(form)]
+
+
+def _tell_failed(version: str, error: NotPrinted) -> None:
+    click.echo(f"{version}: {error.message}", err=True)
 
 
 def _import(file: Path, plan: str, kind: str | None, *, dry_run: bool) -> Proposal:

@@ -47,7 +47,7 @@ def command(*, with_parent: bool) -> None:
     from web.operations.worker import LifeSign
     from web.privacy.worker import DailySweep
     from workflows.content.seal_watch import SealWatch
-    from workflows.papers.press import Press
+    from workflows.papers.books import presses_of
 
     settings = read_settings()
     begin_service(settings)
@@ -63,7 +63,7 @@ def command(*, with_parent: bool) -> None:
         threading.Thread(target=end_with_parent, daemon=True).start()
     with opened(duties=duties, tell=lambda url: log.info("working", database=shown(url))) as engine:
         sign, deliveries = LifeSign(engine), Deliveries(engine, settings)
-        press = Press(engine, site=settings.site_on_paper)
+        press, bindery = presses_of(engine, site=settings.site_on_paper)
         sweep, seals = DailySweep(engine, settings, file_store(settings)), SealWatch(engine)
         courier = Courier(
             engine,
@@ -73,7 +73,7 @@ def command(*, with_parent: bool) -> None:
         )
 
         def after_beat(now: dt.datetime) -> None:
-            for part in (sign, deliveries, courier, press, sweep, seals):
+            for part in (sign, deliveries, courier, press, bindery, sweep, seals):
                 part(now)
 
         worker, ended = Worker(engine, after_beat=after_beat), threading.Event()
@@ -85,6 +85,7 @@ def command(*, with_parent: bool) -> None:
         worker.stop()
         ended.set()
         press.stop()
+        bindery.stop()
         courier.stop(patience=_FOR_LETTERS)
         keeper.join()  # what it is writing would outlive the sign, and keep the database open
         sign.withdraw()

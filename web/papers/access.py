@@ -33,6 +33,8 @@ ROUTES: Final = (
             *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
             *(one for one in READ_LINES if one.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
         )),
+        Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
+        Route("GET", "papers.book_progress", _l("How far the book of an edition is"), READ_LINES),
         Route("GET", "papers.ask_code", _l("Check a printed form"), page_lines(EVERYBODY)),
         Route("GET", "papers.check", _l("Check a printed form by its code"), (
             line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),

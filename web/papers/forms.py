@@ -27,17 +27,30 @@ from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.papers import versions
 from workflows.papers.errors import OF_LAYOUT, FontRefused, NotPrinted
-from workflows.papers.forms import MEDIA_TYPES, Format
-from workflows.papers.layout import fields_by_section
+from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format
+from workflows.papers.layout import BOOK, fields_by_section
 from workflows.papers.models import Template
 from workflows.papers.pdf import family_of
-from workflows.papers.style import BUNDLED_FONT, SHIPPED, Digits, MoneyUnit, shipped_layout, shipped_source
+from workflows.papers.style import (
+    BUNDLED_FONT,
+    SHIPPED,
+    Digits,
+    MoneyUnit,
+    shipped_book,
+    shipped_layout,
+    shipped_source,
+)
 from workflows.thai import BUDDHIST_ERA, canonical
 
 _DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
 _MONEY: Final[Mapping[str, LazyString]] = {
     MoneyUnit.BAHT: _l("In baht"),
     MoneyUnit.MILLIONS: _l("In millions of baht, to four places"),
+}
+_SAMPLES: Final[Mapping[Format | BookFormat, str | LazyString]] = {
+    **{form: FORMATS[form] for form in Format},
+    BookFormat.PDF: _l("Book as PDF"),
+    BookFormat.DOCX: _l("Book as Word"),
 }
 _FIELDS: Final = ("unit", "from_year", "digits", "money", "font", "layout", "source", "note")
 _YEARS: Final = frozenset(map(str, range(2500, 2700)))
@@ -60,7 +73,10 @@ def _beginning() -> dict[str, str]:
     usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
     last = next((one for one in known if asked in {None, str(one.id)}), usual)
     typed = {name: str(getattr(last, name)) for name in _FIELDS}
-    return typed | {name: getattr(last, name) or shipped() for name, shipped in _SHIPPED.items()} | {"note": ""}
+    typed |= {name: getattr(last, name) or shipped() for name, shipped in _SHIPPED.items()}
+    if f"[{BOOK}]" not in typed["layout"]:
+        typed["layout"] += shipped_book()
+    return typed | {"note": ""}
 
 
 @blueprint.post("/forms")
@@ -68,7 +84,7 @@ def _beginning() -> dict[str, str]:
 def save() -> Response:
     """Print a sample in a new version, and show it or put the version in force; one that fails names its line."""
     typed = {name: request.form.get(name, "").replace("\r\n", "\n") for name in _FIELDS}
-    looks_at = next((form for form in Format if request.form.get("sample") == form), None)
+    looks_at = next((form for form in _SAMPLES if request.form.get("sample") == form), None)
     with reading() as read:
         if problems := _problems(read, typed, needs_note=looks_at is None):
             return make_response(_page(typed, problems), 422)
@@ -78,6 +94,8 @@ def save() -> Response:
     try:
         with ONE_AT_A_TIME:
             versions.sample_of(style, day, sealed=False)
+            if values["source"] and style.sets_books:
+                versions.sample_of(style, day, sealed=True, form=BookFormat.PDF)
             sample = versions.sample_of(style, day, sealed=True, form=looks_at or Format.PDF)
     except NotPrinted as error:
         name = "layout" if error.trouble in OF_LAYOUT else "source"
@@ -85,7 +103,7 @@ def save() -> Response:
         return make_response(_page(typed, {name: trouble_words(error.trouble, error.said, error.line)}, faulty), 422)
     if looks_at is not None:
         saved_as = {"Content-Disposition": f"attachment; filename=sample.{looks_at.suffix}"}
-        return Response(sample, mimetype=MEDIA_TYPES[looks_at], headers=saved_as)
+        return Response(sample, mimetype=MEDIA_TYPES[looks_at.suffix], headers=saved_as)
 
     def keep(uow: UnitOfWork) -> None:
         uow.session.add(Template(**values, actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now))
@@ -170,6 +188,6 @@ def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "
         typed=typed,
         problems=problems,
         faulty=faulty,
-        formats=FORMATS,
+        formats=_SAMPLES,
         fields=fields_by_section(),
     )

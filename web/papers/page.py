@@ -18,8 +18,8 @@ from web.core.composition import Reading
 from web.core.panels import Panel
 from workflows.content.sealing import file_of
 from workflows.papers.errors import OF_LAYOUT, Trouble
-from workflows.papers.forms import Format
-from workflows.papers.models import Paper, Printing, PrintState
+from workflows.papers.forms import BookFormat, Format
+from workflows.papers.models import Job, Paper, Printing, PrintState
 from workflows.papers.orders import SETTLED, papers_of
 from workflows.plans.documents import find_document, find_edition, has_content
 from workflows.plans.enclosures import DECIDING
@@ -55,6 +55,7 @@ class Shelf:
     printing: Printing | None
     papers: Sequence[Paper]
     formats = FORMATS
+    book_formats = tuple(BookFormat)
 
     @property
     def state(self) -> str:
@@ -64,13 +65,7 @@ class Shelf:
     @property
     def is_coming(self) -> bool:
         """Whether a job has yet to end."""
-        return self.state in {PrintState.WAITING, PrintState.PRINTING}
-
-    @property
-    def troubles(self) -> list[tuple[str, str]]:
-        """Each version that has failed, with why."""
-        found = orjson.loads(self.printing.troubles) if self.printing is not None else ()
-        return [(one["version"], trouble_words(one["trouble"], one["said"], one["line"])) for one in found]
+        return self.printing is not None and self.printing.is_coming
 
     def address(self, page: str = "show", **more: str) -> str:
         """Return the address of a page about them."""
@@ -82,6 +77,12 @@ def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
     printing = session.get(Printing, file_id)
     is_ready = printing is not None and printing.state == PrintState.READY
     return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
+
+
+def troubles_of(job: Job | None) -> list[tuple[str, str]]:
+    """Return each version that has failed in a job, with why."""
+    found = orjson.loads(job.troubles) if job is not None else ()
+    return [(one["version"], trouble_words(one["trouble"], one["said"], one["line"])) for one in found]
 
 
 def trouble_words(trouble: str, said: str, line: int | None) -> str:

@@ -15,13 +15,14 @@ from werkzeug.wrappers import Response
 from web.core.composition import composition, reading, reading_at_hand, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import background, signed_in
-from web.papers.page import Shelf, shelf_of, trouble_words
+from web.papers.page import Shelf, shelf_of, trouble_words, troubles_of
 from web.plans.files import answer_bytes, damaged, readable_content
 from web.plans.page import may_draft
 from workflows.content.errors import SealBroken
 from workflows.papers import orders
+from workflows.papers.books import Bindery, ask_for_book, book_beside, kept_book
 from workflows.papers.errors import NotPrinted
-from workflows.papers.forms import MEDIA_TYPES, Format, paper_name
+from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format, paper_name
 from workflows.papers.press import Press
 from workflows.papers.queries import paper_or_manuscript
 from workflows.plans.models import Edition, PlanFile
@@ -31,6 +32,7 @@ _PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
 ONE_AT_A_TIME: Final = threading.Lock()
 """Held while a request prints: each printer may take much memory."""
 blueprint = Blueprint("papers", __name__)
+blueprint.add_app_template_global(troubles_of)
 
 
 @blueprint.get(_PAPERS)
@@ -54,6 +56,8 @@ def progress(cycle: str, unit: str, file_id: int) -> str:
 @signed_in
 def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
     """Answer a paper as it was made; of a working copy one that is printed now."""
+    if form in set(BookFormat):
+        return _book(cycle, unit, file_id, BookFormat(form))
     if form not in set(Format):
         abort(404)
     with reading() as read:
@@ -76,7 +80,22 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         except NotPrinted as error:
             flash(trouble_words(error.trouble, error.said, error.line), "late")
             return redirect(shelf.address(), code=303)
-    said = {"name": name, "media_type": MEDIA_TYPES[Format(form)], "sha256": hashlib.sha256(found).hexdigest()}
+    return _answer(file, name, Format(form).suffix, found)
+
+
+def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        try:
+            if (found := kept_book(read.session, file, form)) is None:
+                return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
+        except SealBroken:
+            found = None
+    return damaged(file) if found is None else _answer(file, form.file_name, form.suffix, found)
+
+
+def _answer(file: PlanFile, name: str, suffix: str, found: bytes) -> Response:
+    said = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(found).hexdigest()}
     return answer_bytes(
         PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **said),
         io.BytesIO(found),
@@ -104,6 +123,32 @@ def mend(cycle: str, unit: str, file_id: int) -> Response:
     return redirect(back, code=303)
 
 
+@blueprint.post(f"{_PAPERS}/book")
+@signed_in
+def ask_book(cycle: str, unit: str, file_id: int) -> Response:
+    """Order the plan book; one that no worker takes can be printed at once."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        back = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
+    if request.form.get("act") == "now":
+        with ONE_AT_A_TIME:
+            Bindery(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
+    else:
+        transact(lambda uow: ask_for_book(uow, file))
+    return redirect(back, code=303)
+
+
+@blueprint.get(f"{_PAPERS}/book/progress")
+@signed_in
+@background
+def book_progress(cycle: str, unit: str, file_id: int) -> str:
+    """Answer how far the plan book is, to a page that waits for it."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        shelf, book = shelf_of(read.session, cycle, unit, file_id), book_beside(read.session, file)
+        return render_template("papers/_book.html", shelf=shelf, book=book, content=file)
+
+
 @blueprint.app_template_global()
 def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
     """Return what the row of a listed file of content says of its papers."""
@@ -117,6 +162,8 @@ def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str
         return render_template(
             "papers/show.html",
             shelf=shelf_of(read.session, cycle, unit, file_id),
+            book=book_beside(read.session, file),
+            content=file,
             document=document,
             edition=read.session.get_one(Edition, file.edition_id),
             is_own=reader_of(current_user.actor.capacity, document) is Reader.OWN,

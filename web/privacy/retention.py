@@ -17,6 +17,7 @@ from web.privacy.models import PrivacyAct
 from web.privacy.tables import table
 from web.staffing.import_store import KEPT_FOR
 from workflows.files.store import DirectoryStore
+from workflows.papers.books import DRAFTS_KEPT
 from workflows.plans.files import unused_of
 
 _AT_ONCE: Final = 1_000
@@ -51,6 +52,7 @@ def rules(settings: Settings, now: dt.datetime) -> list[Rule]:
         _rule("web_task_draft", "updated_at", now - settings.keep_drafts),
         _rule("web_content_list", "changed_at", now - KEPT_FOR),
         _rule("web_staff_list", "changed_at", now - KEPT_FOR),
+        _books_of_drafts(now - DRAFTS_KEPT),
         _rule("web_draft_presence", "seen_at", now - dt.timedelta(days=1)),
         _rule("trial_run", "changed_at", now - settings.keep_drafts),
         _ended_sessions(now - settings.keep_sessions),
@@ -100,6 +102,11 @@ def _ended_sessions(before: dt.datetime) -> Rule:
     return Rule(
         "web_session", before, and_(columns.expires_at < before, func.coalesce(columns.ended_at, before) <= before)
     )
+
+
+def _books_of_drafts(before: dt.datetime) -> Rule:
+    columns = table("paper_book").c
+    return Rule("paper_book", before, and_(columns.of_draft, columns.changed_at < before))
 
 
 def _count(session: Session, rule: Rule) -> int:

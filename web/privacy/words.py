@@ -48,6 +48,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_object": _l("Content of plans at work"),
     "content_change": _l("Changes to the content of plans"),
     "content_project": _l("Projects of editions that were sent on"),
+    "paper_book": _l("The plan as a book"),
     "paper_file": _l("Forms printed from the content of plans"),
     "paper_printing": _l("Printing of forms"),
     "paper_template": _l("Versions of the forms"),

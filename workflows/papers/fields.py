@@ -9,11 +9,11 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Any, Final
 
-from workflows.content.kinds import Body, Project
+from workflows.content.kinds import Body, Guideline, Programme, Project
 from workflows.content.tree import Item
-from workflows.content.values import Kind, Part
+from workflows.content.values import Horizon, Kind, Part
 from workflows.papers.sheets import NOTHING, Cell
-from workflows.papers.wording import Wording, joined, name_of, target_of
+from workflows.papers.wording import Wording, joined, name_of, place_of, target_of
 
 FIELD: Final = re.compile(r"\{([^{}\n]*)\}")
 _NO_ITEM: Final = Item(uid="", body=Body())
@@ -43,6 +43,10 @@ def _served(kind: Kind) -> Callable[[Subject], str]:
     return lambda it: joined(map(name_of, it.words.served(it.item, kind)))
 
 
+def _below(kind: type[Body]) -> Callable[[Subject], str]:
+    return lambda it: joined(" ".join(one.body.name.split()) for one in it.words.content.parts(it.item.uid, kind))
+
+
 PLAN: Final[Fields] = {
     "จ": lambda it: it.words.letter,
     "จังหวัด": lambda it: it.words.area,
@@ -61,11 +65,14 @@ SUMS: Final[Fields] = {
     OUTSIDE: lambda it: _money(it, lambda year: year not in it.words.content.frame.years),
 }
 MONEY_OF_YEAR: Final[Fields] = {"งบรายปี": lambda it: _money(it, lambda year: year == it.year)}
-TARGET_OF_YEAR: Final[Fields] = {"ค่าเป้าหมายรายปี": lambda it: target_of(it.item.body, it.year)}
-_NAMED: Final[Fields] = PLAN | {"ลำดับ": lambda it: it.number, "ชื่อ": lambda it: it.name}
-GROUP: Final[Fields] = _NAMED | SUMS
+FIGURES_OF_YEAR: Final[Fields] = {
+    "ค่าเป้าหมายรายปี": lambda it: target_of(it.item.body, it.year),
+    "ผลรายปี": lambda it: next((one.actual for one in it.item.body.values if one.year == it.year), None),
+}
+NAMED: Final[Fields] = PLAN | {"ลำดับ": lambda it: it.number, "ชื่อ": lambda it: it.name}
+GROUP: Final[Fields] = NAMED | SUMS
 ISSUE: Final[Fields] = GROUP | {"ที่": lambda it: it.number and f"ที่ {it.number}"}
-INDICATOR: Final[Fields] = _NAMED | {
+INDICATOR: Final[Fields] = NAMED | {
     "หน่วยวัด": lambda it: it.item.body.unit,
     "ค่าฐาน": lambda it: it.words.baseline(it.item.body),
     "ค่าเป้าหมายสิ้นแผน": lambda it: target_of(it.item.body, it.words.content.frame.last_year),
@@ -101,10 +108,29 @@ PROJECT: Final[Fields] = GROUP | {
     "งบแยกปี": lambda it: it.words.by_year(it.item.uid),
     "รหัส": lambda it: joined(f"{one.scheme} {one.value}" for one in it.item.body.codes),
 }
-_EVERY: Final[Fields] = HEADING | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | TARGET_OF_YEAR
+NEED: Final[Fields] = NAMED | {
+    "พื้นที่ของปัญหา": lambda it: it.item.body.place and place_of(it.item.body.place),
+    "ความเร่งด่วน": lambda it: it.words.style.number(it.item.body.urgency or ""),
+    "ผู้ที่ดำเนินการได้": lambda it: it.item.body.who_can_act,
+    "ประเด็น": PROJECT["ประเด็น"],
+}
+TARGET: Final[Fields] = NAMED | {
+    "ระยะของเป้าหมาย": lambda it: (
+        it.words.style.number("20 ปี") if it.item.body.horizon is Horizon.TWENTY_YEARS else f"พ.ศ. {it.words.span}"
+    ),
+    "แผนงานของเป้าหมาย": _below(Programme),
+}
+ISSUE_IN_BOOK: Final[Fields] = NAMED | {
+    "ที่": ISSUE["ที่"],
+    "วัตถุประสงค์": PROJECT["วัตถุประสงค์"],
+    "แนวทางของประเด็น": _below(Guideline),
+}
+_EVERY: Final[Fields] = (
+    HEADING | NEED | TARGET | ISSUE_IN_BOOK | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | FIGURES_OF_YEAR
+)
 _ADDED_UP: Final = frozenset(f"{{{one}}}" for one in SUMS | MONEY_OF_YEAR)
-_FIGURES: Final = _ADDED_UP | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
-_CENTRED: Final = frozenset({"{ลำดับ}", "{หน่วยวัด}", "{ยุทธศาสตร์}", "{แผนชาติ}", "{เป้าหมายภาค}"})
+_FIGURES: Final = _ADDED_UP | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}
+_CENTRED: Final = frozenset({"{ลำดับ}", "{ความเร่งด่วน}", "{หน่วยวัด}", "{ยุทธศาสตร์}", "{แผนชาติ}", "{เป้าหมายภาค}"})
 
 
 @lru_cache(maxsize=1_000)
@@ -144,7 +170,7 @@ def cell_of(text: str, it: Subject) -> Cell:
 
 def names_places(text: str) -> bool:
     """Tell whether a text may hold names of places."""
-    return not names(text).isdisjoint({"ชื่อ", "พื้นที่"})
+    return not names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา"})
 
 
 def _filled(text: str, it: Subject) -> tuple[str, bool]:

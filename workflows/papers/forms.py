@@ -2,18 +2,21 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from enum import StrEnum
 from typing import Final
 
 from workflows.content.rows import from_file
+from workflows.papers.book import book_of
 from workflows.papers.excel import as_excel
 from workflows.papers.layout import layout_of
 from workflows.papers.pages import brief_of, by_issue, summary_of
-from workflows.papers.pdf import as_pdf
+from workflows.papers.passages import Book
+from workflows.papers.pdf import as_pdf, as_pdf_book
 from workflows.papers.sheets import DRAFT, Forms, Imprint
 from workflows.papers.style import Style
 from workflows.papers.word import as_word
+from workflows.papers.word_book import as_word_book
 from workflows.papers.wording import Wording
 from workflows.plans.states import Level
 
@@ -37,12 +40,32 @@ class Format(StrEnum):
         return self in {Format.PDF, Format.DOCX}
 
 
-MEDIA_TYPES: Final[Mapping[Format, str]] = {
+class BookFormat(StrEnum):
+    """The files of the plan book, which are made together."""
+
+    PDF = "book-pdf"
+    DOCX = "book-docx"
+
+    @property
+    def suffix(self) -> str:
+        """The kind of its file."""
+        return self.removeprefix("book-")
+
+    @property
+    def file_name(self) -> str:
+        """What its file is called."""
+        return f"เล่มแผน.{self.suffix}"
+
+
+BookFiles = Mapping[BookFormat, bytes]
+Done = Callable[[int], None]
+
+MEDIA_TYPES: Final[Mapping[str, str]] = {
     Format.PDF: "application/pdf",
     Format.DOCX: "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
     Format.XLSX: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
-    Format.SUMMARY: "application/pdf",
 }
+"""By the suffix of a file."""
 
 
 def paper_name(level: str, form: Format) -> str:
@@ -57,7 +80,15 @@ def filled(file: bytes, imprint: Imprint, style: Style, *, briefs: bool = True) 
     Raises:
         NotPrinted: The layout has a fault.
     """
-    layout, words = layout_of(style.layout), Wording(from_file(file), style, style.number(imprint.unit))
+    return _filled(_wording(file, imprint, style), imprint, briefs=briefs)
+
+
+def _wording(file: bytes, imprint: Imprint, style: Style) -> Wording:
+    return Wording(from_file(file), style, style.number(imprint.unit))
+
+
+def _filled(words: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
+    style, layout = words.style, layout_of(words.style.layout)
     issues = by_issue(words, layout)
     edition = style.number(f"{imprint.title} ฉบับที่ {imprint.edition}")
     if imprint.code:
@@ -85,3 +116,26 @@ def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
     if form.suffix == Format.PDF:
         return as_pdf(forms, style, file)
     return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)
+
+
+def laid_out(file: bytes, imprint: Imprint, style: Style) -> Book:
+    """Return the plan book of a file of content.
+
+    Raises:
+        NotPrinted: The layout has a fault.
+    """
+    words = _wording(file, imprint, style)
+    return book_of(words, layout_of(style.layout), _filled(words, imprint))
+
+
+def printed_book(file: bytes, imprint: Imprint, style: Style, done: Done = lambda _steps: None) -> BookFiles:
+    """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
+
+    Raises:
+        NotPrinted: The layout or the template fails, or needs too much time or memory.
+    """
+    book = laid_out(file, imprint, style)
+    done(1)
+    pdf, pages = as_pdf_book(book, style, file)
+    done(2)
+    return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

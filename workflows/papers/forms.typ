@@ -1,5 +1,6 @@
-// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1), in Typst.
+// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1) and the plan book, in Typst.
 // sys.inputs.forms has them filled in as the layout says: sheets with form, title, lines, tables and notes.
+// Of a plan book it has `book` instead, with title, cover, contents, passages and appendices.
 // sys.inputs.content is the plan's content as it is sealed, for columns that they lack.
 #let forms = json(bytes(sys.inputs.forms))
 #let digits = forms.digits // a function that names `forms` is slow: all of it is hashed at each call
@@ -13,13 +14,13 @@
 #set document(title: forms.title)
 #set text(font: forms.fonts, size: size, lang: "th", top-edge: 12pt, bottom-edge: -4pt)
 #set par(leading: 5.3pt, spacing: 5.3pt)
-#show heading: none
 
+#let in-digits(number) = str(number).replace(regex("[0-9]"), it => digits.at(int(it.text)))
 #let qr = if forms.qr != none { image(bytes(forms.qr), format: "png", scaling: "pixelated", width: 17mm) }
 #set page(
   paper: "a4",
   margin: (x: 20mm, top: 18mm, bottom: 26mm),
-  header: context align(center, str(here().page()).replace(regex("[0-9]"), it => digits.at(int(it.text)))),
+  header: context align(center, in-digits(here().page())),
   footer: scaled(0.75, grid(columns: (1fr, auto), align: horizon, forms.foot.join("\n"), qr)),
   footer-descent: 2mm,
   foreground: if forms.mark != none {
@@ -59,22 +60,84 @@
   if cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
 }
 
-#for sheet in forms.sheets {
+#let tabled(one, wide: false, inset: 3pt) = scaled(one.scale, table(
+  columns: one.widths.map(share => share * 1fr),
+  stroke: 0.5pt,
+  inset: (x: inset, y: 3pt),
+  table.header(..one.head.flatten().map(cell.with(head: true))),
+  ..one.rows.map(row.with(wide: wide)).flatten(),
+))
+
+#let sheets(some, level: 1) = for sheet in some {
+  show heading: none
   set page(flipped: true, margin: (x: 12mm, top: 18mm, bottom: 26mm)) if sheet.wide
   pagebreak(weak: true)
-  heading(sheet.name)
+  heading(level: level, outlined: false, bookmarked: true, sheet.name)
   align(right, strong(sheet.form))
   align(center, text(size * 1.125, strong(sheet.title.join("\n"))))
   v(2mm)
   for ((label, _), said) in sheet.lines.zip(sheet.words) { par(hanging-indent: 7mm, strong(label + ": ") + kept(said)) }
-  for one in sheet.tables {
-    block(above: 4mm, scaled(one.scale, table(
-      columns: one.widths.map(share => share * 1fr),
-      stroke: 0.5pt,
-      inset: (x: if sheet.wide { 3pt } else { 6pt }, y: 3pt),
-      table.header(..one.head.flatten().map(cell.with(head: true))),
-      ..one.rows.map(row.with(wide: sheet.wide)).flatten(),
-    )))
-  }
+  for one in sheet.tables { block(above: 4mm, tabled(one, wide: sheet.wide, inset: if sheet.wide { 3pt } else { 6pt })) }
   for note in sheet.words.slice(sheet.lines.len()) { block(above: 4mm, kept(note)) }
+}
+
+#sheets(forms.sheets)
+
+// The plan book. Its contents are the outlined headings: those of the first three levels, and the appendices.
+// Sarabun comes without italics, so words are slanted.
+#let slanted(body) = {
+  show regex("[^\s/-]+"): it => box(skew(ax: -12deg, it))
+  body
+}
+#let runs(some) = for one in some {
+  let said = if one.italic { slanted(kept(one.text)) } else { kept(one.text) }
+  if one.bold { strong(said) } else { said }
+}
+
+#let passage(one) = if "rows" in one {
+  block(above: 4mm, below: 4mm, tabled(one))
+} else if one.level > 0 {
+  if one.level == 1 { pagebreak(weak: true) }
+  heading(level: one.level, outlined: one.level <= 3, runs(one.runs))
+} else if one.marker != "" {
+  block(sticky: one.stays, inset: (left: 20mm), par(h(-10mm) + box(width: 10mm, one.marker) + runs(one.runs)))
+} else {
+  block(sticky: one.stays, par(h(10mm) + runs(one.runs)))
+}
+
+#if forms.book != none {
+  let book = forms.book
+  // The contents of the Word file take their pages from these keywords.
+  context {
+    let pages = query(heading.where(outlined: true)).map(it => str(it.location().page()))
+    set document(keywords: ("contents", ..pages).join(" "))
+  }
+  show heading: it => block(
+    sticky: true,
+    width: 100%,
+    above: (0pt, 17pt, 13pt, 11pt).at(it.level - 1),
+    below: (17pt, 8pt).at(it.level - 1, default: 5.3pt),
+    {
+      set text(size * (1.375, 1.125).at(it.level - 1, default: 1), weight: "bold")
+      set par(leading: 12pt) if it.level == 1
+      align(if it.level == 1 { center } else { left }, it.body)
+    },
+  )
+  show outline.entry: it => block(inset: (left: 10mm * (it.level - 1)), link(it.element.location(), {
+    set text(weight: "bold") if it.level == 1
+    let number = in-digits(it.element.location().page())
+    grid(columns: (1fr, 9mm), align: (left, right + bottom), it.body() + " " + box(width: 1fr, repeat(".")), number)
+  }))
+  page(header: none, align(center, {
+    v(70mm)
+    par(leading: 26pt, text(size * 1.75, strong(kept(book.title))))
+    v(14mm)
+    par(leading: 16pt, text(size * 1.125, book.cover.map(kept).join("\n")))
+  }))
+  outline(title: book.contents)
+  for one in book.passages { passage(one) }
+  for one in book.appendices {
+    page(v(88mm) + heading(kept(one.title)))
+    sheets(one.sheets, level: 2)
+  }
 }

@@ -1,6 +1,6 @@
 """The layout of the forms, which PDF, Word and Excel all follow: lines of `key = part | part`, read and checked.
 
-It is data and runs nothing. `layout.txt` is the one that comes with the product.
+It is data and runs nothing. `layout.txt` with `book.txt` is the one that comes with the product.
 """
 
 from __future__ import annotations
@@ -14,12 +14,17 @@ from typing import Final
 
 from workflows.papers import fields
 from workflows.papers.errors import NotPrinted, Trouble
+from workflows.papers.style import shipped_book
 
 OVERVIEW, ISSUE, BRIEF = "หน้าภาพรวม", "หน้าประเด็น", "หน้าโครงการ"
 INDICATORS, ISSUES, PROJECTS = "ตัวชี้วัด", "ประเด็น", "โครงการ"
 FORM, PAPER, TITLE, LINE, TABLE, NOTE = "แบบ", "กระดาษ", "หัวเรื่อง", "บรรทัด", "ตาราง", "ท้าย"
 COLUMN, GROUP, TOTAL, HEAD, ROW = "คอลัมน์", "กลุ่ม", "รวม", "หัวตาราง", "แถว"
 WIDE: Final = "แนวนอน"
+BOOK, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES = "เล่มแผน", "ปัญหาในเล่ม", "เป้าหมายในเล่ม", "ประเด็นในเล่ม"
+BOOK_INDICATORS, BOOK_RESULTS, BOOK_PROJECTS = "ตัวชี้วัดในเล่ม", "ผลของตัวชี้วัดในเล่ม", "โครงการในเล่ม"
+COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบัญ", "บท", "บทว่าง", "ส่วน", "ภาคผนวก", "รายการ"
+SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
 
 Section = Mapping[str, Sequence[Sequence[str]]]
 """The lines of each key in their order, each as its parts."""
@@ -55,22 +60,43 @@ def _columns(known: fields.Fields) -> dict[str, _Rule]:
     return {COLUMN: _Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), known], 1, 16)}
 
 
+def _in_book(known: fields.Fields) -> dict[str, _Rule]:
+    lines = _Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20)
+    return {TITLE: _Rule("{ชื่อ}", [known], 1), LINE: lines, LIST: lines}
+
+
 _TOTAL: Final = _Rule("รวมทั้งสิ้น", [fields.PLAN])
+_INDICATORS: Final = _columns(fields.INDICATOR | fields.FIGURES_OF_YEAR)
+_PROJECTS: Final = {
+    **_columns(fields.PROJECT | fields.MONEY_OF_YEAR),
+    GROUP: _Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
+    TOTAL: _TOTAL,
+}
+_PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS)
 _RULES: Final[Mapping[str, Mapping[str, _Rule]]] = {
     OVERVIEW: _page(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
     ISSUE: _page(fields.ISSUE, INDICATORS, PROJECTS),
-    INDICATORS: _columns(fields.INDICATOR | fields.TARGET_OF_YEAR),
+    INDICATORS: _INDICATORS,
     ISSUES: {**_columns(fields.ISSUE | fields.MONEY_OF_YEAR), TOTAL: _TOTAL},
-    PROJECTS: {
-        **_columns(fields.PROJECT | fields.MONEY_OF_YEAR),
-        GROUP: _Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
-        TOTAL: _TOTAL,
-    },
+    PROJECTS: _PROJECTS,
     BRIEF: {
         **_page(fields.PROJECT),
         HEAD: _Rule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
         ROW: _Rule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
     },
+    BOOK: {
+        COVER: _Rule("ข้อความ", [fields.PLAN], 0, 8),
+        CONTENTS: _Rule(CONTENTS, [fields.PLAN], 1),
+        CHAPTER: _Rule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
+        EMPTY: _Rule("ข้อความ", [fields.PLAN]),
+        PART: _Rule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
+        APPENDIX: _Rule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
+    },
+    BOOK_NEEDS: _columns(fields.NEED),
+    BOOK_TARGETS: _in_book(fields.TARGET),
+    BOOK_ISSUES: _in_book(fields.ISSUE_IN_BOOK),
+    **{name: {TITLE: _Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
+    BOOK_PROJECTS: _PROJECTS,
 }
 
 
@@ -81,6 +107,10 @@ def layout_of(source: str) -> Layout:
     Raises:
         NotPrinted: It has a fault, whose line is named.
     """
+    return {**_read(shipped_book(), ()), **_read(source, (ISSUE, BRIEF))}
+
+
+def _read(source: str, needed: Sequence[str]) -> Layout:
     layout: dict[str, dict[str, list[Sequence[str]]]] = {}
     begins: dict[str, int] = {}
     name, count, number = "", 0, 0
@@ -95,7 +125,7 @@ def layout_of(source: str) -> Layout:
             begins.setdefault(name, number)
         else:
             _add(layout[name], _RULES[name], line, number)
-    for name in (ISSUE, BRIEF, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
+    for name in (*needed, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
         if name not in layout:
             raise NotPrinted(Trouble.LACKS, f"[{name}]", number)
     for name, section in layout.items():
@@ -142,7 +172,7 @@ def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, _Rule], li
 def _check_column(parts: Sequence[str], number: int, *, is_first: bool) -> None:
     """Refuse the figure of a year where no year is named, and sums where totals and groups have their names."""
     heading, _width, said = parts
-    if fields.names(said) & (fields.MONEY_OF_YEAR | fields.TARGET_OF_YEAR).keys() and not fields.is_yearly(heading):
+    if fields.names(said) & (fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR).keys() and not fields.is_yearly(heading):
         raise NotPrinted(Trouble.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {said}", number)
     if is_first and fields.is_sum(said):
         raise NotPrinted(Trouble.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", number)

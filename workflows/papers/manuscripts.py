@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from typing import TypeVar
 
 from sqlalchemy.orm import Session
 
@@ -12,7 +13,7 @@ from workflows.calendar import day_of
 from workflows.content.sealing import bytes_of
 from workflows.organization.models import Unit
 from workflows.papers.errors import NotPrinted
-from workflows.papers.forms import Format, printed
+from workflows.papers.forms import BookFiles, Done, Format, printed, printed_book
 from workflows.papers.orders import CODE
 from workflows.papers.sheets import Imprint
 from workflows.papers.style import Style
@@ -20,6 +21,7 @@ from workflows.papers.versions import styles_for
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
 
+T = TypeVar("T")
 Failed = Callable[[str, NotPrinted], None]
 """Hears of a version that has failed."""
 
@@ -39,9 +41,16 @@ class Manuscript:
         Raises:
             NotPrinted: All fail.
         """
+        return self._first(lambda style: printed(form, self.file, self.imprint, style), failed)
+
+    def print_book(self, failed: Failed, done: Done = lambda _steps: None) -> tuple[BookFiles, Style]:
+        """Return the plan book in the same way."""
+        return self._first(lambda style: printed_book(self.file, self.imprint, style, done), failed)
+
+    def _first(self, make: Callable[[Style], T], failed: Failed) -> tuple[T, Style]:
         for style in self.styles:
             try:
-                return printed(form, self.file, self.imprint, style), style
+                return make(style), style
             except NotPrinted as error:
                 failed(style.version, error)
                 if style is self.styles[-1]:

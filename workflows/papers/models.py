@@ -51,24 +51,58 @@ class Font(Base):
     at: Mapped[Moment]
 
 
-class Printing(Base):
+class Job(Base):
+    """An order to print something of one file of content."""
+
+    __abstract__ = True
+
+    file_id: Mapped[Ref]
+    state: Mapped[Txt]
+    due_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker's question; of one in hand when it is lost
+    attempts: Mapped[int]  # since somebody has asked for it
+    turn: Mapped[int]  # how often it was taken: only who took it last may end it
+    made: Mapped[int]  # papers or steps so far
+    version: Mapped[Txt]  # of the forms
+    troubles: Mapped[Txt]  # JSON: each version that failed, why, and in which line
+    changed_at: Mapped[Moment]
+
+    @property
+    def is_coming(self) -> bool:
+        """Whether it has yet to end."""
+        return self.state in {PrintState.WAITING, PrintState.PRINTING}
+
+
+class Printing(Job):
     """The job that makes the papers of one sealed file of content."""
 
     __tablename__ = "paper_printing"
 
     file_id: Mapped[Ref] = mapped_column(ForeignKey("plan_file.id"), primary_key=True, autoincrement=False)
     code: Mapped[Txt] = mapped_column(index=True)  # the start of the content's hash: the page that checks a paper
-    state: Mapped[Txt]
-    due_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker's question; of one in hand when it is lost
-    attempts: Mapped[int]  # since somebody has asked for it
-    turn: Mapped[int]  # how often it was taken: only who took it last may end it
-    made: Mapped[int]  # papers so far
-    version: Mapped[Txt]  # of the forms
-    troubles: Mapped[Txt]  # JSON: each version that failed, why, and in which line
     reason: Mapped[Txt]  # why it goes on without papers, and who has said so
     actor: Mapped[Txt]
     capacity: Mapped[Txt]
-    changed_at: Mapped[Moment]
+
+
+class BookPrinting(Job):
+    """The job that makes the plan book of a file of content, with what it has made; it goes with a draft's file."""
+
+    __tablename__ = "paper_book"
+
+    file_id: Mapped[Ref] = mapped_column(
+        ForeignKey("plan_file.id", ondelete="CASCADE"), primary_key=True, autoincrement=False
+    )
+    of_draft: Mapped[bool]
+    content_sha256: Mapped[Txt]
+    pdf_sha256: Mapped[Txt]
+    docx_sha256: Mapped[Txt]
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+
+    @property
+    def hashes(self) -> dict[str, str]:
+        """Those of its files by their suffixes, once they are made."""
+        return {"pdf": self.pdf_sha256, "docx": self.docx_sha256} if self.state == PrintState.READY else {}
 
 
 class Paper(Base):

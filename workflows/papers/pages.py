@@ -89,21 +89,29 @@ def _row(topic: str, text: str, project: Subject) -> Row:
 
 
 def _indicators(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
-    found = enumerate((one for one in items if isinstance(one.body, Indicator)), 1)
-    return [Subject(words, one.body.name, words.style.number(number), item=one) for number, one in found]
+    return subjects(words, (one for one in items if isinstance(one.body, Indicator)))
+
+
+def subjects(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
+    """Return objects as texts speak of them, numbered from 1."""
+    return [Subject(words, one.body.name, words.style.number(n), item=one) for n, one in enumerate(items, 1)]
+
+
+def left_out(it: Subject) -> list[str]:
+    """Return the note below a sum that lacks unreadable amounts, if it does."""
+    unread = sum(unread_amounts(it.words.content, one.uid) for one in it.projects)
+    return [_UNREAD.format(it.words.style.number(unread))] if unread else []
 
 
 def _sheet(page: Section, name: str, it: Subject, tables: Sequence[Table]) -> Sheet:
     wide = page[keys.PAPER][0][0] == keys.WIDE
     lines = ((label, text, told(text, it)) for label, text in page[keys.LINE])
-    unread = sum(unread_amounts(it.words.content, one.uid) for one in it.projects)
-    left_out = [_UNREAD.format(it.words.style.number(unread))] if unread else []
     return Sheet(
         form=worded(page[keys.FORM][0][0], it),
         name=name,
         title=[line for (title,) in page[keys.TITLE] for line in worded(title, it).split("\n")],
         lines=[(worded(label, it), said) for label, text, said in lines if said != NOTHING or _OPTIONAL not in text],
         tables=[one.fitted(wide=wide) for one in tables],
-        notes=[*left_out, *(worded(text, it) for (text,) in page[keys.NOTE])],
+        notes=[*left_out(it), *(worded(text, it) for (text,) in page[keys.NOTE])],
         wide=wide,
     )

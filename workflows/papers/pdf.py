@@ -1,4 +1,4 @@
-"""Forms as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
+"""Forms and books as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
 
 from __future__ import annotations
 
@@ -20,11 +20,12 @@ import orjson
 
 from workflows.papers.breaks import marked
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
-from workflows.papers.sheets import DRAFT, Forms, Row, Sheet
-from workflows.papers.style import BUNDLED_FONT, Style, points_of
+from workflows.papers.passages import Appendix, Book, Passage
+from workflows.papers.sheets import DRAFT, Forms, Row, Sheet, Table
+from workflows.papers.style import BUNDLED_FONT, Style, points_of, shipped_source
 
 SECONDS: Final = 30
-"""Of the processor, for every 500 projects; on a busy machine it may take four times as long by the clock."""
+"""Of the processor, for every 500 projects and for a book's chapters; by the clock four times as long."""
 MEMORY: Final = 2 * 1024**3
 _PROJECTS_AT_ONCE: Final = 500
 _PATIENCE: Final = 4
@@ -32,6 +33,8 @@ _HERE: Final = Path(__file__).parent
 _IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
 _LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
 _LONGEST_SAID: Final = 300
+_PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
+"""How the template of a book tells them; asking Typst afterwards would set all pages again."""
 
 
 def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
@@ -40,6 +43,32 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
     Raises:
         NotPrinted: The template fails, or needs too much time or memory.
     """
+    sheets = [_with_words(one) for one in (*forms.summary, *forms.briefs)]
+    return _set(forms, style, content, {"sheets": sheets, "book": None}, SECONDS)
+
+
+def as_pdf_book(book: Book, style: Style, content: bytes) -> tuple[bytes, list[int]]:
+    """Return a plan book, and the page of each entry of its contents.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    said = {
+        "title": marked(book.title),
+        "cover": [*map(marked, book.cover)],
+        "contents": book.contents,
+        "passages": [*map(_passage, book.passages)],
+        "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
+    }
+    style = style if style.sets_books else replace(style, source=shipped_source())
+    made = _set(book.forms, style, content, {"sheets": [], "book": said}, 2 * SECONDS)
+    pages = [int(one) for found in _PAGES.findall(made)[-1:] for one in found.split()]
+    if len(pages) != len(book.entries):
+        raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
+    return made, pages
+
+
+def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object], seconds: int) -> bytes:
     if found := _IMPORTS.search(style.source):
         line = style.source.count("\n", 0, found.start()) + 1
         raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
@@ -51,7 +80,7 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
         "fonts": [style.font, BUNDLED_FONT],
         "points": points_of(style.font),
         "digits": list(style.number("0123456789")),
-        "sheets": [_with_words(one) for one in (*forms.summary, *forms.briefs)],
+        **pages,
     }
     order = {
         "source": style.source,
@@ -59,7 +88,7 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
         "at": calendar.timegm(forms.imprint.day.timetuple()),
     }
     fonts = [*style.font_files, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
-    said, made = _typeset(order, fonts, SECONDS * (1 + len(forms.briefs) // _PROJECTS_AT_ONCE))
+    said, made = _typeset(order, fonts, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE))
     if "error" in said:
         where = _LINE.search(said["where"])
         raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
@@ -91,7 +120,13 @@ def qr_code(address: str) -> bytes:
     return file.getvalue()
 
 
-def _with_words(sheet: Sheet) -> Sheet:
+def _passage(one: Passage) -> Passage:
+    if isinstance(one, Table):
+        return _table_with_words(one)
+    return replace(one, runs=[replace(run, text=marked(run.text, places=True)) for run in one.runs])
+
+
+def _table_with_words(table: Table) -> Table:
     def rows(some: Sequence[Row]) -> list[Row]:
         return [
             [
@@ -101,7 +136,11 @@ def _with_words(sheet: Sheet) -> Sheet:
             for row in some
         ]
 
-    tables = [replace(one, head=rows(one.head), rows=rows(one.rows)) for one in sheet.tables]
+    return replace(table, head=rows(table.head), rows=rows(table.rows))
+
+
+def _with_words(sheet: Sheet) -> Sheet:
+    tables = [*map(_table_with_words, sheet.tables)]
     return replace(sheet, tables=tables, words=[*map(marked, (*(said for _label, said in sheet.lines), *sheet.notes))])
 
 

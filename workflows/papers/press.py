@@ -8,7 +8,7 @@ import logging
 import threading
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING, ClassVar, Final
 
 import orjson
 from sqlalchemy import select, update
@@ -18,7 +18,7 @@ from workflows.content.errors import SealBroken
 from workflows.papers.errors import NotPrinted, Trouble
 from workflows.papers.forms import Format, paper_name
 from workflows.papers.manuscripts import Failed, manuscript_of
-from workflows.papers.models import Paper, Printing, PrintState
+from workflows.papers.models import Job, Paper, Printing, PrintState
 from workflows.plans.models import PlanFile
 
 if TYPE_CHECKING:
@@ -34,6 +34,8 @@ ATTEMPTS: Final = 3
 
 class Press:
     """Makes the papers that are ordered; any number may work on one database."""
+
+    job: ClassVar[type[Job]] = Printing
 
     def __init__(self, engine: ProcessEngine, *, site: str) -> None:
         self._engine, self._site = engine, site
@@ -77,10 +79,10 @@ class Press:
             log.warning("printing_without_database")
 
     def _next(self, now: dt.datetime, only: int | None) -> tuple[int, int, int] | None:
-        due = select(Printing.file_id, Printing.turn, Printing.attempts).where(Printing.due_at <= now)
-        due = due if only is None else due.where(Printing.file_id == only)
+        due = select(self.job.file_id, self.job.turn, self.job.attempts).where(self.job.due_at <= now)
+        due = due if only is None else due.where(self.job.file_id == only)
         with self._engine.reading() as read:
-            found = read.session.execute(due.order_by(Printing.due_at).limit(1)).first()
+            found = read.session.execute(due.order_by(self.job.due_at).limit(1)).first()
         return None if found is None else (found.file_id, found.turn, found.attempts)
 
     def _print(self, file_id: int, turn: int, attempts: int) -> None:
@@ -124,10 +126,10 @@ class Press:
 
     def _note(self, file_id: int, holder: int, /, *papers: Paper, **values: object) -> bool:
         """Write how far an order is; False, and nothing is written, where another has taken or ended it."""
-        held = (Printing.file_id == file_id, Printing.turn == holder, Printing.due_at.is_not(None))
+        held = (self.job.file_id == file_id, self.job.turn == holder, self.job.due_at.is_not(None))
         with self._engine.unit_of_work() as uow:
-            change = update(Printing).where(*held).values(changed_at=uow.now, **values)
-            if uow.session.scalar(change.returning(Printing.file_id)) is None:
+            change = update(self.job).where(*held).values(changed_at=uow.now, **values)
+            if uow.session.scalar(change.returning(self.job.file_id)) is None:
                 return False
             uow.session.add_all(papers)
         return True

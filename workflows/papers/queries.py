@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import re
-from collections.abc import Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final
 
@@ -15,7 +15,8 @@ from sqlalchemy.orm import Session
 from workflows.content.errors import SealBroken
 from workflows.content.sums import Totals, totals_of
 from workflows.files.intact import Damage
-from workflows.papers.forms import Format
+from workflows.papers.books import book_beside
+from workflows.papers.forms import BookFormat, Format
 from workflows.papers.manuscripts import Manuscript, manuscript_of
 from workflows.papers.models import Paper, Printing
 from workflows.papers.orders import CODE, papers_of
@@ -39,7 +40,7 @@ class Checked:
     newer: int | None  # an edition that was sent on in its place
     sha256: str  # of its content
     totals: Totals | None  # as the paper has them
-    papers: Sequence[Paper]
+    papers: Mapping[str, str]  # their hashes by their names; also those of the book
 
 
 def paper_or_manuscript(
@@ -73,7 +74,8 @@ def _checked(session: Session, file: PlanFile) -> Checked:
     document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
     on_it = (Decision.document_id == document.id, Decision.edition_number == edition.number, STANDS)
     considered = select(Decision.body).where(*on_it, Decision.outcome != Outcome.SKIPPED)
-    last = sent_last(session, document)
+    last, book = sent_last(session, document), book_beside(session, file)
+    of_book = {form.file_name: book.hashes[form.suffix] for form in BookFormat if book is not None and book.hashes}
     return Checked(
         document=document,
         edition=edition,
@@ -83,5 +85,5 @@ def _checked(session: Session, file: PlanFile) -> Checked:
         newer=None if last == edition.number else last,
         sha256=file.sha256,
         totals=totals_of(session, file.id, file.sha256),
-        papers=papers_of(session, file.id),
+        papers={one.name: one.sha256 for one in papers_of(session, file.id)} | of_book,
     )

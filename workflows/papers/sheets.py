@@ -12,8 +12,8 @@ DRAFT: Final = "ร่าง"
 NOTHING: Final = "-"
 SMALL: Final = 0.8
 """The size of text in a table of more than two columns, as a share of the usual one."""
-_ROOM: Final = {True: 774, False: 482}  # points between the margins, by whether the page lies wide
-_DIGIT, _INSETS = 7.6, 6  # points of a wide digit at the usual size, and beside a number in its cell
+ROOM: Final = {True: 774, False: 482}  # points between the margins, by whether the page lies wide
+DIGIT, INSETS = 7.6, 6  # points of a wide digit at the usual size, and beside a number in its cell
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,7 +48,7 @@ class Table:
     def fitted(self, *, wide: bool) -> Table:
         """Return it with the sizes at which its text and each of its numbers fit a page."""
         scale = SMALL if self.widths[2:] else 1
-        signs = [max(_ROOM[wide] * one / sum(self.widths) - _INSETS, _DIGIT) / (_DIGIT * scale) for one in self.widths]
+        signs = [max(ROOM[wide] * one / sum(self.widths) - INSETS, DIGIT) / (DIGIT * scale) for one in self.widths]
         rows: list[list[Cell]] = [[] for _row in self.rows]
         for row, column, cell in Table(self.widths, (), self.rows).placed():
             needs = 0 if cell.value is None else sum(1 if sign.isdigit() else 0.4 for sign in cell.text)

@@ -11,8 +11,8 @@ from typing import Final
 
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
-SHIPPED: Final = "2571.4"
-"""The version that comes with the product; it changes with `layout.txt`, `forms.typ` and what the forms say."""
+SHIPPED: Final = "2571.5"
+"""The version that comes with the product; it changes with its layout, `forms.typ` and what the forms say."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
@@ -38,7 +38,12 @@ def shipped_source() -> str:
 
 def shipped_layout() -> str:
     """Return the layout that comes with the product."""
-    return Path(__file__).with_name("layout.txt").read_text("utf-8")
+    return Path(__file__).with_name("layout.txt").read_text("utf-8") + shipped_book()
+
+
+def shipped_book() -> str:
+    """Return its part about the plan book, which also holds where another layout says nothing of that."""
+    return Path(__file__).with_name("book.txt").read_text("utf-8")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -52,6 +57,11 @@ class Style:
     money: MoneyUnit = MoneyUnit.BAHT
     font: str = BUNDLED_FONT
     font_files: tuple[bytes, ...] = field(default=(), repr=False)
+
+    @property
+    def sets_books(self) -> bool:
+        """Whether its template knows the plan book; else the one of the product sets that."""
+        return "forms.book" in self.source
 
     @property
     def money_word(self) -> str:

@@ -32,19 +32,19 @@ def grouped(section: Section, rows: Sequence[Subject]) -> list[Subject]:
     return ordered(section.get(GROUP, ()), rows)
 
 
-def table_of(section: Section, whole: Subject, rows: Sequence[Subject]) -> Table:
-    """Return a table with a row for each subject; `whole` is what they add up to."""
-    columns = list(_columns(section, whole))
+def table_of(section: Section, whole: Subject, rows: Sequence[Subject], years: Sequence[int] = ()) -> Table:
+    """Return a table with a row for each subject; `whole` is what they add up to, `years` are else the plan's."""
+    columns = list(_columns(section, whole, years or whole.words.content.frame.years))
     made = list(_rows(columns, section.get(GROUP, ()), rows, 0))
     made += [_sums(columns, Cell(worded(text, whole), align="right"), whole) for (text,) in section.get(TOTAL, ())]
     return Table([one.width for one in columns], _head(columns), made)
 
 
-def _columns(section: Section, whole: Subject) -> Iterator[_Column]:
+def _columns(section: Section, whole: Subject, years: Sequence[int]) -> Iterator[_Column]:
     """Yield the columns; that of money outside the plan's years only where there is some, so that rows add up."""
     for place, (heading, width, text) in enumerate(section[COLUMN]):
         if not place or OUTSIDE not in names(text) or whole.words.has_money_outside:
-            for year in whole.words.content.frame.years if is_yearly(heading) else [0]:
+            for year in years if is_yearly(heading) else [0]:
                 above, _sign, own = (
                     worded(part.strip(), replace(whole, year=year)) for part in heading.rpartition(">")
                 )

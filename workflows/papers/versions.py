@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 
 from workflows.content.rows import SCHEMA
 from workflows.papers.errors import FontRefused
-from workflows.papers.forms import Format, printed
+from workflows.papers.forms import BookFormat, Format, printed, printed_book
 from workflows.papers.models import Font, Template
 from workflows.papers.sheets import Imprint
 from workflows.papers.style import BUNDLED_FONT, Digits, MoneyUnit, Style, shipped_layout, shipped_source
@@ -25,7 +25,10 @@ LONGEST_PAGE: Final = 50
 _TRIED: Final = 2
 """Versions of the installation that are tried before the one that comes with the product."""
 _SAMPLE: Final = (
+    ("section", None, {"name": "บทตัวอย่าง", "blocks": [{"id": "1", "runs": [{"text": "ข้อความตัวอย่าง"}]}]}),
+    ("need", None, {"name": "ปัญหาตัวอย่าง"}),
     ("issue", None, {"name": "ประเด็นตัวอย่าง"}),
+    ("guideline", "issue", {"name": "แนวทางตัวอย่าง"}),
     ("indicator", "issue", {"name": "ตัวชี้วัดตัวอย่าง", "values": [{"year": 2028, "target": "2.5"}]}),
     ("project_set", None, {"name": "ชุดโครงการตัวอย่าง"}),
     ("project", "project_set", {"name": "โครงการตัวอย่าง", "links": [{"kind": "indicator", "uid": "indicator"}]}),
@@ -55,7 +58,7 @@ def style_of(session: Session, template: Template) -> Style:
     )
 
 
-def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format = Format.PDF) -> bytes:
+def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFormat = Format.PDF) -> bytes:
     """Return a small plan as a version prints it.
 
     Raises:
@@ -69,7 +72,8 @@ def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format = Format
     frame = {"plan": "sample", "unit": "sample", "level": "province", **years}
     code = "0" * sealed
     imprint = Imprint(title="แผนตัวอย่าง", unit="จังหวัดตัวอย่าง", edition=1, day=day, code=code, address=code)
-    return printed(form, orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects}), imprint, style)
+    file = orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects})
+    return printed(form, file, imprint, style) if isinstance(form, Format) else printed_book(file, imprint, style)[form]
 
 
 def versions(session: Session) -> Sequence[Template]:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 import zipfile
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator, Sequence
 from html import escape
 from itertools import groupby
 from typing import Final
@@ -21,12 +21,16 @@ _RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
 _NAMES: Final = (
     f'xmlns:w="{_OPEN}/wordprocessingml/2006/main" xmlns:r="{_RELATED}" xmlns:v="urn:schemas-microsoft-com:vml"'
 )
-_PARTS: Final = ("styles", "header", "footer")
+_KINDS: Final = {"cover": "header"}  # of the parts that are not called after theirs
+_SETTINGS: Final = (
+    f'<w:settings {_NAMES}><w:updateFields w:val="true"/><w:compat><w:compatSetting w:name="compatibilityMode" '
+    'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat></w:settings>'
+)
 _SHORT, _LONG = 11906, 16838  # A4, in twentieths of a point
-_LINE: Final = 426  # 21.3 points, whatever the font says
+LINE: Final = 426  # 21.3 points, whatever the font says
 _UNBROKEN: Final = 300  # signs of a row that is kept on one page
 _MARGINS: Final = {True: 680, False: 1134}
-_ALIGNED: Final = {"left": "", "center": '<w:jc w:val="center"/>', "right": '<w:jc w:val="right"/>'}
+ALIGNED: Final = {"left": "", "center": '<w:jc w:val="center"/>', "right": '<w:jc w:val="right"/>'}
 _BORDERS: Final = "".join(
     f'<w:{side} w:val="single" w:sz="4"/>' for side in ("top", "left", "bottom", "right", "insideH", "insideV")
 )
@@ -37,71 +41,90 @@ def named_font(style: Style) -> str:
     return USUAL_FONT if style.font == BUNDLED_FONT else style.font
 
 
+def size_of(style: Style) -> int:
+    """Return the usual size of text, in half points."""
+    return round(2 * points_of(named_font(style)))
+
+
+def room_of(*, wide: bool) -> int:
+    """Return the width between the margins."""
+    return (_LONG if wide else _SHORT) - 2 * _MARGINS[wide]
+
+
 def as_word(forms: Forms, style: Style) -> bytes:
     """Return both forms as one file."""
-    font = named_font(style)
-    size = round(2 * points_of(font))
-    digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
-    body = "".join(_body(forms, size, digits))
+    every = [*forms.summary, *forms.briefs]
+    return packed("".join(sheets(every, style)) + section_end(style, wide=every[-1].wide, is_last=True), forms, style)
+
+
+def packed(body: str, forms: Forms, style: Style, *, book_styles: str = "") -> bytes:
+    """Return the file of a body; that of a book has a cover without a number, and lets Word count its pages anew."""
+    font, size = escape(named_font(style)), size_of(style)
+    page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
+    own = {
+        "styles": _styles(font, size, book_styles),
+        "header": _header(forms, font, page),
+        "footer": _footer(forms, size),
+        **({"cover": _header(forms, font, ""), "settings": _SETTINGS} if book_styles else {}),
+    }
     parts = {
-        "[Content_Types].xml": _types(),
+        "[Content_Types].xml": _types(own),
         "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
-        "word/_rels/document.xml.rels": _relations({name: f"{name}.xml" for name in _PARTS}),
+        "word/_rels/document.xml.rels": _relations({name: f"{name}.xml" for name in own}),
         "word/document.xml": f"<w:document {_NAMES}><w:body>{body}</w:body></w:document>",
-        "word/styles.xml": _styles(escape(font), size),
-        "word/header.xml": _header(forms, escape(font), _run(style.number(1), size)),
-        "word/footer.xml": _footer(forms, size),
+        **{f"word/{name}.xml": xml for name, xml in own.items()},
     }
     file = io.BytesIO()
-    with zipfile.ZipFile(file, "w") as packed:
+    with zipfile.ZipFile(file, "w") as archive:
         if not forms.is_draft:
             parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
         for name, xml in parts.items():
             declared = f'<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n{xml}'
-            packed.writestr(zipfile.ZipInfo(name), declared, zipfile.ZIP_DEFLATED)
+            archive.writestr(zipfile.ZipInfo(name), declared, zipfile.ZIP_DEFLATED)
         if not forms.is_draft:
-            packed.writestr(zipfile.ZipInfo("word/qr.png"), qr_code(forms.imprint.address))
+            archive.writestr(zipfile.ZipInfo("word/qr.png"), qr_code(forms.imprint.address))
     return file.getvalue()
 
 
-def _body(forms: Forms, size: int, digits: str) -> Iterator[str]:
-    """Yield the sheets; those that lie the same way are a section, which is described at its end."""
-    sheets = [*forms.summary, *forms.briefs]
-    for place, (wide, alike) in enumerate(groupby(sheets, lambda sheet: sheet.wide)):
+def sheets(some: Sequence[Sheet], style: Style) -> Iterator[str]:
+    """Yield sheets; those that lie the same way are a section, of which the last is left open."""
+    for place, (wide, alike) in enumerate(groupby(some, lambda sheet: sheet.wide)):
         if place:
-            yield f"<w:p><w:pPr>{_spacing(0.05)}{_section(digits, wide=not wide)}</w:pPr></w:p>"
+            yield section_end(style, wide=not wide)
         for number, sheet in enumerate(alike):
-            yield from _sheet(sheet, size, breaks=number > 0)
-    yield f"{_paragraph('', _spacing(0.05))}{_section(digits, wide=sheets[-1].wide)}"
+            yield from _sheet(sheet, size_of(style), breaks=number > 0)
 
 
-def _section(digits: str, *, wide: bool) -> str:
+def section_end(style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False) -> str:
+    """Return what ends a section and describes its pages."""
+    digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
     page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
-    return (
-        '<w:sectPr><w:headerReference w:type="default" r:id="header"/>'
+    cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
+    section = (
+        f'<w:sectPr>{cover * has_cover}<w:headerReference w:type="default" r:id="header"/>'
         f'<w:footerReference w:type="default" r:id="footer"/><w:pgSz {page}/>'
         f'<w:pgMar w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}" '
-        f'w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/></w:sectPr>'
+        f'w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
+        f"{'<w:titlePg/>' * has_cover}</w:sectPr>"
     )
+    return paragraph("", spacing(0.05)) + section if is_last else paragraph("", spacing(0.05) + section)
 
 
 def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
-    yield _paragraph(_run(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if breaks else "") + _ALIGNED["right"])
+    yield paragraph(run(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if breaks else "") + ALIGNED["right"])
     for title in sheet.title:
-        yield _paragraph(_run(title, round(size * 1.125), bold=True), _ALIGNED["center"])
+        yield paragraph(run(title, round(size * 1.125), bold=True), ALIGNED["center"])
     for label, said in sheet.lines:
-        yield _paragraph(
-            _run(f"{label}: ", size, bold=True) + _run(said, size), '<w:ind w:left="400" w:hanging="400"/>'
-        )
-    room = (_LONG if sheet.wide else _SHORT) - 2 * _MARGINS[sheet.wide]
-    for table in sheet.tables:
-        yield _paragraph("", _spacing(0.4))
-        yield from _table(table, room, int(size * table.scale))
+        yield paragraph(run(f"{label}: ", size, bold=True) + run(said, size), '<w:ind w:left="400" w:hanging="400"/>')
+    for one in sheet.tables:
+        yield paragraph("", spacing(0.4))
+        yield from tabled(one, room_of(wide=sheet.wide), int(size * one.scale))
     for note in sheet.notes:
-        yield _paragraph(_run(note, size), '<w:spacing w:before="160"/>')
+        yield paragraph(run(note, size), '<w:spacing w:before="160"/>')
 
 
-def _table(table: Table, room: int, size: int) -> Iterator[str]:
+def tabled(table: Table, room: int, size: int) -> Iterator[str]:
+    """Yield a table of this width."""
     widths = [room * share // sum(table.widths) for share in table.widths]
     yield (
         f'<w:tbl><w:tblPr><w:tblW w:w="{room}" w:type="dxa"/><w:tblBorders>{_BORDERS}</w:tblBorders>'
@@ -112,12 +135,12 @@ def _table(table: Table, room: int, size: int) -> Iterator[str]:
     yield "</w:tblGrid>"
     rows: list[dict[int, str]] = [{} for _row in (*table.head, *table.rows)]
     said = (*table.head, *table.rows)
-    spacing = _spacing(table.scale * 0.9)
+    lines = spacing(table.scale * 0.9)
     for row, column, cell in table.placed():
         stays = "<w:keepNext/>" if row < len(table.head) or said[row][0].leads else ""
         width = sum(widths[column : column + cell.across])
         span = f'<w:tcW w:w="{width}" w:type="dxa"/><w:gridSpan w:val="{cell.across}"/>'
-        rows[row][column] = _cell(cell, span, size, stays + spacing, head=row < len(table.head))
+        rows[row][column] = _cell(cell, span, size, stays + lines, head=row < len(table.head))
         for below in range(1, cell.down):
             rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr><w:p/></w:tc>"
     for number, cells in enumerate(rows):
@@ -132,9 +155,9 @@ def _cell(cell: Cell, span: str, size: int, looks: str, *, head: bool) -> str:
     shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if head else ""
     size, indent = max(int(size * cell.shrink), 2), 200 * max(cell.leads - 1, 0)
     lines = (
-        _paragraph(
-            _run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
-            looks + _indent(400 if line.startswith("\t") else indent) + _ALIGNED["center" if head else cell.align],
+        paragraph(
+            run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
+            looks + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
         )
         for line in cell.text.split("\n")
     )
@@ -145,22 +168,29 @@ def _indent(width: int) -> str:
     return f'<w:ind w:left="{width}"/>' if width else ""
 
 
-def _spacing(share: float) -> str:
-    return f'<w:spacing w:line="{round(_LINE * share)}" w:lineRule="exact"/>'
+def spacing(share: float) -> str:
+    """Return the height of lines, as a share of the usual one."""
+    return f'<w:spacing w:line="{round(LINE * share)}" w:lineRule="exact"/>'
 
 
-def _paragraph(runs: str, looks: str = "") -> str:
+def paragraph(runs: str, looks: str = "") -> str:
+    """Return a paragraph; both parts are XML."""
     return f"<w:p><w:pPr>{looks}</w:pPr>{runs}</w:p>"
 
 
-def _run(text: str, size: int, *, bold: bool = False) -> str:
+def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
+    """Return how letters look; without a size they have that of their paragraph's style."""
+    sized = f'<w:sz w:val="{size}"/><w:szCs w:val="{size}"/>' if size else ""
+    return "<w:b/><w:bCs/>" * bold + "<w:i/><w:iCs/>" * italic + sized
+
+
+def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
     """Return a text; Word takes Thai for a complex script, and breaks it into words only where it is marked as one."""
-    looks = f'{"<w:b/><w:bCs/>" if bold else ""}<w:sz w:val="{size}"/><w:szCs w:val="{size}"/><w:cs/>'
     lines = "<w:br/>".join(f'<w:t xml:space="preserve">{escape(line)}</w:t>' for line in text.split("\n"))
-    return f"<w:r><w:rPr>{looks}</w:rPr>{lines}</w:r>"
+    return f"<w:r><w:rPr>{letters(size, bold=bold, italic=italic)}<w:cs/></w:rPr>{lines}</w:r>"
 
 
-def _header(forms: Forms, font: str, first_page: str) -> str:
+def _header(forms: Forms, font: str, page: str) -> str:
     mark = (
         '<w:r><w:pict><v:shapetype id="_x0000_t136" coordsize="21600,21600" path="m0,0l21600,0m0,21600l21600,21600e" '
         'xmlns:o="urn:schemas-microsoft-com:office:office" o:spt="136"><v:path textpathok="t"/>'
@@ -171,8 +201,7 @@ def _header(forms: Forms, font: str, first_page: str) -> str:
         f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
         f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
     )
-    page = f'<w:fldSimple w:instr="PAGE">{first_page}</w:fldSimple>'
-    return f"<w:hdr {_NAMES}>{_paragraph(page + (mark if forms.is_draft else ''), _ALIGNED['center'])}</w:hdr>"
+    return f"<w:hdr {_NAMES}>{paragraph(page + (mark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
 
 
 def _footer(forms: Forms, size: int) -> str:
@@ -181,26 +210,30 @@ def _footer(forms: Forms, size: int) -> str:
         'mso-position-horizontal:right;mso-position-horizontal-relative:margin"><v:imagedata r:id="image"/>'
         "</v:rect></w:pict></w:r>"
     )
-    said = _run("\n".join(forms.foot), round(size * 0.75))
-    return f"<w:ftr {_NAMES}>{_paragraph(('' if forms.is_draft else code) + said, _spacing(0.7))}</w:ftr>"
+    said = run("\n".join(forms.foot), round(size * 0.75))
+    return f"<w:ftr {_NAMES}>{paragraph(('' if forms.is_draft else code) + said, spacing(0.7))}</w:ftr>"
 
 
-def _styles(font: str, size: int) -> str:
+def _styles(font: str, size: int, more: str) -> str:
     return (
         f'<w:styles {_NAMES}><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="{font}" w:hAnsi="{font}" '
         f'w:cs="{font}"/><w:sz w:val="{size}"/><w:szCs w:val="{size}"/><w:lang w:val="en-US" w:bidi="th-TH"/>'
-        f"</w:rPr></w:rPrDefault><w:pPrDefault><w:pPr>{_spacing(1)}</w:pPr></w:pPrDefault></w:docDefaults></w:styles>"
+        f"</w:rPr></w:rPrDefault><w:pPrDefault><w:pPr>{spacing(1)}</w:pPr></w:pPrDefault></w:docDefaults>"
+        f"{more}</w:styles>"
     )
 
 
 def _relations(targets: dict[str, str]) -> str:
-    each = (f'<Relationship Id="{kind}" Type="{_RELATED}/{kind}" Target="{to}"/>' for kind, to in targets.items())
+    each = (
+        f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name)}" Target="{to}"/>'
+        for name, to in targets.items()
+    )
     return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(each)}</Relationships>'
 
 
-def _types() -> str:
+def _types(parts: Iterable[str]) -> str:
     start = "application/vnd.openxmlformats-"
-    kinds = {"document": "document.main", **{name: name for name in _PARTS}}
+    kinds = {"document": "document.main", **{name: _KINDS.get(name, name) for name in parts}}
     each = (
         f'<Override PartName="/word/{name}.xml" ContentType="{start}officedocument.wordprocessingml.{kind}+xml"/>'
         for name, kind in kinds.items()

@@ -123,7 +123,7 @@ class Wording:
         """Yield where a project and its activities are."""
         for one in self.content.within(project.uid):
             if isinstance(one.body, Project | Activity):
-                yield from map(_place, one.body.places)
+                yield from map(place_of, one.body.places)
 
     def sources(self, project: Item[Project]) -> Iterator[str]:
         """Yield whom its money is asked of."""
@@ -217,7 +217,7 @@ def _unread(body: Body, name: str) -> str | None:
     return next((f"“{one.text}” (อ่านเป็นตัวเลขไม่ได้)" for one in body.typed if one.field == name), None)
 
 
-def _place(place: Place) -> str:
+def place_of(place: Place) -> str:
     """Return a place as it was typed, with what of its tambon, district and province the text leaves out."""
     code = (place.area or "").removeprefix("TH-")
     parts = dict.fromkeys(f"{full_name(code)} {full_name(code[:PROVINCE])}".split())

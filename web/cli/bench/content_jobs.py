@@ -1,4 +1,4 @@
-"""What is reckoned of content without a database, each from nothing: findings, alike projects, the form as PDF."""
+"""What is reckoned of content without a database, each from nothing: findings, alike projects, forms and book."""
 
 from __future__ import annotations
 
@@ -22,8 +22,8 @@ from workflows.content.findings import findings_of
 from workflows.content.kinds import Body, Project
 from workflows.content.rows import SCHEMA
 from workflows.content.tree import Content, Item
-from workflows.papers.forms import filled
-from workflows.papers.pdf import as_pdf
+from workflows.papers.forms import filled, laid_out, printed_book
+from workflows.papers.pdf import as_pdf, as_pdf_book
 from workflows.papers.sheets import Imprint
 from workflows.papers.style import Style
 
@@ -34,6 +34,15 @@ _IMPRINT: Final = Imprint(
 _BARE: Final = """#let forms = json(bytes(sys.inputs.forms))
 #set text(font: forms.fonts, size: 8pt, lang: "th")
 #for sheet in forms.sheets { for one in sheet.tables { for row in one.rows { par(row.map(c => c.text).join(" ")) } } }
+"""
+_BARE_BOOK: Final = """#let forms = json(bytes(sys.inputs.forms))
+#set text(font: forms.fonts, size: 10.5pt, lang: "th")
+#let sheets = forms.book.appendices.map(it => it.sheets).flatten()
+#let entries = forms.book.passages.filter(it => it.at("level", default: 0) in (1, 2, 3)) + forms.book.appendices
+#set document(keywords: "contents" + " 1" * entries.len())
+#for one in forms.book.passages + sheets.map(it => it.tables).flatten() {
+  for row in one.at("rows", default: (one.at("runs", default: ()),)) { par(row.map(c => c.text).join(" ")) }
+}
 """
 
 
@@ -49,6 +58,8 @@ def jobs(run: Run) -> Iterator[Row]:
     yield from _rows(run, "pdf", partial(_pdf, file, Style()), partial(_pdf, file, Style(source=_BARE)), 1)
     if not run.quick:
         yield from _rows(run, "pdf-with-briefs", partial(_pdf, file, Style(), briefs=True), None, 1)
+    file = _file(list(objects(*run.size((150, 60), (1, 1)))))
+    yield from _rows(run, "book", partial(printed_book, file, _IMPRINT, Style()), partial(_bare_book, file), 1)
 
 
 def _rows(run: Run, name: str, product: Act, floor: Act | None, rounds: int) -> Iterator[Row]:
@@ -78,6 +89,11 @@ def _same_names(items: Sequence[Item[Body]]) -> int:
 def _pdf(file: bytes, style: Style, *, briefs: bool = False) -> bytes:
     forms = filled(file, _IMPRINT, style)
     return as_pdf(forms if briefs else replace(forms, briefs=[]), style, file)
+
+
+def _bare_book(file: bytes) -> bytes:
+    style = Style(source=_BARE_BOOK)
+    return as_pdf_book(laid_out(file, _IMPRINT, style), style, file)[0]
 
 
 def _file(items: Sequence[Item[Body]]) -> bytes:

@@ -91,6 +91,7 @@ _BARS: Final = {
     ("content/pairs-2000", ""): Bar(2_000, 300, of_ratio=False),
     ("content/pairs-10000", ""): Bar(30_000, 3_000, of_ratio=False),
     ("content/pdf", ""): Bar(5_000, 2_000, of_ratio=False),
+    ("content/book", ""): Bar(15_000, 7_500, of_ratio=False),
     **{
         (f"content/{page}{when}/1000-to-100", ""): Bar(1.5, 1.1, of_ratio=False)
         for page in ("list", "project", "workspace", "chapter")

@@ -47,6 +47,12 @@ TABLES: Final = (
         "plain:uid,act,field,capacity data:old,new person:actor",
         ("who wrote what in a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
     ),
+    table(
+        "paper_book",
+        Way.BY_LAW,
+        "plain:state,version,content_sha256,pdf_sha256,docx_sha256 data:troubles,pdf,docx",
+        ("the plan as a book", OFFICE, "who reads the edition", f"{ARCHIVED}; of a working copy a day"),
+    ),
     table("paper_file", Way.BY_LAW, "plain:format,name,sha256 data:body", RECORD),
     table(
         "paper_printing", Way.BY_LAW, "plain:code,state,version,capacity data:troubles text:reason person:actor", RECORD

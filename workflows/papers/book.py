@@ -1,0 +1,173 @@
+"""The plan book as a layout has it: the written chapters, the plan's other objects among them, the forms behind."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from workflows.content.kinds import Body, Indicator, Issue, Need, ProjectSet, Section, Target
+from workflows.content.tree import Item
+from workflows.content.values import Run
+from workflows.papers import layout as keys
+from workflows.papers.fields import Subject, told, worded
+from workflows.papers.layout import Layout
+from workflows.papers.pages import by_issue, left_out, subjects
+from workflows.papers.passages import Appendix, Book, Paragraph, Passage, heading, numbered, passages_of
+from workflows.papers.sheets import NOTHING, Forms, Table
+from workflows.papers.tables import table_of
+from workflows.papers.wording import Wording, target_of
+
+_LETTERS: Final = "กข"
+_YEARS_AT_ONCE: Final = (5, 3)
+_LEGIBLE: Final = 0.8
+
+
+@dataclass(slots=True)
+class _Chapter:
+    name: str
+    passages: list[Passage]
+    parts: list[_Chapter] = field(default_factory=list)
+    has_number: bool = True  # else its name counts it, as that of an issue
+
+
+def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
+    """Return the book of a plan whose forms are filled in."""
+    page, plan, imprint = layout[keys.BOOK], Subject(words), forms.imprint
+    chapters = _written(words, None)
+    written = list(_walk(chapters))
+    for part, name, within in page[keys.PART]:
+        made = _PARTS[part](words, layout)
+        if made.passages or made.parts:
+            made.name, start = worded(name, plan), worded(within, plan)
+            host = next((one for one in written if start and one.name.strip().startswith(start)), None)
+            (host.parts if host else chapters).append(made)
+    sheets = {keys.SUMMARY: forms.summary, keys.BRIEFS: forms.briefs}
+    appendices = [(title, sheets[which]) for which, title in page[keys.APPENDIX] if sheets[which]]
+    return Book(
+        forms=forms,
+        title=words.style.number(imprint.title),
+        cover=[
+            *(line for (text,) in page[keys.COVER] for line in worded(text, plan).split("\n")),
+            words.style.number(f"ฉบับที่ {imprint.edition}"),
+            *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
+        ],
+        contents=worded(page[keys.CONTENTS][0][0], plan),
+        passages=list(_passages(chapters, page, plan, ())),
+        appendices=[
+            Appendix(worded(title, Subject(words, number=letter)), some)
+            for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
+        ],
+    )
+
+
+def _written(words: Wording, parent: str | None) -> list[_Chapter]:
+    return [
+        _Chapter(one.body.name, passages_of(one.body.blocks, words.style), _written(words, one.uid))
+        for one in words.content.parts(parent, Section)
+    ]
+
+
+def _walk(chapters: Sequence[_Chapter]) -> Iterator[_Chapter]:
+    for one in chapters:
+        yield one
+        yield from _walk(one.parts)
+
+
+def _passages(
+    chapters: Sequence[_Chapter], page: keys.Section, plan: Subject, above: Sequence[int]
+) -> Iterator[Passage]:
+    for place, one in enumerate(chapters, 1):
+        path = (*above, place)
+        it = Subject(plan.words, one.name, plan.words.style.number(".".join(map(str, path))) * one.has_number)
+        yield heading(f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it), len(path))
+        yield from one.passages
+        yield from _passages(one.parts, page, plan, path)
+        if not one.passages and not one.parts:
+            yield from _plain(worded(text, plan) for (text,) in page[keys.EMPTY])
+
+
+def _plain(texts: Iterable[str]) -> list[Passage]:
+    return [Paragraph([Run(text=text)]) for text in texts if text.strip()]
+
+
+def _needs(words: Wording, layout: Layout) -> _Chapter:
+    rows = subjects(words, words.content.every(Need))
+    table = table_of(layout[keys.BOOK_NEEDS], Subject(words), rows).fitted(wide=False)
+    return _Chapter("", [table] if rows else [])
+
+
+def _targets(words: Wording, layout: Layout) -> _Chapter:
+    return _each(layout, layout[keys.BOOK_TARGETS], subjects(words, words.content.every(Target)))
+
+
+def _issues(words: Wording, layout: Layout) -> _Chapter:
+    return _each(layout, layout[keys.BOOK_ISSUES], subjects(words, words.content.every(Issue)))
+
+
+def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Chapter:
+    """Return a part for each object, with its lines, its lists, and the indicators below it."""
+    parts = []
+    for it in some:
+        made: list[Passage] = []
+        for key in (keys.LINE, keys.LIST):
+            for label, text in section[key]:
+                if (said := told(text, it)) != NOTHING:
+                    lines = said.split("\n")
+                    made += [heading(worded(label, it))] if label else []
+                    listed = numbered([[Run(text=line)] for line in lines], it.words.style)
+                    made += listed if key == keys.LIST else _plain(lines)
+        made += _measured(it.words, layout, it.words.content.within(it.item.uid))
+        parts.append(_Chapter(worded(section[keys.TITLE][0][0], it), made, has_number=False))
+    return _Chapter("", [], parts)
+
+
+def _data(words: Wording, layout: Layout) -> _Chapter:
+    return _Chapter("", list(_measured(words, layout, words.content.parts(None, Indicator))))
+
+
+def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
+    """Yield the targets of indicators, then what was measured; one that was only measured stands only there."""
+    aimed, measured, past, years = [], [], set[int](), words.content.frame.years
+    for one in items:
+        if isinstance(body := one.body, Indicator):
+            past |= (own := {value.year for value in body.values if value.actual is not None})
+            if own:
+                measured.append(one)
+            if not own or body.baseline or any(target_of(body, year) is not None for year in years):
+                aimed.append(one)
+    for name, some, its_years in ((keys.BOOK_INDICATORS, aimed, years), (keys.BOOK_RESULTS, measured, sorted(past))):
+        if some:
+            yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
+            yield from _by_years(layout[name], subjects(words, some), its_years)
+
+
+def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[int]) -> list[Table]:
+    """Return a table, or one for each few years where their figures would be set too small."""
+    tables: list[Table] = []
+    for most in _YEARS_AT_ONCE:
+        parts = (years[first : first + most] for first in range(0, len(years), most))
+        tables = [table_of(section, Subject(rows[0].words), rows, some).fitted(wide=False) for some in parts]
+        if all(cell.shrink >= _LEGIBLE for table in tables for row in table.rows for cell in row):
+            break
+    return tables
+
+
+def _projects(words: Wording, layout: Layout) -> _Chapter:
+    """Return the projects in the order of the plan's sets, each with the number of its brief; then sets without any."""
+    rows = [one for _issue, projects in by_issue(words, layout) for one in projects]
+    rows.sort(key=lambda one: words.content.places.get(one.item.parent or "", 0))
+    whole = Subject(words, projects=[one.item for one in rows])
+    table = table_of(layout[keys.BOOK_PROJECTS], whole, rows).fitted(wide=False)
+    taken, notes = {one.item.parent for one in rows}, [worded(text, whole) for (text,) in layout[keys.BOOK][keys.EMPTY]]
+    empty = (" ".join([one.body.name, *notes]) for one in words.content.every(ProjectSet) if one.uid not in taken)
+    return _Chapter("", [*([table] if rows else []), *_plain((*left_out(whole), *empty))])
+
+
+_PARTS: Final[Mapping[str, Callable[[Wording, Layout], _Chapter]]] = {
+    keys.BOOK_INDICATORS: _data,
+    keys.BOOK_NEEDS: _needs,
+    keys.BOOK_TARGETS: _targets,
+    keys.BOOK_ISSUES: _issues,
+    keys.BOOK_PROJECTS: _projects,
+}

@@ -1,0 +1,113 @@
+"""The book of an edition: asked for by whoever reads its content, and made by a job that no decision waits for."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+import orjson
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.content.errors import SealBroken
+from workflows.files.intact import Damage
+from workflows.papers.forms import BookFormat
+from workflows.papers.manuscripts import Failed, Manuscript, manuscript_of
+from workflows.papers.models import BookPrinting, Printing, PrintState, Template
+from workflows.papers.press import LEASE, Press
+from workflows.papers.style import Style
+from workflows.papers.versions import style_of
+from workflows.plans.models import Edition, PlanFile
+from workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine, UnitOfWork
+
+DRAFTS_KEPT: Final = dt.timedelta(days=1)
+"""How long the book of a working copy stays; that of a sealed edition stays for good."""
+
+
+def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
+    """Return how far the book of a file of content is; one of its draft is none of the edition that was sealed."""
+    book = session.get(BookPrinting, file.id)
+    if book is not None and book.state == PrintState.READY and book.of_draft != _is_draft(session, file):
+        return None
+    return book
+
+
+def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
+    """Order it, unless it is on its way or is that of a sealed edition; the caller knows that the actor reads it."""
+    session = uow.session
+    if (file_now := session.get(PlanFile, file.id, with_for_update=True)) is None:  # two who ask at once take turns
+        return
+    known = book_beside(session, file_now)
+    if known is not None and (known.is_coming or (known.state == PrintState.READY and not known.of_draft)):
+        return
+    book = session.get(BookPrinting, file.id) or BookPrinting(file_id=file.id, turn=0)
+    book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, uow.now, uow.now, 0, 0
+    book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, file_now)
+    book.content_sha256, book.pdf_sha256, book.docx_sha256, book.pdf, book.docx = "", "", "", b"", b""
+    session.add(book)
+
+
+def kept_book(session: Session, file: PlanFile, form: BookFormat) -> bytes | None:
+    """Return a file of the book as it was made; None where there is none.
+
+    Raises:
+        SealBroken: It is not what its hash names.
+    """
+    book = book_beside(session, file)
+    if book is None or book.state != PrintState.READY:
+        return None
+    body, sha256 = book.pdf if form is BookFormat.PDF else book.docx, book.hashes[form.suffix]
+    if hashlib.sha256(body).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.ALTERED)
+    return body
+
+
+def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
+    """Return what a book is printed from: first in the version that the edition's forms have, which it repeats.
+
+    Raises:
+        SealBroken: The content is not what was sealed.
+    """
+    manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
+    if printing is None or printing.state != PrintState.READY:
+        return manuscript
+    own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
+    return replace(manuscript, styles=[*own, Style()])
+
+
+class Bindery(Press):
+    """Makes the books that are asked for; in a thread of its own, so that forms never wait behind a book."""
+
+    job = BookPrinting
+
+    @override
+    def _make(self, file_id: int, turn: int, failed: Failed, troubles: list[dict[str, object]]) -> None:
+        with self._engine.reading() as read:
+            file = read.session.get_one(PlanFile, file_id)
+            manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
+
+        def done(steps: int) -> None:
+            self._note(file_id, turn, made=steps, due_at=self._engine.clock.now() + LEASE)
+
+        files, style = manuscript.print_book(failed, done)
+        made = {form.suffix: body for form, body in files.items()}
+        hashed = {f"{name}_sha256": body for name, body in (*made.items(), ("content", manuscript.file))}
+        self._note(
+            file_id, turn, state=PrintState.READY, due_at=None, of_draft=not manuscript.imprint.code,
+            version=style.version, troubles=orjson.dumps(troubles).decode(),
+            **made, **{name: hashlib.sha256(body).hexdigest() for name, body in hashed.items()},
+        )  # fmt: skip
+
+
+def presses_of(engine: ProcessEngine, *, site: str) -> tuple[Press, Bindery]:
+    """Return all that prints for a worker."""
+    return Press(engine, site=site), Bindery(engine, site=site)
+
+
+def _is_draft(session: Session, file: PlanFile) -> bool:
+    return session.get_one(Edition, file.edition_id).state == EditionState.DRAFT
