@@ -154,11 +154,12 @@ def cell_words(cell: Cell, kind: ListKind) -> str:
 
 def lacking_words(kinds: Sequence[Kind]) -> str:
     """Return what is said once of a list that names kinds of which the plan has none."""
-    return _(
+    words = _(
         "The plan has none of these yet: %(kinds)s. "
         "Their names are kept as typed, and can be matched for all projects at once.",
         kinds=", ".join(str(KINDS[kind]) for kind in kinds),
     )
+    return str(words)
 
 
 def cell_title(field: str, kind: ListKind) -> str:
