@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
-from typing import BinaryIO, Final
+from typing import Any, BinaryIO, Final
 
-from sqlalchemy import Subquery, bindparam, func, select
+from sqlalchemy import Select, bindparam, func, select
 
 from engine import codec
 from engine.audit.chain_rows import verify_chains_of, write_history
@@ -29,6 +29,14 @@ _ENTERED: Final = (
     .where(_H.instance_id == bindparam("run"), _H.kind == "element_entered", _H.element_id.is_not(None))
     .distinct()
 )
+_LINES: Final = (
+    select(HistoryRow.__table__, func.lag(_H.hash).over(order_by=_H.seq).label("previous"))
+    .where(_H.instance_id == bindparam("run"), _H.seq >= bindparam("after"))
+    .order_by(_H.seq)
+    .subquery()
+)
+_FIRST: Final = select(_LINES).where(_LINES.c.seq > bindparam("after")).order_by(_LINES.c.seq).limit(bindparam("most"))
+_LAST: Final = select(_LINES).order_by(_LINES.c.seq.desc()).limit(bindparam("most"))
 
 
 class History:
@@ -55,11 +63,7 @@ class History:
         Raises:
             InstanceNotFound: There is none with this id.
         """
-        lines = self._lines(instance_id, after)
-        chosen = select(lines).where(lines.c.seq > after).order_by(lines.c.seq).limit(bounded(self._tx, limit))
-        if kinds is not None:
-            chosen = chosen.where(lines.c.kind.in_(kinds))
-        return [_entry(row) for row in self._tx.connection.execute(chosen)]
+        return self._lines(_FIRST, instance_id, limit, after, kinds)
 
     def latest(self, instance_id: str, *, limit: int = 100, kinds: tuple[str, ...] | None = None) -> list[HistoryEntry]:
         """List the last lines of an instance, the latest first.
@@ -67,11 +71,7 @@ class History:
         Raises:
             InstanceNotFound: There is none with this id.
         """
-        lines = self._lines(instance_id)
-        chosen = select(lines).order_by(lines.c.seq.desc()).limit(bounded(self._tx, limit))
-        if kinds is not None:
-            chosen = chosen.where(lines.c.kind.in_(kinds))
-        return [_entry(row) for row in self._tx.connection.execute(chosen)]
+        return self._lines(_LAST, instance_id, limit, 0, kinds)
 
     def search(self, wanted: HistoryFilter, *, limit: int = 100) -> list[HistoryEntry]:
         """List lines of all instances, the latest first, a page at a time."""
@@ -103,11 +103,13 @@ class History:
         run = self._existing(instance_id)
         return frozenset(self._tx.connection.execute(_ENTERED, {"run": run}).scalars())
 
-    def _lines(self, instance_id: str, after: int = 0) -> Subquery:
-        run = self._existing(instance_id)
-        previous = func.lag(_H.hash).over(order_by=_H.seq).label("previous")
-        statement = select(HistoryRow.__table__, previous).where(_H.instance_id == run, _H.seq >= after)
-        return statement.order_by(_H.seq).subquery()
+    def _lines(
+        self, chosen: Select[*tuple[Any, ...]], instance_id: str, limit: int, after: int, kinds: tuple[str, ...] | None
+    ) -> list[HistoryEntry]:
+        values = {"run": self._existing(instance_id), "after": after, "most": bounded(self._tx, limit)}
+        if kinds is not None:
+            chosen = chosen.where(_LINES.c.kind.in_(kinds))
+        return [_entry(row) for row in self._tx.connection.execute(chosen, values)]
 
     def _existing(self, instance_id: str) -> int:
         run = number(instance_id, InstanceNotFound)

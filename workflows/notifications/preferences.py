@@ -7,9 +7,10 @@ import json
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
+from functools import cache
 from typing import Any, Final
 
-from sqlalchemy import Row, func, select
+from sqlalchemy import Executable, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
@@ -82,22 +83,8 @@ def reach_of(
 
     Unknown ones are missing, and so are those who have left, unless they are among `left_too`.
     """
-    there = Person.left_at.is_(None) | (Person.left_at > now)
-    addresses = select(func.aggregate_strings(Address.channel, ",")).where(Address.person_id == Person.id)
-    mutes = select(func.aggregate_strings(Mute.business_key, "\n")).where(
-        Mute.person_id == Person.id, Mute.until >= day_of(now)
-    )
-    found = session.execute(
-        select(
-            Person.id,
-            Person.email,
-            addresses.correlate(Person).scalar_subquery().label("channels"),
-            mutes.correlate(Person).scalar_subquery().label("muted"),
-            *_CHOSEN,
-        )
-        .join(Preference, Preference.person_id == Person.id, isouter=True)
-        .where(Person.id.in_(set(persons)), there | Person.id.in_(left_too) if left_too else there)
-    )
+    asked = {"persons": sorted(set(persons)), "left_too": list(left_too), "now": now, "today": day_of(now)}
+    found = session.execute(_of_reach(with_left=bool(left_too)), asked)
     return {row.id: _reach(row) for row in found}
 
 
@@ -122,6 +109,28 @@ _CHOSEN: Final = (
     Preference.choices, Preference.digest, Preference.new_tasks, Preference.quiet_from, Preference.quiet_to,
     Preference.language,
 )  # fmt: skip
+
+
+@cache
+def _of_reach(*, with_left: bool) -> Executable:
+    there = Person.left_at.is_(None) | (Person.left_at > bindparam("now"))
+    addresses = select(func.aggregate_strings(Address.channel, ",")).where(Address.person_id == Person.id)
+    mutes = select(func.aggregate_strings(Mute.business_key, "\n")).where(
+        Mute.person_id == Person.id, Mute.until >= bindparam("today")
+    )
+    return (
+        select(
+            Person.id,
+            Person.email,
+            addresses.correlate(Person).scalar_subquery().label("channels"),
+            mutes.correlate(Person).scalar_subquery().label("muted"),
+            *_CHOSEN,
+        )
+        .join(Preference, Preference.person_id == Person.id, isouter=True)
+        .where(
+            Person.id.in_(bindparam("persons")), there | Person.id.in_(bindparam("left_too")) if with_left else there
+        )
+    )
 
 
 def _reach(row: Row[Any]) -> Reach:

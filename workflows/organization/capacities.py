@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import ColumnElement, Select, Text, bindparam, cast, literal, null, or_, select, union_all
+from sqlalchemy import ColumnElement, Executable, Select, Text, bindparam, cast, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
@@ -101,17 +101,14 @@ def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Hol
     """
     session.flush()
     rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
-    rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
     for row in rows:
         hear_of_names(session, row.pop("renamed"))
-        row["kind"] = row["kind"] and ActingKind(row["kind"])
-    return [Holder(**row) for row in rows]
+    return _in_order(rows)
 
 
 def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return the capacities of these persons at a moment, all own positions before those by order."""
-    wanted = Person.id.in_(set(person_ids))
-    return _own(session, at, wanted) + _by_order(session, at, wanted)
+    return _holders(session, _OF_PEOPLE, person_ids, at)
 
 
 def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
@@ -121,11 +118,7 @@ def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
 
 def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return who may act in one of these positions at a moment."""
-    if not groups:
-        return []
-    wanted = sorted(set(groups))
-    own = _own(session, at, Holding.position.in_(wanted))
-    return own + _by_order(session, at, ActingOrder.position.in_(wanted))
+    return _holders(session, _IN_POSITIONS, groups, at) if groups else []
 
 
 def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
@@ -158,23 +151,34 @@ def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]
     return {row["id"]: row["name"] for row in _NAMES.rows(session.connection(), set(person_ids))}
 
 
-def _own(session: Session, at: dt.datetime, which: ColumnElement[bool]) -> list[Holder]:
-    query = select(Holding, Person.name).join(Person, Person.id == Holding.person_id).where(_held(at), which)
-    return [
-        Holder(row.person_id, name, row.position, row.valid_from, row.valid_to)
-        for row, name in session.execute(query.order_by(Holding.valid_from, Holding.id))
-    ]
+def _holders(session: Session, question: Executable, keys: Collection[str], at: dt.datetime) -> list[Holder]:
+    session.flush()
+    rows = session.connection().execute(question, {"keys": sorted(set(keys)), "at": at})
+    return _in_order([dict(row) for row in rows.mappings()])
 
 
-def _by_order(session: Session, at: dt.datetime, which: ColumnElement[bool]) -> list[Holder]:
-    query = select(ActingOrder, Person.name).join(Person, Person.id == ActingOrder.person_id).where(_acted(at), which)
-    return [
-        Holder(
-            row.person_id, name, row.position, row.valid_from, row.valid_to,
-            order=row.id, kind=ActingKind(row.kind), number=row.number, dated=row.dated,
+def _in_order(rows: list[dict[str, Any]]) -> list[Holder]:
+    """Return the own positions before those by order, the oldest first."""
+    rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
+    return [Holder(**row | {"kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
+
+
+def _capacities(acted: ColumnElement[bool], held: ColumnElement[bool], *more: ColumnElement[Any]) -> Executable:
+    return union_all(
+        select(
+            ActingOrder.id, ActingOrder.person_id.label("person"), Person.name, ActingOrder.position,
+            ActingOrder.valid_from, ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind,
+            ActingOrder.number, ActingOrder.dated, *more,
         )
-        for row, name in session.execute(query.order_by(ActingOrder.valid_from, ActingOrder.id))
-    ]  # fmt: skip
+        .join(Person, Person.id == ActingOrder.person_id)
+        .where(acted, _acted(_AT)),
+        select(
+            Holding.id, Holding.person_id, Person.name, Holding.position, Holding.valid_from, Holding.valid_to, null(),
+            null(), literal(""), null(), *more,
+        )
+        .join(Person, Person.id == Holding.person_id)
+        .where(held, _held(_AT)),
+    )  # fmt: skip
 
 
 def _held(at: At) -> ColumnElement[bool]:
@@ -214,20 +218,6 @@ _FILLED: Final = PreparedOfSome(
         .where(ActingOrder.position.in_(positions), _acted(_AT)),
     )
 )  # fmt: skip
-_CAPACITIES: Final = Prepared(
-    union_all(
-        select(
-            ActingOrder.id, ActingOrder.person_id.label("person"), Person.name, ActingOrder.position,
-            ActingOrder.valid_from, ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind,
-            ActingOrder.number, ActingOrder.dated, RENAMED,
-        )
-        .join(Person, Person.id == ActingOrder.person_id)
-        .where(Person.id == bindparam("person"), _acted(_AT)),
-        select(
-            Holding.id, Holding.person_id, Person.name, Holding.position, Holding.valid_from, Holding.valid_to, null(),
-            null(), literal(""), null(), RENAMED,
-        )
-        .join(Person, Person.id == Holding.person_id)
-        .where(Person.id == bindparam("person"), _held(_AT)),
-    )
-)  # fmt: skip
+_CAPACITIES: Final = Prepared(_capacities(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAMED))
+_OF_PEOPLE: Final = _capacities(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
+_IN_POSITIONS: Final = _capacities(ActingOrder.position.in_(bindparam("keys")), Holding.position.in_(bindparam("keys")))

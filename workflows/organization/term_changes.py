@@ -8,6 +8,7 @@ from collections.abc import Collection, Iterator, Sequence
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from functools import cache
 from itertools import takewhile
 from typing import Final, NamedTuple, TypeAlias
 
@@ -128,6 +129,7 @@ def operators_at(session: Session, moments: Collection[dt.datetime]) -> dict[dt.
     return {at: operator or "" for at, operator in session.execute(kept)} if moments else {}
 
 
+@cache
 def is_change() -> ColumnElement[bool]:
     """Return the condition that a correction is a change of a term; older ones name a day and no holding."""
     named = aliased(Correction)

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -96,11 +96,19 @@ class EnclosuresMissing(DomainError):
         self.missing = dict(missing)
 
 
+_CHANGED: Final = select(EnclosureRule).where(
+    EnclosureRule.id.in_(
+        select(func.max(EnclosureRule.id))
+        .where(EnclosureRule.process_id == bindparam("process"), EnclosureRule.element_id == bindparam("element"))
+        .group_by(EnclosureRule.role)
+    )
+)
+
+
 def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
     """Return what a step asks for, by kind of file."""
-    here = (EnclosureRule.process_id == step.process_id, EnclosureRule.element_id == step.element_id)
-    latest = select(func.max(EnclosureRule.id)).where(*here).group_by(EnclosureRule.role)
-    changed = {row.role: row for row in session.scalars(select(EnclosureRule).where(EnclosureRule.id.in_(latest)))}
+    here = {"process": step.process_id, "element": step.element_id}
+    changed = {row.role: row for row in session.scalars(_CHANGED, here)}
     shipped = _SHIPPED.get(step, {})
     return {
         role: Rule(Demand(changed[role].demand), changed[role].actor, changed[role].at)

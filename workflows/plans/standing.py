@@ -5,9 +5,22 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
+from functools import cache
 from typing import Final
 
-from sqlalchemy import ColumnElement, ScalarSelect, and_, case, false, func, or_, select, union_all
+from sqlalchemy import (
+    ColumnElement,
+    Executable,
+    ScalarSelect,
+    and_,
+    bindparam,
+    case,
+    false,
+    func,
+    or_,
+    select,
+    union_all,
+)
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, how_pressing, late_from
@@ -144,9 +157,11 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
     )
 
 
-def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
-    """Yield of each plan and stage the open task that presses most (`how_pressing`), picked in the index of steps."""
-    by_own_fault = case(((Step.due < now) & (Step.opened_at <= Step.due), Step.due))
+@cache
+def _most_pressing() -> Executable:
+    """Select of each plan and stage the open task that presses most (`how_pressing`), picked in the index of steps."""
+    is_open = (Step.cycle_id.in_(bindparam("cycles")), Step.state == StepState.OPEN)
+    by_own_fault = case(((Step.due < bindparam("now")) & (Step.opened_at <= Step.due), Step.due))
     stages = (
         select(
             Step.cycle_id,
@@ -156,8 +171,7 @@ def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) ->
             func.min(Step.id).label("first"),
             func.count().label("tasks"),
         )
-        .where(Step.cycle_id.in_({one.cycle_id for one in documents}), Step.state == StepState.OPEN)
-        .where(Step.document_id.in_([one.id for one in documents]))
+        .where(*is_open, Step.document_id.in_(bindparam("documents")))
         .group_by(Step.cycle_id, Step.document_id, Step.stage)
         .subquery()
     )
@@ -171,13 +185,17 @@ def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) ->
             *(getattr(same, name) == stages.c[name] for name in ("cycle_id", "document_id", "stage", "due")),
         )
     )
-    found = (
+    return (
         select(stages, Step.task_id, Step.element_id, Step.name, Step.groups, Step.opened_at)
         .join(Step, Step.id == func.coalesce(earliest.correlate(stages).scalar_subquery(), stages.c.first))
-        .where(Step.cycle_id.in_({one.cycle_id for one in documents}), Step.state == StepState.OPEN)
+        .where(*is_open)
         .order_by(Step.id)
     )
-    for row in session.execute(found):
+
+
+def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
+    plans = {"cycles": sorted({one.cycle_id for one in documents}), "documents": [one.id for one in documents]}
+    for row in session.execute(_most_pressing(), {**plans, "now": now}):
         task = {"task_id": row.task_id, "name": row.name, "element_id": row.element_id}
         task["groups"] = tuple(filter(None, row.groups.split(",")))
         stage = shown_in(row.stage, row.element_id)

@@ -5,9 +5,9 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
+from functools import cache, cached_property
 
-from sqlalchemy import case, exists, func, literal, null, or_, select, union_all
+from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, Step
@@ -115,9 +115,11 @@ def read_facts(
     )
 
 
-def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], Finished]:
-    """Return what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
-    of_plans = (Step.cycle_id == cycle.id, Step.document_id.in_(documents))
+@cache
+def _of_finished() -> Executable:
+    """Select what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
+    documents: BindParameter[int] = bindparam("documents", expanding=True)
+    of_plans = (Step.cycle_id == bindparam("cycle"), Step.document_id.in_(documents))
     done_too = aliased(Step)
     made_up = exists().where(  # it was done after all, or others have done the same
         done_too.document_id == Step.document_id,
@@ -147,7 +149,12 @@ def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[
     ).join(Step, Step.id == finished.c.last)
     idle = consultations_without_tasks(documents).subquery()
     skipped = select(idle.c.id, literal(CONSULTATION), literal(0), literal(0), idle.c.name, literal(1), null())
-    found = sorted(session.execute(union_all(done, skipped)), key=lambda row: row.missing)  # the last one counts
+    return union_all(done, skipped)
+
+
+def _finished(session: Session, cycle: Cycle, documents: Sequence[int]) -> dict[tuple[int, str], Finished]:
+    rows = session.execute(_of_finished(), {"cycle": cycle.id, "documents": documents})
+    found = sorted(rows, key=lambda row: row.missing)  # the last one counts
     return {
         (document_id, stage): Finished(name, late or 0, bool(is_missing), bool(missed), took)
         for document_id, stage, late, missed, name, is_missing, took in found

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from enum import StrEnum
+from functools import cache
 from typing import Final
 
-from sqlalchemy import exists, select
+from sqlalchemy import Executable, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
@@ -62,8 +63,8 @@ def standing_skips(session: Session, plan_keys: Collection[str]) -> dict[str, li
     return found
 
 
-def why_unconsulted(session: Session, documents: Sequence[Document]) -> dict[int, Unconsulted]:
-    """Return for plans without a round of consultation whether one may still come, and else why none was held."""
+@cache
+def _how_far() -> Executable:
     of_plan = Step.document_id == Document.id
     went_on = exists().where(of_plan, Step.element_id == _RESOLVING)
     drafted = exists().where(
@@ -74,9 +75,14 @@ def why_unconsulted(session: Session, documents: Sequence[Document]) -> dict[int
     )
     skipped = exists().where(LeftOutStep.business_key == Document.plan_key, LeftOutStep.element_id == CONSULTING)
     wanted = select(Document.id, Document.state, Cycle.kind, went_on, drafted & ~skipped)
-    wanted = wanted.join(Cycle, Cycle.id == Document.cycle_id).where(Document.id.in_([one.id for one in documents]))
+    return wanted.join(Cycle, Cycle.id == Document.cycle_id).where(Document.id.in_(bindparam("documents")))
+
+
+def why_unconsulted(session: Session, documents: Sequence[Document]) -> dict[int, Unconsulted]:
+    """Return for plans without a round of consultation whether one may still come, and else why none was held."""
     found = {}
-    for document, state, kind, is_past, by_the_unit in session.execute(wanted):
+    rows = session.execute(_how_far(), {"documents": [one.id for one in documents]})
+    for document, state, kind, is_past, by_the_unit in rows:
         if is_past and by_the_unit and kind == CycleKind.REVISION:
             found[document] = Unconsulted.SAME_SUBSTANCE
         else:

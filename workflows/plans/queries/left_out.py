@@ -7,7 +7,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, Select, exists, or_, select
+from sqlalchemy import BindParameter, ColumnElement, Select, exists, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
@@ -91,7 +91,7 @@ def left_out_by_stage(
     return dict(sorted(found, key=lambda pair: pair[1].at))
 
 
-def consultations_without_tasks(documents: Sequence[int]) -> Select[int, str]:
+def consultations_without_tasks(documents: BindParameter[int]) -> Select[int, str]:
     """Select plan and name of the step where a consultation was skipped while no task was open, and none followed."""
     made_up = exists().where(
         Consultation.document_id == Document.id,
