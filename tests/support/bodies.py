@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import closing, contextmanager
 from html.parser import HTMLParser
 from pathlib import Path
 
@@ -13,6 +15,7 @@ from werkzeug.test import TestResponse
 
 from engine import Actor, Task
 from tests.acceptance.story import UNITS, Story
+from tests.support.made_once import fill_once
 from tests.support.product import NESDC, Product
 from tests.support.web import Browser
 from workflows.plans import commands
@@ -122,3 +125,32 @@ class Bodies(Story):
         answer = self.send(task, MEETING | said)
         assert answer.status_code == 303, answer.text
         return task
+
+
+Play = Callable[[Bodies], None]
+_left: dict[tuple[Play, ...], tuple[str, dt.datetime, dict[Path, bytes]]] = {}  # cycle, time, files
+
+
+@contextmanager
+def played(database_url: str, folder: Path, *plays: Play) -> Iterator[Bodies]:
+    """Open a story where these have left it; they are played for the first test, and the next ones get a copy."""
+    files = folder / "files"
+
+    def play_all() -> None:
+        with closing(Product(database_url, folder)) as first:
+            story = Bodies(first, files)
+            for play in plays:
+                play(story)
+            kept = {path.relative_to(files): path.read_bytes() for path in files.rglob("*") if path.is_file()}
+            _left[plays] = story.cycle, first.clock.now(), kept
+
+    fill_once(database_url, plays, play_all)
+    cycle, now, kept = _left[plays]
+    for path, content in kept.items():
+        if not (files / path).exists():
+            (files / path).parent.mkdir(parents=True, exist_ok=True)
+            (files / path).write_bytes(content)
+    with closing(Product(database_url, folder, morning=now.isoformat(), prepared=True)) as product:
+        bodies = Bodies(product, files)
+        bodies.cycle = cycle
+        yield bodies

@@ -10,7 +10,7 @@ from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
-from tests.web.test_what_bodies_record import bodies, screened, text_of
+from tests.web.test_what_bodies_record import bodies, once_screened, text_of
 from workflows.deadlines.board_stages import column_of
 from workflows.organization.capacities import holders_of
 from workflows.organization.models import Holding
@@ -21,8 +21,8 @@ from workflows.plans.queries.board import board
 __all__ = ["bodies"]
 
 
+@once_screened
 def test_a_rejection_and_its_objection_are_told_on_the_page_the_board_and_the_report(bodies: Bodies) -> None:
-    screened(bodies)
     region_says(bodies, "defer", BY_19_MARCH)
     bodies.clock.advance(minutes=1)
     task = bodies.task("answer_postponement", "TH-52")

@@ -12,7 +12,7 @@ from engine import SYSTEM
 from tests.acceptance.story import LETTER
 from tests.support.bodies import MEETING, Bodies, fields_of
 from tests.support.product import NESDC
-from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
+from tests.web.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, page
 from workflows.organization.appointments import appoint
@@ -48,8 +48,8 @@ def told(bodies: Bodies, office: str) -> list[tuple[object, ...]]:
     ]
 
 
+@once_screened
 def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies: Bodies) -> None:
-    screened(bodies)
     first, unit, plan = bodies.task("regional_review"), bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"
     region_says(bodies, "defer", BY_19_MARCH)
 
@@ -70,8 +70,8 @@ def test_a_remark_with_a_postponement_is_answered_before_the_next_meeting(bodies
     assert "answer_postponement" not in bodies.open("TH-52"), "the last answer finishes the task"
 
 
+@once_screened
 def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_result(bodies: Bodies) -> None:
-    screened(bodies)
     region_says(bodies, "defer", {})
     bodies.body("policy_resolution", "agree")
     bodies.body("cabinet_resolution", "approve")
@@ -114,10 +114,10 @@ def test_what_the_next_meeting_leaves_open_goes_on_and_the_desk_hears_of_each_re
     assert "สศช. มีหนังสือแจ้งมติ" in bodies.browser(NESDC).get("/notifications").text
 
 
+@once_screened
 def test_a_region_sets_the_date_of_a_correction_and_reads_that_it_comes_next(
     bodies: Bodies, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    screened(bodies)
     following = region_says(bodies, "return", BY_19_MARCH)
 
     assert "ขั้นต่อไป: แก้ไขตามผลการพิจารณา (" in text_of(following, "//*[@id='messages']")
@@ -131,8 +131,8 @@ def test_a_region_sets_the_date_of_a_correction_and_reads_that_it_comes_next(
     assert asked == [bodies.key("TH-52")], "the date of the signature is looked up once"
 
 
+@once_screened
 def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues_win(bodies: Bodies) -> None:
-    screened(bodies)
     region_says(bodies, "return", {})
     task = bodies.task("correct", "TH-52")
     (row,) = (name[:-3] for name in fields_of(bodies.page(task)) if name.endswith(":how"))
@@ -156,8 +156,8 @@ def test_the_returned_edition_answers_no_remark_and_answers_outlive_a_colleagues
     assert "รอผลสำรวจ" in text_of(lost.text, "//*[@data-kept]//dl")
 
 
+@once_screened
 def test_a_corrected_number_of_a_meeting_is_as_short_as_the_first(bodies: Bodies) -> None:
-    screened(bodies)
     task = bodies.decide("regional_review", "agree", "agree")
     address = corrections(bodies, task)[0]
 
@@ -192,8 +192,8 @@ def test_only_the_body_that_the_cycle_names_ends_a_plan_whatever_a_form_offers(b
     assert "answer_rejection" not in bodies.open("TH-52")
 
 
+@once_screened
 def test_a_rejected_plan_is_revised_as_a_returned_one_and_history_has_the_units_answers(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     unit, plan = bodies.browser(PLANNER), f"/plans/{bodies.key('TH-52')}"

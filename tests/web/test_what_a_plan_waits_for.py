@@ -12,7 +12,7 @@ from engine import SYSTEM, Task
 from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
-from tests.web.test_what_bodies_record import bodies, correct, corrections, screened, text_of
+from tests.web.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.calendar import day_of
 from workflows.notifications import mark_all_read
 from workflows.plans.models import CycleDue, Document, Step
@@ -107,8 +107,8 @@ def test_a_returned_plan_keeps_its_date_at_the_closing_and_its_remarks_in_the_fo
     assert POINTS[1] in [one.text_content() for one in shown]
 
 
+@once_screened
 def test_a_corrected_remark_keeps_its_place_and_its_sub_points(bodies: Bodies) -> None:
-    screened(bodies)
     first = "\n".join(POINTS).replace("เกษตร", "ประมง")
     region = bodies.decide("regional_review", "agree", "approve_with_observations", observations=first)
 

@@ -13,8 +13,8 @@ from sqlalchemy import event
 from engine import Task
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
-from tests.support.bodies import MEETING, Bodies, fields_of
-from tests.support.product import NESDC, Product
+from tests.support.bodies import MEETING, Bodies, fields_of, played
+from tests.support.product import NESDC
 from workflows.plans.queries import observations
 from workflows.plans.states import FileRole
 
@@ -23,18 +23,22 @@ WHY = {"v:reason": "พิมพ์ผิดจากรายงานการ
 
 
 @pytest.fixture
-def bodies(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
-    product = Product(sqlite_url, tmp_path)
-    bodies = Bodies(product, tmp_path / "files")
+def bodies(request: pytest.FixtureRequest, sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    with played(sqlite_url, tmp_path, _opened, *getattr(request, "param", ())) as story:
+        yield story
+
+
+def _opened(bodies: Bodies) -> None:
     bodies.open_cycle(*BOTH)
-    yield bodies
-    product.close()
 
 
 def screened(bodies: Bodies) -> None:
     for unit in BOTH:
         bodies.to_review(unit)
         bodies.do("screen", {}, "approve", plan=unit)
+
+
+once_screened = pytest.mark.parametrize("bodies", [[screened]], indirect=True, ids=["screened"])
 
 
 def corrections(bodies: Bodies, task: Task) -> list[str]:
@@ -61,8 +65,8 @@ def text_of(page: str, path: str) -> str:
     return " ".join(" ".join(part.text_content() for part in html.fromstring(page).xpath(path)).split())
 
 
+@once_screened
 def test_a_body_has_before_it_what_others_decided_what_changed_and_what_was_heard(bodies: Bodies) -> None:
-    screened(bodies)
     both = _questions(bodies, bodies.task("regional_review"))
     bodies.body("regional_review", "agree", TH_52={"decision": "return", "comment": "ปรับเป้าหมาย"})
     edition = bodies.upload("TH-52", FileRole.PLAN, FileRole.ATTACHMENT)
@@ -103,8 +107,8 @@ def _questions(bodies: Bodies, task: Task) -> int:
     return len(asked)
 
 
+@once_screened
 def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted(bodies: Bodies) -> None:
-    screened(bodies)
     region = bodies.decide("regional_review", "agree", "approve_with_observations", observations="ข้อเดิม")
     first, second = corrections(bodies, region)
 
@@ -139,8 +143,8 @@ def test_a_record_is_corrected_in_the_words_of_its_body_until_the_next_has_acted
     assert corrections(bodies, cabinet) == []
 
 
+@once_screened
 def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(bodies: Bodies) -> None:
-    screened(bodies)
     region = bodies.decide("regional_review", "agree", "return", comment="ไม่ครบ")
 
     recall(bodies, region)
@@ -161,8 +165,8 @@ def test_a_national_body_takes_an_outcome_back_and_the_plan_goes_the_right_way(b
     assert "ผลที่บันทึกไว้เดิม" in bodies.page(region).text
 
 
+@once_screened
 def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_back(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     policy = bodies.decide("policy_resolution", "agree", "agree")
     task = bodies.task("cabinet_resolution")
@@ -183,8 +187,8 @@ def test_what_the_next_body_has_typed_stays_with_its_plan_when_another_is_taken_
     assert agenda(bodies, "policy_resolution") == [["TH-50"]]
 
 
+@once_screened
 def test_a_plan_that_cabinet_takes_back_is_not_in_the_circular(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
 
@@ -241,8 +245,8 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: B
     assert bodies.open() == ["criteria_resolution"]
 
 
+@once_screened
 def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     refusal = {"decision": "reject", "comment": "ซ้ำซ้อน"}

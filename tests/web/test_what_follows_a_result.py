@@ -9,7 +9,15 @@ from tests.acceptance.story import LETTER
 from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_postponed_and_returned import BY_19_MARCH, DOUBT, PLANNER, region_says
-from tests.web.test_what_bodies_record import WHY, bodies, correct, corrections, recall, screened, text_of
+from tests.web.test_what_bodies_record import (
+    WHY,
+    bodies,
+    correct,
+    corrections,
+    once_screened,
+    recall,
+    text_of,
+)
 from workflows.calendar import day_of
 from workflows.notifications import MessageKind, Notice, mark_all_read, notify
 from workflows.notifications.messages import overtake_arrivals
@@ -25,8 +33,8 @@ def due_day(bodies: Bodies) -> dt.date | None:
     return day_of(due) if due else None
 
 
+@once_screened
 def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_next_meeting(bodies: Bodies) -> None:
-    screened(bodies)
     first, unit, desk = bodies.task("regional_review"), bodies.browser(PLANNER), bodies.browser(NESDC)
     region_says(bodies, "defer", BY_19_MARCH)
     meeting, cycle = bodies.task("regional_review"), f"/cycles/{bodies.cycle}"
@@ -54,8 +62,8 @@ def test_the_answer_to_a_postponement_is_a_task_on_the_bodys_date_beside_its_nex
     assert DOUBT not in desk.get(f"{cycle}/remarks").text
 
 
+@once_screened
 def test_a_meeting_ends_the_unanswered_task_and_the_announcement_names_the_remark(bodies: Bodies) -> None:
-    screened(bodies)
     region_says(bodies, "defer", BY_19_MARCH)
     bodies.body("policy_resolution", "agree")
     task = bodies.decide("cabinet_resolution", "approve")
@@ -73,8 +81,8 @@ def test_a_meeting_ends_the_unanswered_task_and_the_announcement_names_the_remar
     assert f"ยังมีข้อสังเกตค้างอยู่ 1 ข้อ: “{DOUBT}”" in bodies.browser(NESDC).get("/notifications").text
 
 
+@once_screened
 def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     first = bodies.decide("cabinet_resolution", "approve", "approve")
@@ -104,8 +112,8 @@ def test_a_rejection_is_called_so_everywhere_and_its_end_is_asked_about(bodies: 
     assert text_of(board, "//td[contains(@class, 'cell-rejected')]") == "ไม่เห็นชอบ คณะรัฐมนตรี"
 
 
+@once_screened
 def test_an_objection_is_read_everywhere_and_cabinets_next_result_ends_what_it_had_asked(bodies: Bodies) -> None:
-    screened(bodies)
     bodies.body("regional_review", "agree")
     bodies.body("policy_resolution", "agree")
     desk, cycle = bodies.browser(NESDC), f"/cycles/{bodies.cycle}"

@@ -14,8 +14,7 @@ from werkzeug.test import TestResponse
 
 from engine import Task, downgrade, open_database, upgrade
 from tests.acceptance.story import LETTER, MEETING
-from tests.support.bodies import Bodies, fields_of
-from tests.support.product import Product
+from tests.support.bodies import Bodies, fields_of, played
 from tests.web.test_shown_editions import A_PDF
 from workflows import definitions
 from workflows.plans.models import Consultation, PlanFile, Sending
@@ -30,12 +29,13 @@ AFTER = "เพิ่มหลังลงนาม"
 @pytest.fixture
 def story(sqlite_url: str, tmp_path: Path) -> Iterator[Bodies]:
     """A plan whose draft is to be sent."""
-    product = Product(sqlite_url, tmp_path / "files")
-    story = Bodies(product, tmp_path / "files")
+    with played(sqlite_url, tmp_path, _to_the_draft) as story:
+        yield story
+
+
+def _to_the_draft(story: Bodies) -> None:
     story.open_cycle(LAMPANG)
     story.to_draft(LAMPANG)
-    yield story
-    product.close()
 
 
 def add(story: Bodies, name: str, role: str = "plan", *, text: str = "", **more: str) -> None:
