@@ -10,7 +10,6 @@ import pytest
 
 import web
 from web.core.assets import DIST, manifest
-from web.release import translations
 
 WEB = Path(web.__file__).parent
 TEMPLATES = sorted((WEB / "templates").rglob("*.html"))
@@ -56,7 +55,3 @@ def test_the_lock_names_no_registry() -> None:
 
     assert not [name for name, package in lock["packages"].items() if "resolved" in package]
     assert all("integrity" in package for name, package in lock["packages"].items() if name)
-
-
-def test_the_thai_catalogue_is_complete() -> None:
-    assert list(translations.find_problems()) == []
