@@ -15,6 +15,7 @@ from engine import ProcessEngine, TaskFilter
 from tests.support.clock import ManualClock
 from tests.support.product import Product
 from tests.support.reading import alike, lines_of
+from tests.support.turns import IN_FULL
 from web.accounts.demo import create_demo_accounts
 from workflows import demo, install
 from workflows.calendar import day_of, read_calendar
@@ -34,6 +35,7 @@ from workflows.replay.cast import PROVINCES, people
 
 pytestmark = pytest.mark.usefixtures("printed_once")
 TUESDAY = dt.datetime(2026, 11, 24, 3, 0, tzinfo=dt.UTC)
+SATURDAY = "2026-10-03"  # on which last year has not ended
 
 
 def load(url: str, folder: Path, now: dt.datetime) -> ProcessEngine:
@@ -167,7 +169,7 @@ def test_real_work_is_refused(sqlite_url: str, tmp_path: Path) -> None:
         demo.load(sqlite_url, now=TUESDAY, store=DirectoryStore(tmp_path))
 
 
-@pytest.mark.parametrize("day", ["2027-01-03", "2026-10-01", "2026-12-16"])
+@pytest.mark.parametrize("day", [SATURDAY, *(("2027-01-03", "2026-10-01", "2026-12-16") if IN_FULL else ())])
 def test_it_can_be_loaded_on_a_day_off_and_before_last_year_has_ended(
     sqlite_url: str, tmp_path: Path, day: str
 ) -> None:

@@ -29,6 +29,7 @@ from tests.acceptance.installation import (
 from tests.soak.harness.site import wait_for
 from tests.support.clock import ManualClock
 from tests.support.post_office import PostOffice, post_office
+from tests.support.turns import IN_FULL
 from web.core.config.file import read_file
 from workflows import install
 from workflows.organization.appointments import leave
@@ -68,7 +69,7 @@ def mail(tmp_path: Path) -> Iterator[PostOffice]:
         yield office
 
 
-@pytest.fixture(params=["sqlite", "postgresql"])
+@pytest.fixture(params=["sqlite", "postgresql"] if IN_FULL else ["sqlite"])
 def new_database(request: pytest.FixtureRequest, tmp_path: Path) -> Callable[[str], str]:
     """Make an address at which there is no database yet, or an empty one."""
     if request.param == "sqlite":

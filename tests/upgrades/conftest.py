@@ -16,9 +16,9 @@ from tests.support.turns import IN_FULL
 from tests.upgrades.build import RELEASES
 
 VERSIONS = sorted(folder.name for folder in RELEASES.iterdir())
-LONG_STORIES = [("sqlite", one) for one in VERSIONS] + [
-    ("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])
-]
+ON_SQLITE = [("sqlite", one) for one in VERSIONS]
+ON_POSTGRESQL = [("postgresql", one) for one in (VERSIONS if IN_FULL else ["0.1.0"])]
+LONG_STORIES = [case for case in ON_SQLITE if IN_FULL or case[1] != "0.1.0"] + ON_POSTGRESQL
 
 
 @dataclass(frozen=True)
@@ -62,6 +62,6 @@ def released(request: pytest.FixtureRequest, release: Path) -> Released:
 
 @pytest.fixture(params=LONG_STORIES, ids="-".join)
 def long_released(request: pytest.FixtureRequest) -> Released:
-    """The same for what takes long; in short, PostgreSQL has only the first release, whose way up passes all others."""
+    """The same for what takes long; in short, PostgreSQL has the first release, and SQLite the others."""
     kind, version = request.param
     return Released(RELEASES / version, kind, request)

@@ -23,12 +23,13 @@ from engine import (
 from engine.codec import dumps, loads
 from tests.support.bpmn import process
 from tests.support.driver import Driver
+from tests.support.turns import rounds
 from tests.upgrades.conftest import Released
 from tests.upgrades.story import Stage
 
 pytestmark = pytest.mark.usefixtures("warm_starts")
 ROOT = Path(__file__).resolve().parents[2]
-KILLS = 3
+KILLS = rounds(2, 3)
 # Upgrades a database and kills itself, as a machine that loses its power does, before the n-th statement.
 _KILLED = """
 import os, signal, sys

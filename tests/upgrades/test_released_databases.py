@@ -17,7 +17,7 @@ from engine import (
     upgrade,
 )
 from tests.upgrades import filling, planning
-from tests.upgrades.conftest import Released
+from tests.upgrades.conftest import ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
 from workflows.install import rules
 
@@ -118,6 +118,7 @@ def test_a_database_goes_down_to_its_release_and_up_again(long_released: Release
         stage.close()
 
 
+@pytest.mark.parametrize("long_released", ON_SQLITE + ON_POSTGRESQL, indirect=True, ids="-".join)
 def test_whatever_people_have_written_survives_the_way_up_and_down(long_released: Released) -> None:
     url = long_released.load("planning")
     tables = filling.fill(url, "old")
