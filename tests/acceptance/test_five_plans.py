@@ -8,10 +8,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 import pytest
+from typing_extensions import override
 
 from tests.acceptance.story import A_PDF
 from tests.support.by_forms import Clerks, Page, words
 from tests.support.product import NESDC, Product
+from tests.support.turns import IN_FULL
 from workflows import install
 from workflows.plans import commands
 from workflows.plans.cycles import NewCycle
@@ -28,11 +30,31 @@ OF_CABINET = "เร่งรัดการแก้ปัญหาฝุ่น
 REMARKS, INPUTS = "//*[@data-remarks]", "//*[@data-inputs]"
 
 
+class Practised(Clerks):
+    """Having taken a step from its page once, they take the next of its kind without reading that page twice."""
+
+    def __init__(self, product: Product) -> None:
+        super().__init__(product)
+        self._known: set[tuple[str, str]] = set()
+
+    @override
+    def take(self, key: str, element: str, about: str = "") -> tuple[str, Page]:
+        task = self.find(key, element, about)
+        if task.assignee is None:
+            if (task.process_id, element) in self._known and not IN_FULL:
+                assert self._of(task.candidate_groups[0]).post(f"/tasks/{task.id}/claim").status_code == 303
+            self._known.add((task.process_id, element))
+        return super().take(key, element, about)
+
+    def sign_in_anew(self) -> None:
+        self._browsers.clear()
+
+
 @dataclass
 class Year:
     """The story, and the pages as people had them before them."""
 
-    clerks: Clerks
+    clerks: Practised
     seen: dict[str, Page] = field(default_factory=dict)
 
     def unit(self, unit: str, element: str, outcome: str = "", **answers: object) -> None:
@@ -80,7 +102,7 @@ def year(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Ite
     folder = tmp_path_factory.mktemp("five_plans")
     shutil.copyfile(sqlite_template, folder / "test.db")
     product = Product(f"sqlite:///{folder / 'test.db'}", folder / "files")
-    yield play(Year(Clerks(product)))
+    yield play(Year(Practised(product)))
     product.close()
 
 
@@ -122,7 +144,7 @@ def _in_the_units(year: Year) -> None:
     _answer_remarks(year)
     year.unit(POSTPONED, "decide_review", "revise", **year.meeting)
     year.clerks.product.clock.advance(days=35)  # beyond the cut-off
-    year.clerks = type(year.clerks)(year.clerks.product)  # everybody signs in anew
+    year.clerks.sign_in_anew()
     year.unit(POSTPONED, "consolidate", note="รวมตลาดกลางเป็นโครงการเดียว")
     _draft(year, POSTPONED)
     for unit in (RETURNED, REJECTED, POSTPONED):

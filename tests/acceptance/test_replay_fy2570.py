@@ -4,29 +4,31 @@ from __future__ import annotations
 
 import datetime as dt
 import json
+import re
+from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 import pytest
 
 from tests.support.command import Command
-from workflows.replay import ReplayResult, replay
+from tests.support.turns import IN_FULL
+from web.cli.replay import _watch
+from workflows.papers import manuscripts
+from workflows.replay import ReplayResult
 
-pytestmark = pytest.mark.usefixtures("printed_once")
 BANGKOK = dt.timezone(dt.timedelta(hours=7))
 UNITS = {"NU1", "TH-50", "TH-51", "TH-52", "TH-58"}
 Told = dict[str, Any]
 
 
-def play(url: str) -> tuple[ReplayResult, int]:
-    year = replay(url)
-    told = 0
-    while True:
-        try:
-            done, total, _line = next(year)
-        except StopIteration as end:
-            return end.value, told
-        assert 0 < done <= total
-        told += 1
+@pytest.fixture(scope="module", autouse=True)
+def _blank_papers() -> Iterator[None]:
+    """Nothing here reads one, and test_demo.py prints those of the same year."""
+    with pytest.MonkeyPatch.context() as patch:
+        if not IN_FULL:
+            patch.setattr(manuscripts, "printed", lambda *_given: b"paper")
+        yield
 
 
 @pytest.fixture(scope="module")
@@ -94,8 +96,48 @@ def test_moments_carry_the_offset_of_thailand_and_the_whole_is_json(result: Told
                 assert dt.datetime.fromisoformat(row[name]).utcoffset() == dt.timedelta(hours=7)
 
 
-def test_the_year_is_the_same_on_both_databases(result: Told, postgres_url: str) -> None:
-    again, told = play(postgres_url)
+def _objects(command: Command, unit: str, *edition: str) -> dict[str, Any]:
+    shown = command("content", "show", f"FY2570-REV/{unit}", *edition, "--json")
+    said = json.loads(shown.stdout)
+    assert said["sealed"] is True
+    return {one["uid"]: one for one in said["content"]["objects"]}
 
-    assert again.as_json()["steps"] == result["steps"]
-    assert told == len(again.steps)
+
+@pytest.mark.parametrize("kind", ["postgresql", "sqlite"] if IN_FULL else ["postgresql"])
+def test_the_same_year_is_told_as_a_table_and_kept_in_a_database_of_its_own(
+    result: Told, kind: str, tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    url = (
+        f"sqlite:///{tmp_path / 'year' / 'replay.db'}" if kind == "sqlite" else request.getfixturevalue("postgres_url")
+    )
+    command, kept = Command("sqlite://", tmp_path), Command(url, tmp_path)
+    told: list[tuple[int, int]] = []
+    played: list[ReplayResult] = []
+
+    def watch(year: Any, _tell: object) -> ReplayResult:
+        played.append(_watch(year, lambda done, total: told.append((done, total))))
+        return played[0]
+
+    monkeypatch.setattr("web.cli.replay._watch", watch)
+
+    answer = command("replay", "fy2570", "--database-url", url)
+
+    assert played[0].as_json()["steps"] == result["steps"]
+    assert len(told) == len(played[0].steps)
+    assert all(0 < done <= total for done, total in told)
+    assert answer.exit_code == 0
+    assert "ลงนามส่งแผน" in answer.stdout
+    assert "2025-09-30 (first 2025-07-31)" in answer.stdout
+    assert re.search(r"^Audit: \d+ entries, verified, every chain holds\.$", answer.stdout, re.MULTILINE)
+    again = command("replay", "fy2570", "--database-url", url)
+    assert again.exit_code == 1
+    assert "Expected a fresh database" in again.stderr
+    assert kept("audit", "verify").exit_code == 0
+    first, amended = (_objects(kept, "TH-52", "--edition", number) for number in "12")
+    assert sorted(amended[uid]["kind"] for uid in amended.keys() - first.keys()) == ["activity", "project"]
+    assert [one["kind"] for uid, one in first.items() if one["body"] != amended[uid]["body"]] == ["indicator"]
+    origins = {one["derived_from"]["plan"] for one in _objects(kept, "NU1").values() if one.get("derived_from")}
+    assert origins == {"FY2570-REV/TH-50"}
+    assert all(_objects(kept, unit) for unit in ("TH-50", "TH-51", "TH-58"))
+    backup = kept("backup", str(tmp_path / "year.backup"))
+    assert backup.exit_code == 0, backup.stderr  # with all files that people uploaded in that year

@@ -11,8 +11,10 @@ from typing import Any
 
 import pytest
 
+from tests.support.turns import rounds
+
 ROOT = Path(__file__).resolve().parents[2]
-ZONES = ("UTC", "Asia/Bangkok", "America/New_York")
+ZONES = ("UTC", "America/New_York", "Asia/Bangkok")[: rounds(2, 3)]
 
 
 @pytest.fixture(scope="module")

@@ -1,4 +1,4 @@
-"""R1 in short: killed web processes and workers cost nothing, and the oracle that says so catches two known faults."""
+"""R1 in short: killed web processes and workers cost nothing, and the oracle that says so catches a known fault."""
 
 from __future__ import annotations
 
@@ -13,5 +13,5 @@ def test_nothing_is_lost_or_done_twice_when_processes_are_killed(short_form) -> 
     short_form(r01_killed)
 
 
-def test_a_product_with_two_transactions_or_without_locks_is_caught(short_form) -> None:
+def test_a_product_with_a_known_fault_is_caught(short_form) -> None:
     short_form(r01_mutants)

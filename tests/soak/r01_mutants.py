@@ -9,6 +9,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.r01_killed import Size as Kills
 from tests.soak.r01_killed import kill_under_load
+from tests.support.turns import rounds
 
 WHAT = "the oracle bites"
 _PATIENCE = 1.5  # seconds: what a mutant has broken does not go on
@@ -21,17 +22,18 @@ class Size:
     kills: int
     attempts: int = 3  # the faults need an unlucky moment; each attempt waits for more of them
     stores: tuple[str, ...] = STORES
+    mutants: tuple[str, ...] = tuple(MUTANTS)
 
 
 FULL = Size(kills=40)
-SHORT = Size(kills=5, stores=STORES[1:])  # both in full, by `make soak`
+SHORT = Size(kills=5, stores=STORES[1:], mutants=FULL.mutants[: rounds(1, len(MUTANTS))])
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
     """Let each mutant run into the same faults on each store, until the oracle has caught it."""
-    outcome = Outcome(f"{len(MUTANTS)} mutants × {len(size.stores)} stores, {size.kills} kills", "")
+    outcome = Outcome(f"{len(size.mutants)} mutants × {len(size.stores)} stores, {size.kills} kills", "")
     figures = []
-    cases = [(mutant, store) for mutant in MUTANTS for store in size.stores]
+    cases = [(mutant, store) for mutant in size.mutants for store in size.stores]
     for number, (mutant, store) in enumerate(cases):
         violations = 0
         for attempt in range(size.attempts):

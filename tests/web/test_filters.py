@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import cached_property
 from itertools import cycle, pairwise
 from urllib.parse import parse_qs, urlencode, urljoin, urlsplit
@@ -113,6 +113,7 @@ class Shown:
 
     browser: Browser
     address: str
+    chosen: dict[str, Shown] = field(default_factory=dict)  # each is read once: no test here changes anything
 
     @cached_property
     def main(self) -> html.HtmlElement:
@@ -136,7 +137,8 @@ class Shown:
         """Choose something, all else of the form as it stands, and send it."""
         form = self.forms[chosen.form]
         entries = {**dict(form.form_values()), chosen.name: value}
-        return Shown(self.browser, f"{urljoin(self.address, form.action)}?{urlencode(entries)}")
+        address = f"{urljoin(self.address, form.action)}?{urlencode(entries)}"
+        return self.chosen.setdefault(address, Shown(self.browser, address))
 
     def says(self, chosen: Filter, value: str) -> bool:
         """Tell whether the page still says what was chosen, also another one to which the choice has led."""
@@ -245,9 +247,9 @@ def test_another_region_lets_go_of_the_cluster_that_was_chosen_before(filtered: 
 def test_what_stands_in_a_row_finds_it(product: Product, person: str, address: str) -> None:
     page = Shown(product.browser(person), address)
     row = page.main.xpath(".//a[@data-row-link]")[-1]
-    (field,) = page.main.xpath(".//form//input[@type='search']")
+    (search,) = page.main.xpath(".//form//input[@type='search']")
 
-    found, nothing = (page.choose(Filter(0, field.name, {}), typed) for typed in (row.text_content().strip(), "ฬฬฬ"))
+    found, nothing = (page.choose(Filter(0, search.name, {}), typed) for typed in (row.text_content().strip(), "ฬฬฬ"))
 
     assert row.get("href") in found.main.xpath(".//a/@href")
     assert found.rows <= page.rows
