@@ -91,6 +91,7 @@ def states(session: Session) -> list[str]:
     return [row.state for row in reversed(find_deliveries(session, LogFilter()))]
 
 
+@pytest.mark.repeats_sql
 def test_what_is_urgent_leaves_alone_and_is_lent_to_one(session: Session) -> None:
     tell(session, "ann", "a", "b", now=at("10:00"))
 
@@ -101,6 +102,7 @@ def test_what_is_urgent_leaves_alone_and_is_lent_to_one(session: Session) -> Non
     assert second == []
 
 
+@pytest.mark.repeats_sql
 def test_what_a_dead_sender_had_goes_to_the_next_under_the_same_key(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (lost,) = took(session, at("10:00"))
@@ -110,6 +112,7 @@ def test_what_a_dead_sender_had_goes_to_the_next_under_the_same_key(session: Ses
     assert (found.key, found.attempts, lost.attempts) == (lost.key, 2, 1)
 
 
+@pytest.mark.repeats_sql
 def test_what_has_left_is_never_lent_again(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (parcel,) = took(session, at("10:00"))
@@ -122,6 +125,7 @@ def test_what_has_left_is_never_lent_again(session: Session) -> None:
     assert (row.state, row.sent_at, row.texts, row.due_at) == (DeliveryState.SENT, at("10:01"), "shipped", None)
 
 
+@pytest.mark.repeats_sql
 def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (slow,) = took(session, at("10:00"))
@@ -134,6 +138,7 @@ def test_a_slow_sender_that_got_through_is_believed_after_its_time_is_over(sessi
     assert states(session) == ["sent"]
 
 
+@pytest.mark.repeats_sql
 def test_a_late_failure_does_not_disturb_who_has_the_parcel_now(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (slow,) = took(session, at("10:00"))
@@ -158,6 +163,7 @@ def test_reminders_of_a_night_or_a_day_off_wait_for_the_next_working_morning(
     assert sorted(inside(took(session, at("08:32", 11)))) == [("ann", ["a", "b"]), ("bob", ["a"]), ("bob", ["b"])]
 
 
+@pytest.mark.repeats_sql
 def test_the_digest_of_a_morning_is_one_parcel_for_each_person(session: Session) -> None:
     tell(session, "ann", "a", now=at("15:00", 6), urgent=False)
     tell(session, "ann", "b", "c", now=at("08:30"), urgent=False)
@@ -183,6 +189,7 @@ def test_there_is_one_digest_a_day_and_what_comes_later_waits_for_the_next(sessi
     assert inside(next_day) == [("ann", ["b"])]
 
 
+@pytest.mark.repeats_sql
 def test_no_digest_leaves_on_a_day_off(session: Session) -> None:
     tell(session, "ann", "a", now=at("15:00", 8), urgent=False)  # Friday
 
@@ -193,6 +200,7 @@ def test_no_digest_leaves_on_a_day_off(session: Session) -> None:
     assert inside(monday) == [("ann", ["a"])]
 
 
+@pytest.mark.repeats_sql
 def test_what_an_outage_left_behind_does_not_leave_at_night(session: Session) -> None:
     tell(session, "ann", "late", now=at("18:00", 6))
     tell(session, "bob", "soon", now=at("08:30", 6), urgent=False)
@@ -238,6 +246,7 @@ def test_a_digest_that_failed_is_tried_again_as_it_was(session: Session) -> None
     assert again.key == parcel.key
 
 
+@pytest.mark.repeats_sql
 def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) -> None:
     save_wishes(session, "ann", Wishes(quiet=None), now=at("09:00"))
     tell(session, "ann", "a", now=at("10:00"))
@@ -255,6 +264,7 @@ def test_what_did_not_arrive_for_five_days_is_a_dead_letter(session: Session) ->
     assert count_dead(session) == 1
 
 
+@pytest.mark.repeats_sql
 def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
 
@@ -265,6 +275,7 @@ def test_what_nobody_could_take_counts_as_no_attempt(session: Session) -> None:
     assert [parcel.attempts for parcel in took(session, at("10:05"))] == [1]
 
 
+@pytest.mark.repeats_sql
 def test_what_nobody_wants_any_more_is_dropped(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (parcel,) = took(session, at("10:00"))
@@ -292,6 +303,7 @@ def test_a_dead_letter_is_sent_once_more_under_another_key(session: Session) -> 
     assert count_dead(session) == 0
 
 
+@pytest.mark.repeats_sql
 def test_what_is_on_its_way_or_unknown_is_not_sent_once_more(session: Session) -> None:
     tell(session, "ann", "a", now=at("10:00"))
     (row,) = find_deliveries(session, LogFilter())

@@ -43,6 +43,7 @@ def sending(database_url: str, mail: PostOffice) -> Iterator[Sending]:
     opened.office.close()
 
 
+@pytest.mark.repeats_sql
 def test_a_letter_reads_back_as_it_was_written(sending: Sending, mail: PostOffice) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "ยกร่างแผนพัฒนาจังหวัดลำปางให้ครบทุกหมวดตามหลักเกณฑ์ที่ ก.น.บ. กำหนด <b>&amp;")
@@ -71,6 +72,7 @@ def test_a_letter_reads_back_as_it_was_written(sending: Sending, mail: PostOffic
     assert max(map(len, raw.splitlines())) <= 78  # RFC 5322, 2.1.1
 
 
+@pytest.mark.repeats_sql
 def test_a_morning_is_one_letter(sending: Sending, mail: PostOffice) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
@@ -86,6 +88,7 @@ def test_a_morning_is_one_letter(sending: Sending, mail: PostOffice) -> None:
     assert plain.get_content().count("•") == 3
 
 
+@pytest.mark.repeats_sql
 def test_a_morning_says_nothing_twice(sending: Sending, mail: PostOffice) -> None:
     sending.employ("somchai", language="en")
     sending.tell("somchai", "One", "Two", urgent=False)
@@ -102,6 +105,7 @@ def test_a_morning_says_nothing_twice(sending: Sending, mail: PostOffice) -> Non
     assert [state for state, _trouble, _attempts in sending.log()] == ["sent"] * 3
 
 
+@pytest.mark.repeats_sql
 def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: Sending, mail: PostOffice) -> None:
     sending.clock.advance(hours=6)  # Tuesday 15:00
     sending.employ("somchai", language="en")
@@ -115,6 +119,7 @@ def test_a_summary_of_the_next_day_counts_no_days_of_yesterday(sending: Sending,
     assert "“One” is due on Thursday 26 November 2026." in plain.get_content()
 
 
+@pytest.mark.repeats_sql
 def test_each_answer_of_the_server_is_understood(sending: Sending, mail: PostOffice) -> None:
     for name in ("unknown", "full", "huge", "fine"):
         sending.employ(name)
@@ -134,6 +139,7 @@ def test_each_answer_of_the_server_is_understood(sending: Sending, mail: PostOff
     assert [message["To"] for message in mail.messages()] == ["fine@example.go.th"]
 
 
+@pytest.mark.repeats_sql
 def test_a_server_that_closes_keeps_the_others_waiting_only(sending: Sending, mail: PostOffice) -> None:
     for name in ("busy", "fine"):
         sending.employ(name)
@@ -148,6 +154,7 @@ def test_a_server_that_closes_keeps_the_others_waiting_only(sending: Sending, ma
     assert [message["To"] for message in mail.messages()] == ["fine@example.go.th"]
 
 
+@pytest.mark.repeats_sql
 def test_an_answer_that_was_lost_is_asked_for_again_under_the_same_id(sending: Sending, mail: PostOffice) -> None:
     sending.employ("deaf")
     sending.tell("deaf", "a")
@@ -178,6 +185,7 @@ def test_a_server_that_is_away_costs_no_attempt_until_the_news_is_old(database_u
     assert old == [("dead", "no_server", 1)]
 
 
+@pytest.mark.repeats_sql
 def test_who_left_meanwhile_is_sent_nothing(sending: Sending, mail: PostOffice) -> None:
     sending.employ("somchai")
     sending.tell("somchai", "a")
@@ -192,6 +200,7 @@ def test_who_left_meanwhile_is_sent_nothing(sending: Sending, mail: PostOffice) 
     assert mail.raw() == []
 
 
+@pytest.mark.repeats_sql
 def test_a_letter_that_cannot_be_written_keeps_no_other_waiting(
     sending: Sending, mail: PostOffice, monkeypatch: pytest.MonkeyPatch, caplog: pytest.LogCaptureFixture
 ) -> None:

@@ -43,6 +43,7 @@ def remind(session: Session, now: dt.datetime) -> None:
     session.commit()
 
 
+@pytest.mark.repeats_sql
 def test_a_cycle_that_opens_is_one_letter(session: Session) -> None:
     come(session, *range(90), now=at("10:00"))
     come(session, *range(90, 94), now=at("10:04"))
@@ -66,6 +67,7 @@ def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session
     assert left == ["10:06", "10:36", "11:06", "11:36"]
 
 
+@pytest.mark.repeats_sql
 @pytest.mark.parametrize(
     "told",
     [
@@ -93,6 +95,7 @@ def test_what_comes_on_a_saturday_waits_for_monday(session: Session) -> None:
     assert inside(took(session, at("08:32", 11))) == [("ann", ["1"])]
 
 
+@pytest.mark.repeats_sql
 def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
     come(session, 1, now=at("10:00"))
     mark_all_read(session, "ann", now=at("10:02"))

@@ -42,6 +42,7 @@ def tell(session: Session, person: str, *keys: str) -> list[str]:
     return notify(session, notices, now=NOW)
 
 
+@pytest.mark.repeats_sql
 def test_nobody_is_told_the_same_thing_twice(session: Session) -> None:
     first = tell(session, "ann", "a")
     again = tell(session, "ann", "a", "b")
@@ -51,6 +52,7 @@ def test_nobody_is_told_the_same_thing_twice(session: Session) -> None:
     assert (unread_count(session, "ann"), unread_count(session, "bob")) == (2, 1)
 
 
+@pytest.mark.repeats_sql
 def test_telling_nobody_anything_is_nothing(session: Session) -> None:
     assert notify(session, [], now=NOW) == []
 
@@ -62,6 +64,7 @@ def test_a_whole_country_is_told_at_once(session: Session) -> None:
     assert notify(session, notices, now=NOW) == people
 
 
+@pytest.mark.repeats_sql
 def test_a_message_keeps_its_facts(session: Session) -> None:
     tell(session, "ann", "a")
 
@@ -136,6 +139,7 @@ def deliveries(session: Session) -> list[tuple[str, str, bool]]:
     return [(row.person_id, row.channel, row.digest) for row in rows]
 
 
+@pytest.mark.repeats_sql
 def test_a_delivery_is_written_with_its_message_and_once(session: Session) -> None:
     employ(session, "ann")
     employ(session, "bob", None)
@@ -150,6 +154,7 @@ def test_a_delivery_is_written_with_its_message_and_once(session: Session) -> No
     assert deliveries(session) == [("ann", "email", True), ("ann", "email", False)]
 
 
+@pytest.mark.repeats_sql
 def test_who_has_left_is_sent_nothing(session: Session) -> None:
     employ(session, "ann", left_at=NOW)
 

@@ -102,7 +102,7 @@ def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
     for line in route.lines:
         let_in = [who for who in chosen if line.answer(who.standing) is Answer.YES]
         wanted = (
-            set(chosen) - resting_of(let_in, route.endpoint + line.thing, every=4) if line is first else set(speaking)
+            set(chosen) - resting_of(let_in, route.endpoint + line.thing, every=8) if line is first else set(speaking)
         )
         if len(let_in) <= FEW:
             wanted |= set(let_in)

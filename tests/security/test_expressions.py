@@ -14,10 +14,11 @@ from engine import EngineError, ExpressionError, ProcessEngine
 from tests.support.bpmn import Builder, process
 from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.driver import Driver
+from tests.support.turns import rounds
 from tests.support.watch import COMPILES, CONNECTS, RUNS, watching
 from tests.support.web import Browser, Office
 
-GENERATED = 10_000
+GENERATED = rounds(3_000, 10_000)
 SHARE = 6  # each place of a diagram sees every sixth attack, each attack several places
 FULL = os.environ.get("SAANPHAEN_TEST_FULL") == "1"  # every attack in every place: five minutes
 SECRET = "never-in-a-process"

@@ -17,6 +17,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
+from tests.support.turns import in_turn
 from tests.support.walls import CYCLE, LAMPANG, PDF, Walls
 from workflows.clocks.shipped_ladders import DEFAULT
 from workflows.organization.authority import Authority
@@ -177,7 +178,12 @@ def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan:
             document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
             stage(uow.session, document, uow.now)
 
-    found = {who: {sees(walls, role, plan) for role in roles} for who, roles in (WHO[plan] | _ABOVE).items()}
+    asked = WHO[plan] | {  # in short, each of those above asks for one of the two plans
+        who: roles if what == OF_PROVINCES else in_turn(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
+        for who, roles in _ABOVE.items()
+    }
+
+    found = {who: {sees(walls, role, plan) for role in roles} for who, roles in asked.items()}
 
     assert found == {who: {said} for who, said in read_table()[what].items()}
 

@@ -31,6 +31,7 @@ def use(clockwork: Clockwork, ladder: str, **place: str) -> None:
         assign_ladder(uow.session, Use(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
 
 
+@pytest.mark.repeats_sql
 def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(PLUS_1)
@@ -61,6 +62,7 @@ def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_o
     assert clockwork.told("head") == [("overdue_below", 3)]
 
 
+@pytest.mark.repeats_sql
 def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: Clockwork) -> None:
     clockwork.begin()
     clockwork.at(DUE)
@@ -72,6 +74,7 @@ def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: C
     assert clockwork.told("head") == [("overdue_below", 1), ("overdue_below", 2), ("overdue_below", 3)]
 
 
+@pytest.mark.repeats_sql
 def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
     change(clockwork, Rung(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
     clockwork.begin()
@@ -104,6 +107,7 @@ def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
     assert book.ladder_for("p", "next", "governor").name == "roles"
 
 
+@pytest.mark.repeats_sql
 def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
     change(clockwork, Rung(days=2, tells=("owner",)), name="gentle")
     builder = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
@@ -149,6 +153,7 @@ def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
     assert set(Body) == DECIDING
 
 
+@pytest.mark.repeats_sql
 def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
     change(clockwork, Rung(days=1, acts=(Act(Deed.ESCALATION, "late"),)))
     flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
@@ -162,6 +167,7 @@ def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clo
     assert clockwork.driver.open() == ["draft", "help"]
 
 
+@pytest.mark.repeats_sql
 def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) -> None:
     change(clockwork, Rung(days=1, acts=(Act(Deed.PRIORITY, "80"),)))
     run = clockwork.begin()

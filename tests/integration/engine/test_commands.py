@@ -80,6 +80,7 @@ def together(*acts: Callable[[], object]) -> list[object]:
     return results
 
 
+@pytest.mark.repeats_sql
 def test_a_process_runs_from_deployment_to_its_end(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval", {"title": "แผนพัฒนาจังหวัด"}, "TH-52/2570", actor="somchai")
@@ -97,6 +98,7 @@ def test_a_process_runs_from_deployment_to_its_end(driver: Driver) -> None:
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.repeats_sql
 def test_history_says_who_did_what_with_which_words(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval", actor="somchai")
@@ -141,6 +143,7 @@ def test_of_many_who_claim_one_task_exactly_one_gets_it(driver: Driver) -> None:
     assert all(isinstance(result, TaskAlreadyClaimed) for result in results if isinstance(result, EngineError))
 
 
+@pytest.mark.repeats_sql
 def test_a_repeated_command_is_done_once_and_answered_alike(driver: Driver) -> None:
     driver.deploy(approval())
     first = driver.start("approval", {"n": 1}, actor="ann", idempotency_key="s1")
@@ -156,6 +159,7 @@ def test_a_repeated_command_is_done_once_and_answered_alike(driver: Driver) -> N
     assert driver.open(first) == ["sign"]
 
 
+@pytest.mark.repeats_sql
 def test_a_key_used_for_something_else_is_refused(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -166,6 +170,7 @@ def test_a_key_used_for_something_else_is_refused(driver: Driver) -> None:
         driver.engine.complete(task.id, {"approved": False}, "ann", idempotency_key="c1")
 
 
+@pytest.mark.repeats_sql
 @pytest.mark.parametrize("key", ["", "a\0b"])
 def test_a_key_that_is_none_is_refused(driver: Driver, key: str) -> None:
     """Somebody forgot to fill it in: two people who start the same would get one run between them."""
@@ -221,6 +226,7 @@ def test_a_rejected_command_changes_nothing(driver: Driver) -> None:
     assert contents(driver) == before
 
 
+@pytest.mark.repeats_sql
 def test_a_unit_of_work_is_all_or_nothing(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -239,6 +245,7 @@ def test_a_unit_of_work_is_all_or_nothing(driver: Driver) -> None:
     assert contents(driver) == before
 
 
+@pytest.mark.repeats_sql
 def test_verbs_in_one_unit_of_work_see_each_other(driver: Driver) -> None:
     driver.deploy(approval())
 
@@ -255,6 +262,7 @@ def driver_task(uow: UnitOfWork, instance_id: str) -> str:
     return uow.tasks.find(TaskFilter(instance_id=instance_id))[0].id
 
 
+@pytest.mark.repeats_sql
 def test_claim_release_assign(driver: Driver) -> None:
     driver.deploy(approval())
     run = driver.start("approval")
@@ -288,6 +296,7 @@ def test_only_candidates_take_a_task_when_the_actor_brings_groups(driver: Driver
     assert [found.id for found in driver.engine.tasks(actor="ann")] == [task.id]
 
 
+@pytest.mark.repeats_sql
 def test_an_output_mapping_that_fails_keeps_what_the_person_did(driver: Driver) -> None:
     driver.deploy(
         process("p").start().user_task("ask", outputs={"share": "= assert(part, part > 0)"}).user_task("after").end()

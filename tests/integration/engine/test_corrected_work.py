@@ -28,6 +28,7 @@ def failed_for_good(driver: Driver, **options: object) -> str:
     return run.id
 
 
+@pytest.mark.repeats_sql
 def test_a_worker_gets_the_corrected_value_after_a_retry(driver: Driver) -> None:
     run = failed_for_good(driver)
 

@@ -35,6 +35,7 @@ def finish(driver: Driver, element: str, actor: Actor = DESK) -> str:
     return task
 
 
+@pytest.mark.repeats_sql
 def test_all_that_a_task_has_ended_is_there_again(driver: Driver) -> None:
     driver.deploy(collecting())
     run = driver.start("collecting", {"key": "k"})
@@ -68,6 +69,7 @@ def test_all_that_a_task_has_ended_is_there_again(driver: Driver) -> None:
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_the_same_state_comes_back_each_time(driver: Driver) -> None:
     driver.deploy(collecting())
     run = driver.start("collecting", {"key": "k"})
@@ -79,6 +81,7 @@ def test_the_same_state_comes_back_each_time(driver: Driver) -> None:
         assert (seen(driver, run), state_of(driver, run)) == (before, stood)
 
 
+@pytest.mark.repeats_sql
 def test_what_has_followed_is_in_the_way_and_is_named(driver: Driver) -> None:
     driver.deploy(collecting())
     driver.start("collecting", {"key": "k"})
@@ -95,6 +98,7 @@ def test_what_has_followed_is_in_the_way_and_is_named(driver: Driver) -> None:
         uow.reopenings.reopen(closed)
 
 
+@pytest.mark.repeats_sql
 def test_only_who_has_finished_it_takes_it_back(driver: Driver) -> None:
     driver.deploy(collecting())
     driver.start("collecting", {"key": "k"})

@@ -25,6 +25,7 @@ from tests.support.driver import Driver
 from tests.support.soundness import look
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", [name for name in STATES if name != "event sub-process"])
 def test_a_run_that_is_put_back_is_what_a_run_is_that_first_comes_there(driver: Driver, name: str) -> None:
     driver.deploy(CHILD)
@@ -52,6 +53,7 @@ def test_a_run_that_is_put_back_is_what_a_run_is_that_first_comes_there(driver: 
     look(driver.engine)
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", STATES)
 def test_whatever_a_run_waits_for_can_count_as_done(driver: Driver, name: str) -> None:
     driver.deploy(CHILD)
@@ -72,6 +74,7 @@ def test_whatever_a_run_waits_for_can_count_as_done(driver: Driver, name: str) -
     look(driver.engine)
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", ["sub-process", "one of many", "one by one"])
 def test_a_step_with_all_that_is_in_it_can_count_as_done(driver: Driver, name: str) -> None:
     driver.deploy(old_version(STATES[name], "p"))
@@ -83,6 +86,7 @@ def test_a_step_with_all_that_is_in_it_can_count_as_done(driver: Driver, name: s
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_repair_is_one_entry_that_tells_who_why_before_and_after(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a", groups="x").user_task("b", groups="y", due="P3D").end())
     run = driver.start("p")
@@ -137,6 +141,7 @@ def test_what_waits_for_a_second_person_is_stored_exactly() -> None:
     assert RepairPlan.read(whole.written()) == whole
 
 
+@pytest.mark.repeats_sql
 def test_a_repair_is_refused_when_the_run_has_moved_on_since_it_was_seen(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a").user_task("b").end())
     run = driver.start("p")
@@ -154,6 +159,7 @@ def test_a_repair_is_refused_when_the_run_has_moved_on_since_it_was_seen(driver:
     assert driver.open(run) == ["b"]
 
 
+@pytest.mark.repeats_sql
 def test_a_run_that_is_paused_or_has_ended_is_not_repaired(driver: Driver) -> None:
     driver.deploy(process("p").start().user_task("a").end())
     run = driver.start("p")
@@ -255,6 +261,7 @@ def test_one_of_several_runs_of_a_step_is_not_moved_alone(memory_driver: Driver)
 # -- further ---------------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.repeats_sql
 def test_a_token_can_be_put_into_a_sub_process_and_this_taken_out_as_a_whole(driver: Driver) -> None:
     whole = _inside()
     whole.boundary("part", "late", timer="P9D").user_task("rescue").end("rescued")
@@ -272,6 +279,7 @@ def test_a_token_can_be_put_into_a_sub_process_and_this_taken_out_as_a_whole(dri
     assert driver.open(run) == ["first"]
 
 
+@pytest.mark.repeats_sql
 def test_a_token_that_waits_at_a_join_for_ever_is_moved_on(driver: Driver) -> None:
     built = process("p").start().parallel("split").user_task("a").exclusive("ok").flow_if("= yes").parallel("join")
     built.at("ok").otherwise().end("refused")
@@ -288,6 +296,7 @@ def test_a_token_that_waits_at_a_join_for_ever_is_moved_on(driver: Driver) -> No
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_data_are_repaired_with_the_step_that_needs_them(driver: Driver) -> None:
     built = process("p").start().user_task("a").exclusive("x").flow_if("= amount > 5").user_task("b").end()
     driver.deploy(built.at("x").otherwise().user_task("c").end("e2"))
@@ -304,6 +313,7 @@ def test_data_are_repaired_with_the_step_that_needs_them(driver: Driver) -> None
     assert codes(driver.engine.preview_repair(RepairPlan(run.id, (strange,)))) == ["no_scope"]
 
 
+@pytest.mark.repeats_sql
 def test_variables_are_set_in_the_scope_that_is_named(driver: Driver) -> None:
     driver.deploy(_inside(inputs={"own": "= 1"}))
     run = driver.start("p")
@@ -316,6 +326,7 @@ def test_variables_are_set_in_the_scope_that_is_named(driver: Driver) -> None:
     assert driver.engine.task(driver.task("a").id).variables["own"] == 2
 
 
+@pytest.mark.repeats_sql
 def test_failed_work_is_tried_again_and_a_run_is_ended_by_the_same_way(driver: Driver) -> None:
     driver.deploy(process("p").start().service_task("mail", "mail", retries="1").user_task("a").end())
     run = driver.start("p")
@@ -338,6 +349,7 @@ def test_failed_work_is_tried_again_and_a_run_is_ended_by_the_same_way(driver: D
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_what_was_stuck_before_may_stay_so_after_a_repair(driver: Driver) -> None:
     """Two branches are stuck for want of data; one of them is brought."""
     built = process("p").start().parallel("split").catch("x", timer="= one").user_task("a").end()
@@ -354,6 +366,7 @@ def test_what_was_stuck_before_may_stay_so_after_a_repair(driver: Driver) -> Non
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_of_a_step_that_is_done_for_each_of_several_every_token_says_for_which(driver: Driver) -> None:
     asked = '= [{name: "เกษตรจังหวัด", unit: "TH-52"}, "TH-51", {other: 1}]'
     each = process("p").start().user_task("each", each=asked, item="office", groups="g").user_task("next").end()

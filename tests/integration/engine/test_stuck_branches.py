@@ -28,6 +28,7 @@ def _only(driver: Driver) -> Incident:
     return incident
 
 
+@pytest.mark.repeats_sql
 def test_the_other_branch_goes_on_while_one_waits_for_repair(driver: Driver) -> None:
     driver.deploy(_decides())
     run = driver.start("p")
@@ -44,6 +45,7 @@ def test_the_other_branch_goes_on_while_one_waits_for_repair(driver: Driver) -> 
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_retry_goes_on_where_the_branch_stood(driver: Driver) -> None:
     driver.deploy(_decides())
     run = driver.start("p")
@@ -60,6 +62,7 @@ def test_a_retry_goes_on_where_the_branch_stood(driver: Driver) -> None:
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_handler_that_fails_for_a_while_stops_only_its_own_branch(driver: Driver) -> None:
     broken = [True]
 
@@ -83,6 +86,7 @@ def test_a_handler_that_fails_for_a_while_stops_only_its_own_branch(driver: Driv
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_what_interrupts_a_stuck_branch_takes_its_incident_away(driver: Driver) -> None:
     outer = process("p").start()
     inner = outer.inner().start("is").user_task("a").exclusive("x").flow_if("= ok").end("e1").at("x").otherwise()
@@ -99,6 +103,7 @@ def test_what_interrupts_a_stuck_branch_takes_its_incident_away(driver: Driver) 
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_join_waits_for_a_branch_that_is_to_be_repaired(driver: Driver) -> None:
     builder = process("p").start().inclusive("split").flow_if("= true").user_task("a").exclusive("x").flow_if("= ok")
     builder.inclusive("join").user_task("z").end().at("x").otherwise().end("away")
@@ -115,6 +120,7 @@ def test_a_join_waits_for_a_branch_that_is_to_be_repaired(driver: Driver) -> Non
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 @pytest.mark.parametrize("kind", ["inclusive", "parallel"])
 def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind: str) -> None:
     outer = process("p").start().parallel("split")
@@ -143,6 +149,7 @@ def test_a_join_that_cannot_decide_stops_only_its_own_scope(driver: Driver, kind
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 @pytest.mark.parametrize("count", [3, 40])
 def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) -> None:
     builder = process("p").start()
@@ -167,6 +174,7 @@ def test_bodies_that_fail_wait_and_the_others_go_on(driver: Driver, count: int) 
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_due_date_that_cannot_be_read_stops_only_its_own_task(driver: Driver) -> None:
     builder = process("p").start().user_task("ask").parallel("split").user_task("a", due="= when").end()
     driver.deploy(_beside(builder))
@@ -183,6 +191,7 @@ def test_a_due_date_that_cannot_be_read_stops_only_its_own_task(driver: Driver) 
     look(driver.engine)
 
 
+@pytest.mark.repeats_sql
 def test_a_start_that_fails_in_one_branch_starts_the_others(driver: Driver) -> None:
     builder = process("p").start().parallel("split").exclusive("x").flow_if("= ok").end("e1").at("x").otherwise()
     driver.deploy(_beside(builder.end("e2")))

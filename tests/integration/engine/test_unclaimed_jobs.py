@@ -42,6 +42,7 @@ def test_work_that_nobody_takes_is_one_incident_after_a_minute_until_somebody_do
     assert driver.engine.verify_audit().verified
 
 
+@pytest.mark.repeats_sql
 def test_a_retry_in_a_program_that_has_the_handler_does_the_step(driver: Driver) -> None:
     driver.deploy(MAIL)
     run = driver.start("p")
@@ -54,6 +55,7 @@ def test_a_retry_in_a_program_that_has_the_handler_does_the_step(driver: Driver)
     assert driver.engine.fetch_jobs("send-mail") == []
 
 
+@pytest.mark.repeats_sql
 def test_a_queue_that_moves_is_no_incident_and_other_types_do_not_hide_behind_it(driver: Driver) -> None:
     driver.deploy(MAIL, process("q").start().service_task("print", "x-print").end())
     for key in "ppppq":
@@ -228,6 +230,7 @@ def test_a_signal_in_the_midst_of_a_handler_stops_the_program_and_blames_no_step
     assert (told(driver), driver.open()) == ([], ["sign"])
 
 
+@pytest.mark.repeats_sql
 def test_work_whose_worker_dies_each_time_is_an_incident_that_says_so(driver: Driver) -> None:
     driver.deploy(MAIL)
     run = driver.start("p")

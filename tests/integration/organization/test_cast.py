@@ -63,6 +63,7 @@ def test_the_cast_is_there_on_a_clock_that_stands_before_it(session: Session) ->
     ]
 
 
+@pytest.mark.repeats_sql
 def test_a_deputy_acts_in_the_place_of_a_governor_who_has_retired(staffed_engine: ProcessEngine) -> None:
     before, between, after = (
         cast.office_holder(staffed_engine, "governor@TH-58", moment)

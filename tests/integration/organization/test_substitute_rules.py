@@ -6,6 +6,8 @@ import datetime as dt
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
+import pytest
+
 from engine import ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from workflows.organization.substitute_rules import (
@@ -40,6 +42,7 @@ def test_of_two_who_change_a_rule_at_the_same_moment_the_second_is_told(staffed_
         assert substitutes_at(read.session, ["governor"], NOW) == {"governor": Substitutes((found[0],))}
 
 
+@pytest.mark.repeats_sql
 def test_the_rule_of_the_day_counts_whenever_it_was_written(staffed_engine: ProcessEngine) -> None:
     seen = 0
     for days, other in ((9, "province_strategy"), (3, "province_committee")):

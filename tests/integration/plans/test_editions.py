@@ -57,6 +57,7 @@ def decide(session: Session, cycle: Cycle, document: Document, edition: Edition,
     record(session, about, {"outcome": Outcome.APPROVE} | decision, actor=PLANNER, now=NOW)
 
 
+@pytest.mark.repeats_sql
 def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     session: Session, cycle: Cycle, lampang: Document, store: DirectoryStore
 ) -> None:
@@ -71,6 +72,7 @@ def test_a_decision_names_the_edition_and_the_hash_of_its_files(
     assert edition.state == EditionState.DECIDED
 
 
+@pytest.mark.repeats_sql
 def test_a_decided_edition_takes_no_file_and_loses_none(
     session: Session, cycle: Cycle, lampang: Document, store: DirectoryStore
 ) -> None:
@@ -177,6 +179,7 @@ def test_a_package_names_the_members_that_are_missing(
     assert package.missing == ("แบบ จ.1 และแบบ จ.1-1", "รายงานการประชุม", "รายงานผลการสำรวจ")
 
 
+@pytest.mark.repeats_sql
 def test_the_package_of_a_cluster_lacks_no_survey(session: Session, plans: dict[str, Document]) -> None:
     edition = add_edition(session, plans["NU1"], actor=PLANNER, now=NOW)
 

@@ -22,6 +22,7 @@ from workflows.recounts.errors import NoteRequired
 DAY_LATER = DUE + dt.timedelta(days=1)
 
 
+@pytest.mark.repeats_sql
 def test_an_open_due_date_moves_with_its_task_and_says_why(office: Announcements) -> None:
     run = office.begin()
 
@@ -36,6 +37,7 @@ def test_an_open_due_date_moves_with_its_task_and_says_why(office: Announcements
     assert office.driver.kinds(run)[-1] == "task_due_changed"
 
 
+@pytest.mark.repeats_sql
 def test_a_step_of_a_cycle_without_a_calendar_is_counted_and_follows_too(office: Announcements) -> None:
     office.driver.plug(calendar=CycleDueDates(DueDates(areas_of)))
     office.begin("cycle:draft", cycle="FY2570-REV")
@@ -62,6 +64,7 @@ def test_withdrawing_the_day_brings_the_due_date_back(office: Announcements) -> 
     assert [line.kind for line in office.clock().history] == ["opened", "moved", "moved"]
 
 
+@pytest.mark.repeats_sql
 def test_a_due_date_that_an_order_has_set_stays(office: Announcements) -> None:
     office.begin()
     office.set_due(end_of(DAY_LATER), reason="อุทกภัย", order_ref="ว 9")
@@ -92,6 +95,7 @@ def test_what_is_set_for_the_day_itself_runs_to_the_next_working_day_and_back(of
     assert office.clock().due == end_of(SPECIAL)
 
 
+@pytest.mark.repeats_sql
 def test_what_an_order_has_set_for_a_day_off_stays_when_that_gets_another_name(office: Announcements) -> None:
     office.begin()
     office.announce()
@@ -104,6 +108,7 @@ def test_what_an_order_has_set_for_a_day_off_stays_when_that_gets_another_name(o
     assert office.clock().due == end_of(SPECIAL)
 
 
+@pytest.mark.repeats_sql
 def test_what_an_order_has_set_for_a_day_off_stays_when_that_becomes_one_of_a_province_too(
     office: Announcements,
 ) -> None:
@@ -117,6 +122,7 @@ def test_what_an_order_has_set_for_a_day_off_stays_when_that_becomes_one_of_a_pr
     assert office.clock().due == end_of(SPECIAL)
 
 
+@pytest.mark.repeats_sql
 def test_a_day_off_that_is_announced_in_a_pause_takes_nothing_of_what_was_left(office: Announcements) -> None:
     office.begin()
     task, orders = office.driver.task("draft").id, Orders(areas_of)
@@ -133,6 +139,7 @@ def test_a_day_off_that_is_announced_in_a_pause_takes_nothing_of_what_was_left(o
     assert due == end_of(dt.date(2026, 2, 9)), "five working days"
 
 
+@pytest.mark.repeats_sql
 def test_a_day_off_of_another_province_moves_nothing(office: Announcements) -> None:
     office.begin()
 
@@ -142,6 +149,7 @@ def test_a_day_off_of_another_province_moves_nothing(office: Announcements) -> N
     assert office.rows("SELECT seen, moved FROM recount_run") == [(1, 0)]
 
 
+@pytest.mark.repeats_sql
 def test_the_due_date_of_a_suspended_run_moves_too(office: Announcements) -> None:
     run = office.begin()
     office.driver.engine.suspend(run.id)
@@ -182,6 +190,7 @@ def test_a_timer_that_stands_at_the_due_moment_moves_with_it(office: Announcemen
     assert (before, office.driver.open()) == (["draft"], ["remind"])
 
 
+@pytest.mark.repeats_sql
 def test_working_hours_move_the_hour(office: Announcements) -> None:
     office.begin()
     hours = Hours(

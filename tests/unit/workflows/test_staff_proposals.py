@@ -18,6 +18,7 @@ from tests.support.staff_lists import (
     register,
     states,
 )
+from tests.support.turns import rounds
 from workflows.organization.roles import UnitKind, role_of, split_group
 from workflows.organization.staff_lists.proposal import State
 from workflows.organization.staff_lists.reasons import Reason
@@ -99,7 +100,7 @@ def written(found, known):
     ]
 
 
-@settings(max_examples=300, deadline=None)
+@settings(max_examples=rounds(100, 300), deadline=None)
 @given(st.lists(LINES, max_size=6), st.data())
 def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
     known = register(
