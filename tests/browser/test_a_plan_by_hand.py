@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from urllib.parse import quote
 
 import pytest
+from lxml import html
 from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
 from sqlalchemy import select
 
@@ -33,23 +34,17 @@ class Desk:
     def __init__(self, page: Page, address: str) -> None:
         self.page = page
         self._address = address
-        self._has_sat_down = False
 
     def sit_down(self, position: str) -> Desk:
-        """Become the person who holds a position, and come to the tasks that can be taken."""
-        self.page.goto(f"{self._address}/sign-in?next={quote(TAKEABLE)}")
-        self.page.get_by_role("button", name=position).first.click()
-        self.page.wait_for_url(f"{self._address}{TAKEABLE}")
-        self._has_sat_down = True
+        """Become the person who holds a position."""
+        sign_in(self.page, self._address, position)
         return self
 
     def take(self, task: str) -> Locator:
         """Find a task among those that can be taken, open it and take it; returns its form."""
-        if not self._has_sat_down:
-            self.page.goto(f"{self._address}{TAKEABLE}")
-        self._has_sat_down = False
-        row = self.page.locator("a[data-task-link]").filter(has_text=task).first
-        self.page.goto(f"{self._address}{row.get_attribute('href')}")
+        listed = html.fromstring(self.page.request.get(f"{self._address}{TAKEABLE}").text())
+        (link, *_others) = listed.xpath("//a[@data-task-link][contains(., $task)]/@href", task=task)
+        self.page.goto(f"{self._address}{link}")
         self.page.get_by_role("button", name="รับงานนี้").click()
         form = self.page.locator("form[data-draft]")
         expect(form).to_be_visible()
@@ -167,7 +162,10 @@ def test_from_the_work_plan_to_the_submission_with_a_return(
 
 
 def _collect(desk: Desk) -> None:
-    form = desk.sit_down(PLANNER).take("วางแผนงาน")
+    desk.page.goto(f"{desk._address}/sign-in?next={quote(TAKEABLE)}")
+    desk.page.get_by_role("button", name=PLANNER).first.click()
+    desk.page.wait_for_url(f"{desk._address}{TAKEABLE}")
+    form = desk.take("วางแผนงาน")
     form.get_by_label("แผนการทำงาน").fill("ประชุมคณะทำงานทุกสัปดาห์")
     form.get_by_label("ข้อมูลที่ขอจากหน่วยงาน").fill("ผลการดำเนินงาน ปัญหาและความต้องการ")
     desk.send("มอบหมายหน่วยงาน")

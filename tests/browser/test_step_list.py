@@ -16,6 +16,7 @@ from web.processes.editor.pieces import PIECES
 pytestmark = pytest.mark.browser
 FOCUS = """() => {
   const here = document.activeElement;
+  if (here.matches(".skip-link")) return null;
   if (here.tabIndex < 0) return ""; // where a page opens; nothing can be done there
   const label = here.labels?.[0]?.textContent ?? here.getAttribute("aria-label") ?? here.textContent;
   return label.replace(/\\s+/g, " ").trim();
@@ -23,10 +24,12 @@ FOCUS = """() => {
 
 
 def reach(page: Page, label: str, *, whole: bool = False) -> None:
-    """Press Tab until what has this label, or one that begins so, has the focus."""
+    """Press Tab until what has this label, or one that begins so, has the focus; the frame is passed by its link."""
     for _press in range(200):
         found = page.evaluate(FOCUS)
-        if found == label or (found.startswith(label) and not whole):
+        if found is None:
+            page.keyboard.press("Enter")
+        elif found == label or (found.startswith(label) and not whole):
             return
         page.keyboard.press("Tab")
     raise AssertionError(f"Expected to reach “{label}” by Tab, but it is never focused.")

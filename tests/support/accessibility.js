@@ -5,6 +5,7 @@ async ([src, rules, inFull]) => {
       const onerror = () => fail(new Error(`Expected axe at ${src}, but it did not come; serve the page by served().`));
       document.head.append(Object.assign(document.createElement("script"), { src, onload, onerror }));
     });
+    axe.configure({ noHtml: true }); // else it writes out, for each rule, a sample of what has passed
   }
 
   // Of these it matters whether they say something, not what.
@@ -29,9 +30,16 @@ async ([src, rules, inFull]) => {
   const bars = [...document.querySelectorAll(".rail, .topbar")].filter((bar) => ["fixed", "sticky"].includes(getComputedStyle(bar).position));
   for (const bar of bars) bar.style.setProperty("position", "static");
   for (const row of repeats) row.style.setProperty("visibility", "hidden"); // it keeps its room
+  // To know what lies over what, axe walks the body and asks for the styles of each element, also of the hidden ones.
+  const hidden = new Set(repeats);
+  const unlessHidden = (element) => (hidden.has(element) ? NodeFilter.FILTER_REJECT : NodeFilter.FILTER_ACCEPT);
+  document.createTreeWalker = (root, shown, filter) =>
+    Document.prototype.createTreeWalker.call(document, root, shown, root === document.body && shown === NodeFilter.SHOW_ELEMENT ? unlessHidden : filter);
   try {
-    return (await axe.run(document, { runOnly: rules, resultTypes: ["violations"], selectors: false })).violations;
+    const { violations } = await axe.run(document, { runOnly: rules, resultTypes: ["violations"], selectors: false, elementRef: true });
+    return violations.map(({ id, help, nodes }) => `${id}: ${help}: ${nodes.slice(0, 3).map(({ element }) => element?.outerHTML.slice(0, 160))}`);
   } finally {
+    delete document.createTreeWalker;
     for (const bar of bars) bar.style.removeProperty("position");
     for (const row of repeats) row.style.removeProperty("visibility");
   }

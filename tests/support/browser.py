@@ -176,10 +176,8 @@ def wait_until(page: Page, holds: str) -> None:
 
 def violations(page: Page) -> list[str]:
     """Return what axe finds on a page; in short, it looks at two of each kind of row, item and shape."""
-    return [
-        f"{violation['id']}: {violation['help']}: {[node['html'][:160] for node in violation['nodes'][:3]]}"
-        for violation in page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
-    ]
+    found: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
+    return found
 
 
 def overflow(page: Page) -> int:
