@@ -167,10 +167,12 @@ def _scenes(today: dt.date) -> Iterator[Scene | Writing]:
 
 
 def _content(today: dt.date) -> Iterator[Writing]:
-    """The late province has only begun, and given a part away; the cluster is left for a visitor to begin."""
-    for unit, days in (("TH-50", -12), ("TH-51", -12), ("TH-52", -5), ("TH-58", -4)):
+    """The late province has only begun, and given a part away; a visitor begins the cluster, and answers offers."""
+    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -5), ("TH-58", -4)):
         begin = partial(writing.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
         yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
+    for unit in ("TH-50", "TH-51"):
+        yield Writing(at=_moment(today, -18), key=f"{CYCLE}/{unit}", act=writing.offer_shared)
     give = partial(
         assign, uid=invented_uid("TH-58", "i2"), position=agency_of("TH-58"), due=_workday(today, 5),
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",

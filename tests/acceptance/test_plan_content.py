@@ -20,6 +20,7 @@ from workflows.content.commands import StaleRevision
 from workflows.content.errors import ContentBegun, ContentHasParts, ContentMisplaced, ContentRefused
 from workflows.content.kinds import Activity, Indicator, Issue, Project, ProjectSet, Section
 from workflows.content.models import ContentFile
+from workflows.content.offers.answering import derive
 from workflows.content.tree import Origin
 from workflows.content.values import Kind, Link, Money, Stage, YearValue
 from workflows.plans import commands as plans
@@ -132,13 +133,13 @@ def test_last_years_plan_keeps_its_ids_and_a_clusters_copy_names_its_origin(stor
     activity = do(commands.add, Activity(name="ฝาย", money=money), parent=project.uid).item
     origin = Origin(plan=story.key(LAMPANG), edition=1, uid=project.uid)
     with pytest.raises(PlanNotFound):
-        of_cluster(copying.derive, origin)
+        of_cluster(derive, origin)
     screen(story, LAMPANG)
     story.do("close_intake", comment="ปิดรับ")
     approve(story)
     announce(story, LAMPANG)
 
-    uid = of_cluster(copying.derive, origin)
+    uid = of_cluster(derive, origin)
     copy, its_activity = of_cluster(queries.working_copy).within(uid)
     assert (copy.derived_from, its_activity.derived_from) == (origin, replace(origin, uid=activity.uid))
     assert (uid != project.uid, copy.body.links) == (True, (Link(kind=Kind.ISSUE, typed="น้ำ"),))

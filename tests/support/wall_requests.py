@@ -164,6 +164,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:number>", world.asked if known else UNKNOWN_ID
     yield "<province>", "TH-52" if known else "TH-99"
     yield "<int:list_id>", world.staff_list if known else UNKNOWN_ID
+    yield "<int:offer_id>", UNKNOWN_ID
     yield "<int:absence_id>", world.absence if known else UNKNOWN_ID
     yield "<instance_id>", world.run if known else UNKNOWN_ID
     yield "<any(late, calendar, map, rates, causes):part>", "late"

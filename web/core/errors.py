@@ -165,6 +165,7 @@ DOMAIN_STATUS = {
     "edition_frozen": 409,
     "plan_closed": 409,
     "nothing_to_pin": 409,
+    "offer_changed": 409,
     "shown_changed": 409,
     "not_correctable": 409,
 }

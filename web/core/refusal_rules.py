@@ -33,6 +33,17 @@ RULES: Final[Mapping[str, LazyString]] = {
     "content_misplaced": _l("This part of the plan cannot stand there. Choose another place."),
     "content_has_parts": _l("Other parts of the plan stand below this one. Move them, or remove them with it."),
     "content_too_large": _l("The plan cannot hold more parts. Remove those that are no longer needed."),
+    "nothing_offered": _l("Tick the projects that are to be offered."),
+    "gain_untold": _l("Say what the provinces gain together by these projects."),
+    "no_answer_chosen": _l("Choose what you decide."),
+    "offer_nameless": _l("A project without a name cannot be offered. Name it first."),
+    "too_many_offers": _l("The province has made as many offers to this plan as it can. Offer fewer projects."),
+    "offer_changed": _l("This offer was answered, withdrawn or sent anew meanwhile. Look at how it stands now."),
+    "offer_not_admitted": _l(
+        "This offer came after the closing. It can go into the plan once its addendum is taken in."
+    ),
+    "offer_in_the_plan": _l("The project that was made of this offer is still in the plan. Remove it first."),
+    "nothing_to_merge_into": _l("Choose the project of this plan into which it is merged."),
     "content_begun": _l("This plan has content already. Go on with that."),
     "stale_revision": _l("Somebody has changed this part meanwhile. Compare both texts, and save again."),
     "findings_block": _l("The content has findings that block this step. They are listed above the button."),

@@ -10,6 +10,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text import labels
+from web.text.areas import area_name
+from workflows.content.offers.queries import State
 from workflows.notifications.kinds import Loss
 from workflows.plans.agendas import WHY_UNITED
 from workflows.plans.values import mapping, number, text
@@ -18,6 +20,13 @@ _LOST: Final[Mapping[str, LazyString]] = {
     Loss.WITHDRAWN: _l("%(task)s was withdrawn; you need not go on with it."),
     Loss.HANDED_ON: _l("%(task)s was handed on to another; you need not go on with it."),
     Loss.RELEASED: _l("%(task)s was given back to its group; take it again if you want to go on with it."),
+}
+_OF_OFFERS: Final[Mapping[str, LazyString]] = {
+    State.OPEN: _l("The province %(province)s offers “%(name)s”."),
+    State.WITHDRAWN: _l("The province %(province)s has withdrawn its offer “%(name)s”."),
+    State.TAKEN: _l("The cluster has taken “%(name)s” into its plan."),
+    State.MERGED: _l("The cluster has merged “%(name)s” into its project “%(into)s”."),
+    State.DECLINED: _l("The cluster has declined “%(name)s”."),
 }
 _ALL_IN: Final = _l("%(task)s has closed by itself: all plans are in, and those that passed have gone on.")
 _NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
@@ -47,6 +56,14 @@ def say_part(facts: Mapping[str, object], _unit: str) -> str:
     return str(
         _("“%(part)s” is no longer with your office. What it wrote stays in the plan.", part=text(facts, "name"))
     )
+
+
+def say_offer(facts: Mapping[str, object], _unit: str) -> str:
+    """Return what a province has offered or withdrawn, or what its cluster has made of an offer."""
+    said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}
+    if (count := number(facts, "count") or 1) > 1:
+        return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
+    return str(_OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
 
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:

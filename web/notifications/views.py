@@ -155,6 +155,11 @@ def _place_of_subject(message: Message) -> str:
     if "part" in message.facts and message.facts["group"] in current_user.actor.groups:
         cycle, _sign, unit = _key(message).partition("/")
         return url_for("writing.part", cycle=cycle, unit=unit, uid=message.facts["part"])
+    if "offer" in message.facts and message.facts["group"] in current_user.actor.groups:
+        cycle, _sign, unit = _key(message).partition("/")
+        if message.facts["count"] != 1:
+            return url_for("projects.offers", cycle=cycle, unit=unit)
+        return url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=message.facts["offer"])
     with reading() as read:
         if task := _done_for_reader(read, message):
             return url_for("tasks.show", task_id=task)

@@ -8,7 +8,7 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import reading, reading_at_hand
 from web.core.route_guards import signed_in
 from web.plans.content_page import page_of
-from web.plans.content_words import origin_words
+from web.plans.content_words import origin_words, province_words
 from web.plans.files import damaged, readable_content, write_down
 from web.text.lists import baht, year_words
 from workflows.content.blocking import examined
@@ -22,6 +22,7 @@ contents = Blueprint("content", __name__)
 contents.add_app_template_filter(baht)
 contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
+contents.add_app_template_filter(province_words)
 contents.add_app_template_global(unread_amounts)
 
 

@@ -17,6 +17,7 @@ from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
 from web.text.lists import baht, year_words
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section, Target
+from workflows.content.served import provinces_in, provinces_served
 from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
@@ -68,7 +69,13 @@ def name_of(item: Item[Body]) -> str:
 def origin_words(origin: Origin) -> str:
     """Return from whose plan, and which edition of it, an object was copied."""
     cycle, _sign, unit = origin.plan.partition("/")
-    return _joined(area_name(unit), cycle, _("Edition %(number)s", number=origin.edition))
+    which = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
+    return _joined(area_name(unit), cycle, which)
+
+
+def province_words(areas: Iterable[str]) -> str:
+    """Return the provinces in which some areas lie."""
+    return _joined(*map(area_name, provinces_in(areas)))
 
 
 def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
@@ -135,7 +142,10 @@ def _of_project(body: Project) -> Iterator[_Fact]:
 
 def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
     body, above = item.body, content.above(item)
-    if item.derived_from is not None and (above is None or above.derived_from is None):
+    if isinstance(body, Project):
+        yield _("Provinces that it serves"), province_words(provinces_served(content, item.uid))
+    came_with = above.derived_from.plan if above is not None and above.derived_from is not None else None
+    if item.derived_from is not None and item.derived_from.plan != came_with:
         yield _("Copied from"), origin_words(item.derived_from)
     for link in body.links:
         linked = content.linked(link)

@@ -27,7 +27,8 @@ def tabs_of(page: PlanPage) -> list[Tab]:
     remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
     opinions = sum(len(consultation.opinions) for consultation in page.consultations)
     is_cluster = page.summary.level == Level.CLUSTER
-    came = [row.received_at for row in page.inputs] if is_cluster else [row.returned_at for row in page.owed]
+    of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
+    came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]
     sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
     return [
         Tab("documents", _l("Documents"), files),

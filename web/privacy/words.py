@@ -47,6 +47,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "plan_return_file": _l("Files sent with the data"),
     "content_object": _l("Content of plans at work"),
     "content_change": _l("Changes to the content of plans"),
+    "content_offer": _l("Offers to the cluster"),
     "content_project": _l("Projects of editions that were sent on"),
     "paper_book": _l("The plan as a book"),
     "paper_file": _l("Forms printed from the content of plans"),

@@ -2,7 +2,17 @@
 
 from __future__ import annotations
 
-from web.projects import columns, imports, project, saving, search, similar, views  # noqa: F401  # each adds its pages
+from web.projects import (  # noqa: F401  # each adds its pages
+    columns,
+    imports,
+    offers,
+    project,
+    saving,
+    search,
+    similar,
+    views,
+)
 from web.projects.blueprint import blueprint, sealed
+from web.projects.offer_panels import install_panels
 
-__all__ = ["blueprint", "sealed"]
+__all__ = ["blueprint", "install_panels", "sealed"]

@@ -39,6 +39,10 @@ def _lines(answer: Answer, *, writes: bool = True) -> tuple[Line, ...]:
     return (*lines, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
+_OFFERING: Final = tuple(
+    of_cluster if own.thing is Thing.CLUSTERS_PLAN else own  # a cluster has nobody to offer to
+    for own, of_cluster in zip(_lines(Answer.CHECKED), _lines(Answer.UNKNOWN), strict=True)
+)
 ROUTES: Final = under(
     "plans",
     Route("GET", "project_search.index", _l("The projects of sealed plans that one reads"), page_lines(SIGNED_IN)),
@@ -56,6 +60,11 @@ ROUTES: Final = under(
     Route("POST", "projects.add", _l("Add a project or a set"), _lines(Answer.YES)),
     Route("POST", "projects.change_set", _l("Rename or remove a set of projects"), _lines(Answer.UNKNOWN)),
     Route("POST", "projects.assign_set", _l("Give a part of a plan to an office"), _lines(Answer.CHECKED)),
+    Route("GET", "projects.offers", _l("Offers to the cluster"), WORKING_COPY_LINES),
+    Route("POST", "projects.send_offers", _l("Offer the ticked projects"), _OFFERING),
+    Route("GET", "projects.show_offer", _l("One offer, with likely duplicates"), _lines(Answer.UNKNOWN, writes=False)),
+    Route("POST", "projects.answer_offer", _l("Send the answer to the province"), _lines(Answer.UNKNOWN)),
+    Route("POST", "projects.withdraw_offer", _l("Withdraw the offer"), _lines(Answer.UNKNOWN)),
     Route("GET", "projects.list_form", _l("Take in a list"), _lines(Answer.YES)),
     Route("POST", "projects.list_submit", _l("Show the list line by line"), _lines(Answer.CHECKED)),
     Route("GET", "projects.list_show", _l("What a list would do to a plan"), _lines(Answer.UNKNOWN)),

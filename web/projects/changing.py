@@ -16,6 +16,7 @@ from web.projects.fields import (
     PARTIES,
     PERIOD,
     PLACE,
+    SERVED,
     SET,
     TEXTS,
     code_in,
@@ -95,6 +96,8 @@ def _place(place: Place, known: Mapping[str, str | None], around: _Around) -> Pl
 
 def _project(body: Project, fields: Mapping[str, str]) -> Project:
     said: dict[str, Any] = {name: fields[name] for name in TEXTS if name in fields}
+    ticks = {name.removeprefix(SERVED): text for name, text in fields.items() if name.startswith(SERVED)}
+    said["provinces"] = tuple(code for code in sorted({*body.provinces, *ticks}) if ticks.get(code, code))
     for name in sorted(fields.keys() & {*PERIOD, TOTAL}):
         value = read_amount(fields[name]) if name == TOTAL else read_typed_year(fields[name])
         said["stated_total" if name == TOTAL else name] = value

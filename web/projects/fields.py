@@ -12,6 +12,7 @@ from typing import Final
 from web.projects.choices import read_amount
 from web.text.content import SCHEMES
 from web.text.lists import baht
+from web.writing.fields import TICKED
 from workflows.content.codec import clean
 from workflows.content.imports.lines import MONEY, TOTAL
 from workflows.content.imports.project_money import EXPENSE, SOURCE
@@ -24,6 +25,7 @@ from workflows.lists.areas import full_name
 from workflows.lists.dates import read_date
 from workflows.lists.project_headings import BRIEF
 from workflows.lists.years import read_typed_year
+from workflows.organization.geography import provinces
 from workflows.thai import BUDDHIST_ERA, canonical
 
 TEXTS: Final = BRIEF
@@ -32,6 +34,8 @@ LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
 PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
 CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
 PLACE, SET = "place", "set"
+SERVED: Final = "province."
+"""Stands before the code of a province; the field is ticked where a cluster's project serves it."""
 OF_MONEY: Final = (SOURCE, EXPENSE)
 """What is typed once for all the money that an activity asks for."""
 EXPENSES: Final = ("งบดำเนินงาน", "งบลงทุน", "งบเงินอุดหนุน", "งบรายจ่ายอื่น", "งบบุคลากร")
@@ -52,6 +56,7 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
     said |= {name: str(year + BUDDHIST_ERA) for name in PERIOD if (year := getattr(body, name))}
     said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
     said |= {name: _lines(code_line(one) for one in body.codes if one.scheme == its) for name, its in CODES.items()}
+    said |= {SERVED + code: TICKED for code in body.provinces}
     said |= {SET: project.parent or "", TOTAL: baht(body.stated_total)}
     activities = content.parts(project.uid, Activity)
     for activity in activities:
@@ -63,6 +68,8 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
 
 def is_field(name: str) -> bool:
     """Tell whether a project or an activity has a field of this name."""
+    if name.startswith(SERVED):
+        return name.removeprefix(SERVED) in provinces()
     found = _OF_ACTIVITY.fullmatch(name)
     return name in _OF_PROJECT or (found is not None and (not found["year"] or int(found["year"]) in YEARS))
 

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.plans.content_words import name_of
-from web.projects.fields import AS_TYPED, CODES, LINKED, SET, place_line
+from web.projects.fields import AS_TYPED, CODES, LINKED, SERVED, SET, place_line
 from web.projects.maps import Drawing, Mark, drawing, lies_in, point_of, seat_of
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title, value_words
@@ -71,6 +71,8 @@ def label_of(name: str) -> str:
     of, _colon, field = name.rpartition(":")
     if of and field == "name":
         return str(_("Name"))
+    if field.startswith(SERVED):
+        return f"{field_title('provinces')}: {area_name(field.removeprefix(SERVED))}"
     if field in CODES:
         return SCHEMES[CODES[field]]
     return str(LABELS.get(field) or field_title(field))

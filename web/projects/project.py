@@ -17,7 +17,8 @@ from web.core.route_guards import signed_in
 from web.plans.workspace import Workspace
 from web.projects.beyond_office import alike_elsewhere
 from web.projects.blueprint import blueprint
-from web.projects.fields import CODES, EXPENSES, LINKED, TEXTS, fields_of
+from web.projects.fields import CODES, EXPENSES, LINKED, SERVED, TEXTS, fields_of
+from web.projects.offer_page import offers_at
 from web.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
 from web.projects.slots import slots_for, slots_in, spread
 from web.projects.space import Office, plan_for_lists, space_around
@@ -30,12 +31,14 @@ from workflows.content import commands
 from workflows.content.done_by_others import done_by_others
 from workflows.content.findings import OF_A_BRIEF
 from workflows.content.kinds import Activity, Indicator, Project
+from workflows.content.served import provinces_served
 from workflows.content.tree import Item
 from workflows.content.values import Kind
 from workflows.content.working_copy import new_uid
 from workflows.lists.areas import names_within
 from workflows.organization.geography import provinces_around
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.states import Level
 
 _BLANK: Final = 4
 """Empty activities of a page; it shows one at a time."""
@@ -115,7 +118,8 @@ def page(
         blank = [new_uid() for _one in range(_BLANK)]
         fields = fields_of(content, project, blank=blank[0])
         activities = [*(one.uid for one in content.parts(project.uid, Activity)), *blank]
-        slots = slots_for(fields, activities, years_of(content, fields))
+        members = sorted({*own, *project.body.provinces}) if space.document.level == Level.CLUSTER else ()
+        slots = slots_for(fields, activities, years_of(content, fields), members)
         values = base = spread(slots, fields)
     else:
         slots, values, base = slots_in(left.base), left.values, left.base
@@ -127,6 +131,8 @@ def page(
         measures=[one.body.name for one in content.within(project.uid) if isinstance(one.body, Indicator)],
         areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
         where=whereabouts(content, project), label_of=label_of,
+        members=[(name, name.removeprefix(SERVED)) for name in slots if name.startswith(SERVED)],
+        served=provinces_served(content, project.uid), offers=None if office else offers_at(read, space, project.uid),
         entry_words=entry_words, alike=alike_elsewhere(space, office).get(project.uid, ()),
     )  # fmt: skip
 

@@ -13,6 +13,7 @@ from web.projects.fields import (
     PARTIES,
     PERIOD,
     PLACE,
+    SERVED,
     SET,
     TEXTS,
     halves,
@@ -33,13 +34,15 @@ Slots = dict[str, list[str]]
 """The inputs of each field."""
 
 
-def slots_for(fields: Mapping[str, str], activities: Sequence[str], years: Sequence[int]) -> Slots:
-    """Return the inputs that a new page has."""
+def slots_for(
+    fields: Mapping[str, str], activities: Sequence[str], years: Sequence[int], provinces: Sequence[str] = ()
+) -> Slots:
+    """Return the inputs that a new page has; that of a cluster one for each of its provinces."""
 
     def several(name: str, spare: int) -> list[str]:
         return [f"{name}/{n}" for n in range(max(1, len(fields.get(name, "").splitlines()) + spare))]
 
-    slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD)}
+    slots = {name: [name] for name in ("name", SET, TOTAL, *TEXTS, *PERIOD, *(SERVED + code for code in provinces))}
     slots |= {str(name): several(name, _SPARE) for name in (*_LISTS, *LINKED, *CODES)}
     for uid in activities:
         slots |= {f"{uid}:{name}": [f"{uid}:{name}"] for name in ("name", *OF_MONEY)}

@@ -98,7 +98,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_PLACE: _l("The project has no place."),
     Gap.POINT_SWAPPED: _l("Latitude and longitude seem to be swapped."),
     Gap.NO_OFFICE: _l("The project names no office."),
-    Gap.ONE_PROVINCE: _l("The project of the cluster lies in one province only."),
+    Gap.ONE_PROVINCE: _l("The project of the cluster serves one province only."),
     Gap.NO_MONEY: _l("This project has no money in any year."),
     Gap.SMALL_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน behind it."),
     Gap.SUM_MISMATCH: _l("The total is not the sum of the years."),
@@ -114,6 +114,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     "first_year": _l("First fiscal year (B.E.)"),
     "last_year": _l("Last fiscal year (B.E.)"),
     "expense": _l("Kind of expense"),
+    "provinces": _l("Provinces that it serves"),
     **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
 """Those that findings name, and no list has."""

@@ -23,6 +23,7 @@ MESSAGE_KINDS: dict[MessageKind, LazyString] = {
     MessageKind.STUCK: _l("A step is stuck, and you can mend it"),
     MessageKind.PLAN_RESULT: _l("A result on a plan"),
     MessageKind.OPINION_ANSWERED: _l("Your opinion was answered"),
+    MessageKind.PLAN_OFFER: _l("A project is offered to a cluster, or has its answer"),
     MessageKind.PLAN_PART: _l("A part of a plan is handed in, or taken back"),
     MessageKind.OWN_MATTER: _l("A matter that you have started is sent back, or is over"),
     MessageKind.TAKEN_BACK: _l("A task of yours is no longer needed, or was taken back"),

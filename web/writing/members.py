@@ -16,7 +16,8 @@ from web.plans.workspace import plan_to_write, workspace
 from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
 from web.writing.views import blueprint
-from workflows.content.copying import copies_in, derive
+from workflows.content.offers.answering import derive
+from workflows.content.offers.queries import homes_in, offers_to
 from workflows.content.project_search import Search, Wish, searched_by
 from workflows.content.tree import Origin
 from workflows.plans.states import Level
@@ -42,7 +43,7 @@ def members(cycle: str, unit: str) -> str:
         lines = [(one, among[one.sha256]) for one in search.page(skip=paged.skip, limit=AT_ONCE)]
         return render_template(
             "writing/members.html", space=space, lines=lines, paged=paged, sought=words, plans=len(among),
-            copies=copies_in(space.content), unread_of=search.unread,
+            homes=homes_in(space.content, offers_to(read.session, space.document)), unread_of=search.unread,
         )  # fmt: skip
 
 

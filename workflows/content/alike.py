@@ -54,15 +54,22 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
         works, place = works_by_uid[project.uid], places[project.uid]
         if works and project.uid not in repeated:
             earlier = alike.setdefault(works, [])
-            found = [Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := _kind(place, its))]
+            found = [
+                Pair(project, one, kind) for one, its in earlier[-_MOST_COMPARED:] if (kind := nearness(place, its))
+            ]
             closest = min(found, key=lambda one: one.likely is not Likeness.SERIES, default=None)
             if closest is not None and (project.parent is None or project.parent != closest.first.parent):
                 yield closest  # what one set gathers is no fragment any more
             earlier.append((project, place))
 
 
+def bare_works(name: str) -> str:
+    """Return what a project is called beside what tells one stretch of its works from the next."""
+    return _PARTICULAR.sub("", works_of(name))
+
+
 def _works(_content: Content, project: Item[Project]) -> str:
-    return _PARTICULAR.sub("", works_of(project.body.name))
+    return bare_works(project.body.name)
 
 
 def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[Pair]:
@@ -77,11 +84,12 @@ def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[
 def _identity(content: Content, project: Item[Project]) -> Identity:
     places = project.body.places
     area = next((one.area for one in places), None)
-    return identity_of(project.body.name, " ".join(one.text for one in places), area, _areas(content.frame.unit))
+    return identity_of(project.body.name, " ".join(one.text for one in places), area, areas_of(content.frame.unit))
 
 
 @lru_cache(maxsize=4)
-def _areas(unit: str) -> Areas:
+def areas_of(unit: str) -> Areas:
+    """Return those of a province, or of the provinces of a cluster."""
     return Areas(unit, provinces_around(unit))
 
 
@@ -90,7 +98,7 @@ def _place(content: Content, project: Item[Project]) -> Place:
     return next((place for body in bodies if isinstance(body, Project | Activity) for place in body.places), Place())
 
 
-def _kind(one: Place, other: Place) -> Likeness | None:
+def nearness(one: Place, other: Place) -> Likeness | None:
     """Return what the same works are in two places: a series in one area, neighbours in one district or close by."""
     here, there = (place.area if place.area and place.area.isdecimal() else "" for place in (one, other))
     if here and here == there:

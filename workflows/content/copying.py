@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import TYPE_CHECKING
 
@@ -14,13 +15,10 @@ from workflows.content.results import add_results
 from workflows.content.sealing import file_of
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Stage, YearValue
-from workflows.content.working_copy import new_uid, writing
+from workflows.content.working_copy import WorkingCopy, new_uid, writing
 from workflows.plans.copies import announced_last
-from workflows.plans.documents import get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
-from workflows.plans.reach import Reader, readable
-from workflows.plans.visibility import Sight, sees_plan
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -58,48 +56,49 @@ def carry_over(uow: UnitOfWork, plan_key: str) -> int:
     return len(source.items)
 
 
-def derive(uow: UnitOfWork, plan_key: str, origin: Origin, *, parent: str | None = None) -> str:
-    """Copy an object of another plan's edition with its parts; returns the uid of the copy.
+def detached(source: Content, uid: str) -> list[Item[Body]]:
+    """Return an object with its parts as they leave their plan.
 
-    What it served in that plan stays as a typed name; its codes, and money beyond what was asked, stay there.
-    An object that has its copy gets no second one.
-
-    Raises:
-        PlanNotFound: The plan's unit does not read that edition, or it has no such object.
-        ContentMisplaced: Such an object cannot stand there.
+    What they served there stays as a typed name; their codes and answers, and money beyond what was asked, stay there.
     """
-    with writing(uow, plan_key) as copy:
-        source = _read_by(uow, copy.document, origin)
-        if (made := copies_in(copy.content()).get((origin.plan, origin.uid))) is not None:
-            return made.uid
-        uids = {item.uid: new_uid() for item in source.within(origin.uid)}
-        for old, new in uids.items():
-            item = source.items[old]
-            links = tuple(
-                replace(link, uid=uids.get(linked.uid), typed=linked.body.name)
-                if (linked := source.linked(link))
-                else replace(link, uid=None)
-                for link in item.body.links
-            )
-            body, above = replace(item.body, links=links, answers=(), codes=()), uids.get(item.parent or "", parent)
-            body = moved(body, 0) if isinstance(body, Activity) else body
-            copy.add(Item(uid=new, body=body, parent=above, derived_from=replace(origin, uid=old)))
-    return uids[origin.uid]
+    items = source.within(uid)
+    own, found = {item.uid for item in items}, []
+    for item in items:
+        links = tuple(
+            replace(link, uid=linked.uid if linked.uid in own else None, typed=linked.body.name)
+            if (linked := source.linked(link))
+            else replace(link, uid=None)
+            for link in item.body.links
+        )
+        body = replace(item.body, links=links, answers=(), codes=())
+        body = moved(body, 0) if isinstance(body, Activity) else body
+        found.append(Item(uid=item.uid, body=body, parent=item.parent if item.parent in own else None))
+    return found
+
+
+def bring(copy: WorkingCopy, items: Sequence[Item[Body]], origin: Origin, *, into: str | None = None) -> str:
+    """Add a detached object with its parts under new uids, and return its own.
+
+    With `into` only its parts come, below that object; those that came there before say again what their origins say.
+    """
+    top, *parts = items
+    there = copy.part(into).items.values() if into is not None else ()
+    had = {one.derived_from.uid: one.uid for one in there if one.derived_from is not None}
+    uids = {one.uid: had.get(one.uid) or new_uid() for one in parts} | {top.uid: into or new_uid()}
+    for item in parts if into is not None else items:
+        body = replace(item.body, links=tuple(replace(one, uid=uids.get(one.uid or "")) for one in item.body.links))
+        if item.uid in had:
+            copy.change(had[item.uid], body)
+        else:
+            came = replace(origin, uid=item.uid)
+            copy.add(Item(uid=uids[item.uid], body=body, parent=uids.get(item.parent or ""), derived_from=came))
+    return uids[top.uid]
 
 
 def copies_in(content: Content) -> dict[tuple[str, str], Item[Body]]:
-    """Return the objects that were copied from other plans, by the plan and uid of their origin."""
-    return {(its.plan, its.uid): one for one in content.items.values() if (its := one.derived_from) is not None}
-
-
-def _read_by(uow: UnitOfWork, document: Document, origin: Origin) -> Content:
-    other = get_document(uow.session, origin.plan)
-    is_seen = sees_plan(uow.session, Sight(document.unit), other.cycle_id, other.unit)
-    if is_seen and origin.edition in readable(uow.session, other, Reader.PARTNER, tuple).editions.values():
-        source = edition_content(uow, origin.plan, origin.edition).content
-        if origin.uid in source.items:
-            return source
-    raise PlanNotFound(f"Expected {origin.uid} in an edition that {document.unit} reads, but it is in none.")
+    """Return the objects that were copied from other plans, in whichever year, by the unit and uid of their origin."""
+    copies = ((one.derived_from, one) for one in content.items.values() if one.derived_from is not None)
+    return {(origin.plan.rpartition("/")[2], origin.uid): one for origin, one in copies}
 
 
 def moved(body: Body, later: int) -> Body:

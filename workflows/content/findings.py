@@ -27,11 +27,11 @@ from workflows.content.kinds import (
     Target,
 )  # fmt: skip
 from workflows.content.points import is_swapped, point_words
+from workflows.content.served import provinces_served
 from workflows.content.tree import Content, Item
 from workflows.content.values import Answer, Direction, Kind, Likeness, Place, Stage, Typed
 from workflows.lists.amounts import SATANG, SMALL
 from workflows.lists.years import read_year
-from workflows.plans.states import Level
 from workflows.references.trees import Trees
 
 OF_A_BRIEF: Final = ("reason", "objectives", "output", "outcome")
@@ -260,8 +260,7 @@ def _of_project(content: Content, project: Item[Project]) -> Iterator[Finding]:
     areas = [place.area for one in working for place in one.places]
     if not areas:
         yield Finding(Gap.NO_PLACE, uid, "place")
-    is_known = content.frame.level == Level.CLUSTER and None not in areas and content.frame.unit not in areas
-    if is_known and len({str(area).removeprefix("TH-")[:2] for area in areas}) == 1:
+    if None not in areas and len(provinces_served(content, uid)) == 1:
         yield Finding(Gap.ONE_PROVINCE, uid, "place")
     if body.first_year and body.last_year and body.first_year > body.last_year:
         yield Finding(Gap.PERIOD_REVERSED, uid, "last_year")

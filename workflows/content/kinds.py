@@ -151,6 +151,7 @@ class Project(Body):
     places: tuple[Place, ...] = ()
     parties: tuple[Party, ...] = ()
     stated_total: Satang | None = None  # what a list wrote, where its years came to something else
+    provinces: tuple[str, ...] = ()  # that a cluster's project serves, beside those of its places
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

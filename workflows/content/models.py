@@ -103,3 +103,30 @@ class SealedProject(Base):
     offices: Mapped[Txt]  # codes, each between blanks
     areas: Mapped[Txt]  # the same; provinces by their digits
     points: Mapped[Txt]  # `latitude,longitude`, with blanks between them
+
+
+class Offer(Base):
+    """A project of a province before its cluster, sealed by itself, and the cluster's answer."""
+
+    __tablename__ = "content_offer"
+    __table_args__ = (Index("ix_content_offer_project", "document_id", "province", "uid"),)  # to a plan, from whom
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))  # the cluster's plan
+    province: Mapped[Txt]
+    uid: Mapped[Txt]  # of the project in the province's plan
+    edition: Mapped[int]  # of that plan, at work or sealed
+    sha256: Mapped[Txt]  # of its file in content_file
+    name: Mapped[Txt]
+    note: Mapped[Txt]  # what the provinces gain together
+    provinces: Mapped[Txt]  # that it is to serve; codes with blanks between them
+    sent_at: Mapped[Moment]
+    sent_by: Mapped[Txt | None]  # None: the cluster has taken it from a sealed edition
+    input_id: Mapped[Ref | None] = mapped_column(ForeignKey("plan_cluster_input.id"), index=True)  # its addendum
+    state: Mapped[Txt]
+    turn: Mapped[int]  # how often it was answered or withdrawn
+    reason: Mapped[Txt]
+    into: Mapped[Txt] = mapped_column("into_uid")  # of the cluster's project; empty where it went into none
+    into_name: Mapped[Txt]  # as the province was told it
+    answered_at: Mapped[Moment | None]
+    answered_by: Mapped[Txt | None]

@@ -18,8 +18,13 @@ from workflows.plans.models import PlanFile
 def seal_and_index(session: Session, file: PlanFile) -> None:
     """Seal the content of a draft, and let its projects be found from the same transaction on."""
     seal_content(session, file)
-    if session.scalar(select(SealedProject.uid).filter_by(sha256=file.sha256).limit(1)) is None:
-        _index(session, file.sha256)
+    index_once(session, file.sha256)
+
+
+def index_once(session: Session, sha256: str) -> None:
+    """Make the rows of a sealed file that has none."""
+    if session.scalar(select(SealedProject.uid).filter_by(sha256=sha256).limit(1)) is None:
+        _index(session, sha256)
 
 
 def rebuild(session: Session) -> tuple[int, list[str]]:

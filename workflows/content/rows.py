@@ -116,6 +116,16 @@ def as_file(frame: Frame, rows: Iterable[ContentObject]) -> bytes:
     return encoded({"schema": SCHEMA, "frame": plain(frame), "objects": [entry_of(row) for row in rows]})
 
 
+def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
+    """Return the same of objects that are no rows."""
+    entries = [
+        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent}
+        | {"derived_from": plain(one.derived_from), "body": plain(one.body)}
+        for one in items
+    ]
+    return encoded({"schema": SCHEMA, "frame": plain(frame), "objects": entries})
+
+
 class Cut(NamedTuple):
     """An object of a canonical file whose body has not been read."""
 
@@ -141,10 +151,11 @@ def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
 
 def from_file(file: bytes) -> Content:
     """Return what a canonical file says; the few of usual size that were read last are not read again."""
-    return _read_lately(file) if len(file) <= _LARGEST_KEPT else _read(file)
+    return _read_lately(file) if len(file) <= _LARGEST_KEPT else read_file(file)
 
 
-def _read(file: bytes) -> Content:
+def read_file(file: bytes) -> Content:
+    """Return the same without keeping it, which would push an edition out."""
     said = orjson.loads(file)
     return Content(read(Frame, said["frame"]), map(item_in, said["objects"]))
 
@@ -159,4 +170,4 @@ def item_in(entry: Mapping[str, Any]) -> Item[Body]:
     )
 
 
-_read_lately: Final = lru_cache(maxsize=4)(_read)
+_read_lately: Final = lru_cache(maxsize=4)(read_file)

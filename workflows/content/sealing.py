@@ -59,10 +59,16 @@ def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, ac
 def seal_content(session: Session, file: PlanFile) -> None:
     """Write the working copy as the file of a draft that is being sealed (plans.written.Writer)."""
     written = _working_file(session, file)
-    file.sha256, file.size = hashlib.sha256(written).hexdigest(), len(written)  # a name may have been erased since
-    if session.scalar(select(ContentFile.sha256).where(ContentFile.sha256 == file.sha256)) is None:
-        session.add(ContentFile(sha256=file.sha256, body=written.decode()))
+    file.sha256, file.size = keep_sealed(session, written), len(written)  # a name may have been erased since
     session.flush()
+
+
+def keep_sealed(session: Session, written: bytes) -> str:
+    """Keep a canonical file for ever, once; returns its hash."""
+    sha256 = hashlib.sha256(written).hexdigest()
+    if session.scalar(select(ContentFile.sha256).where(ContentFile.sha256 == sha256)) is None:
+        session.add(ContentFile(sha256=sha256, body=written.decode()))
+    return sha256
 
 
 def bytes_of(session: Session, file: PlanFile) -> bytes:

@@ -34,7 +34,7 @@ _sealed: dict[str, tuple[list[str], list[int]]] = {}
 
 def in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project]]:
     """Return the projects of a plan that are most alike, without the one whose name it is."""
-    if len(wanted := _triples(typed)) < _FEWEST:
+    if len(wanted := triples_of(typed)) < _FEWEST:
         return []
     projects = content.every(Project)
     near = _nearest(wanted, list(content.of_projects(_bits_of_project).values()))
@@ -43,7 +43,7 @@ def in_plan(content: Content, typed: str, *, but: str = "") -> list[Item[Project
 
 def in_sealed(session: Session, among: Collection[str], typed: str) -> list[SealedProject]:
     """Return the projects that are most alike in the sealed files of some hashes."""
-    if len(wanted := _triples(typed)) < _FEWEST:
+    if len(wanted := triples_of(typed)) < _FEWEST:
         return []
     files: list[str] = []
     uids: list[str] = []
@@ -69,7 +69,7 @@ def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:
     if (found := _sealed.get(sha256)) is None:
         wanted = select(SealedProject.uid, SealedProject.name).filter_by(sha256=sha256).order_by(SealedProject.position)
         rows = session.execute(wanted).all()
-        found = [row.uid for row in rows], [_bits(_triples(row.name)) for row in rows]
+        found = [row.uid for row in rows], [bits_of(triples_of(row.name)) for row in rows]
         if len(_sealed) >= _MOST_FILES:
             _sealed.clear()
         if rows:
@@ -79,7 +79,7 @@ def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:
 
 def _nearest(wanted: set[bytes], bits: Sequence[int]) -> list[int]:
     """Return the places of those that share most bits, of these the shortest names first."""
-    own = _bits(wanted)
+    own = bits_of(wanted)
     least = _ALIKE * own.bit_count()
     shared = enumerate(map(int.bit_count, map(own.__and__, bits)))
     near = [(-count, bits[at].bit_count(), at) for at, count in shared if count >= least]
@@ -87,18 +87,20 @@ def _nearest(wanted: set[bytes], bits: Sequence[int]) -> list[int]:
 
 
 def _best(wanted: set[bytes], named: Iterable[tuple[str, T]]) -> list[T]:
-    shares = [(len(wanted & _triples(name)) / len(wanted), one) for name, one in named]
+    shares = [(len(wanted & triples_of(name)) / len(wanted), one) for name, one in named]
     return [one for share, one in sorted(shares, key=lambda pair: -pair[0]) if share >= _ALIKE][:MOST]
 
 
 def _bits_of_project(_content: Content, project: Item[Project]) -> int:
-    return _bits(_triples(project.body.name))
+    return bits_of(triples_of(project.body.name))
 
 
-def _triples(name: str) -> set[bytes]:
+def triples_of(name: str) -> set[bytes]:
+    """Return the triples of letters in the works that a name tells."""
     works = works_of(name[:_LONGEST]).encode("cp874", "replace")  # a byte a letter
     return {works[at : at + 3] for at in range(len(works) - 2)}
 
 
-def _bits(triples: set[bytes]) -> int:
+def bits_of(triples: set[bytes]) -> int:
+    """Return a number with a bit for each triple."""
     return sum(1 << bit for bit in {zlib.crc32(one) % _BITS for one in triples})

@@ -30,7 +30,7 @@ class Summary:
     places: str
     money: Mapping[int, int]  # asked for, by year
     offices: frozenset[str]  # codes of the register, also of those that take part
-    areas: frozenset[str]
+    areas: frozenset[str]  # of its places, and the provinces that it serves
     points: Sequence[tuple[str, str]]  # latitude and longitude
     words: str  # name, places and offices as they are searched
 
@@ -64,6 +64,7 @@ def _summary(project: _Said, position: int, activities: Sequence[_Said]) -> Summ
     for amount in (one for body in activities for one in body.get("money", ()) if one["stage"] == Stage.ASKED):
         money[amount["year"]] += amount["satang"]
     name, areas = project["body"].get("name", ""), frozenset(one["area"] for one in places if one.get("area"))
+    areas = areas.union(project["body"].get("provinces", ()))
     called = _joined(one.get("text") or full_name(one.get("area") or "") for one in places)
     return Summary(
         uid=project["uid"],

@@ -19,11 +19,12 @@ T = TypeVar("T")
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Origin:
-    """An object of a sealed edition of another plan."""
+    """An object of a sealed edition of another plan, or of an offer from the edition at work."""
 
     plan: str
     edition: int
     uid: str
+    offer: str = ""  # its hash
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

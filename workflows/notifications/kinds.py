@@ -46,6 +46,10 @@ class MessageKind(StrEnum):
     `plan_part` has `business_key`, `group`, `name` and `reason`; of one that is handed in, the `office` and the uid
     of the `part`.
 
+    `plan_offer` has the `business_key` of the reader's plan, `group`, the `count` of offers, and of the first its id
+    as `offer`, its `province`, its `name`, `how` it stands, the name of the project `into` which it went, and the
+    `reason`.
+
     `own_matter` has `business_key`, `how` it stands (`returned`, or the state in which it has ended) and, where they
     are known, the `name` of the step that led to it, the `word` of its outcome and the `reason`.
 
@@ -83,6 +87,7 @@ class MessageKind(StrEnum):
     PLAN_RESULT = "plan_result"  # a body has decided on a plan, it has come to its end, or an input was settled
     OPINION_ANSWERED = "opinion_answered"  # what this person's office has said on a draft has its answers
     PLAN_PART = "plan_part"  # an office has handed in its part of a plan, or this person's office has it no longer
+    PLAN_OFFER = "plan_offer"  # a province has offered projects to its cluster or withdrawn one, or has its answer
     OWN_MATTER = "own_matter"  # a matter that this person has started was sent back, or is over
     TAKEN_BACK = "taken_back"  # a task is this person's no longer, and not by their own act
     ACTED_FOR = "acted_for"  # an order lets somebody act in a position that this person holds, or this person in one
@@ -139,7 +144,7 @@ OF_OFFICE_HOURS: Final = frozenset(
     {
         MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW,
         MessageKind.DUE_MOVED, MessageKind.LEFT_OUT, MessageKind.PLAN_RESULT, MessageKind.OPINION_ANSWERED,
-        MessageKind.TAKEN_BACK, MessageKind.OWN_MATTER, MessageKind.PLAN_PART,
+        MessageKind.TAKEN_BACK, MessageKind.OWN_MATTER, MessageKind.PLAN_PART, MessageKind.PLAN_OFFER,
     }
 )  # fmt: skip
 """Reminders and events of work: what arises at night or on a day off waits for the next working morning."""

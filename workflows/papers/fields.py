@@ -10,8 +10,10 @@ from functools import lru_cache
 from typing import Any, Final
 
 from workflows.content.kinds import Body, Guideline, Programme, Project
+from workflows.content.served import provinces_served
 from workflows.content.tree import Item
 from workflows.content.values import Horizon, Kind, Part
+from workflows.lists.areas import full_name
 from workflows.papers.sheets import NOTHING, Cell
 from workflows.papers.wording import Wording, joined, name_of, place_of, target_of
 
@@ -99,6 +101,7 @@ PROJECT: Final[Fields] = GROUP | {
     "ผลผลิต": lambda it: it.item.body.output,
     "ผลลัพธ์": lambda it: it.item.body.outcome,
     "พื้นที่": lambda it: joined(it.words.places(it.item)),
+    "จังหวัดที่ได้รับประโยชน์": lambda it: joined(map(full_name, provinces_served(it.words.content, it.item.uid)), " "),
     "กิจกรรม": lambda it: "\n".join(it.words.activities(it.item)),
     "หน่วยงานหลัก": lambda it: joined(it.words.offices(it.item, Part.LEADS), ", "),
     "หน่วยงานที่เกี่ยวข้อง": lambda it: joined(it.words.offices(it.item, Part.TAKES_PART), ", "),
@@ -170,7 +173,7 @@ def cell_of(text: str, it: Subject) -> Cell:
 
 def names_places(text: str) -> bool:
     """Tell whether a text may hold names of places."""
-    return not names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา"})
+    return not names(text).isdisjoint({"ชื่อ", "พื้นที่", "พื้นที่ของปัญหา", "จังหวัดที่ได้รับประโยชน์"})
 
 
 def _filled(text: str, it: Subject) -> tuple[str, bool]:

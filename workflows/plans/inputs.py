@@ -21,6 +21,7 @@ from workflows.plans.values import mapping, text
 
 ACCEPT: Final = "accept"
 """The outcome by which a late input is taken into the edition at work."""
+ADDENDUM_MESSAGE: Final = "cluster-addendum"
 
 
 def ask_for_data(session: Session, document: Document, agencies: Sequence[Mapping[str, str]]) -> None:
@@ -82,12 +83,51 @@ def submit_input(
     Raises:
         PlanNotFound: The province has no cluster in this cycle.
     """
-    home = session.get(CycleUnit, (cycle.id, province.unit))
-    cluster = find_document(session, f"{cycle.code}/{home.cluster}") if home is not None and home.cluster else None
-    if home is None or cluster is None:
+    cluster, (due, done) = get_cluster(session, province), _due_and_done(session, cycle, province)
+    _keep_input(session, cluster, province, given, late=due is not None and (done or now) > due, actor=actor, now=now)
+    return _told(session, cluster, province)
+
+
+def add_addendum(
+    session: Session, province: Document, given: object, *, actor: Actor, now: dt.datetime
+) -> tuple[ClusterInput, dict[str, object] | None]:
+    """Keep what a province sends beside its task to a cluster that takes only addenda.
+
+    Returns it with the variables of the message that opens the cluster's task: None where that task is open already,
+    and settles this too, or where nobody is there any more.
+    """
+    cluster = get_cluster(session, province)
+    due, _done = _due_and_done(session, session.get_one(Cycle, province.cycle_id), province)
+    is_told = bool(_waiting(session, cluster, province.unit)) or cluster.state in FINAL_STATES
+    sent = _keep_input(session, cluster, province, given, late=due is not None and now > due, actor=actor, now=now)
+    return sent, None if is_told else {"cluster_input": _told(session, cluster, province)}
+
+
+def find_cluster(session: Session, province: Document) -> Document | None:
+    """Return the plan of a province's cluster in the same cycle."""
+    home = session.get(CycleUnit, (province.cycle_id, province.unit))
+    if home is None or not home.cluster:
+        return None
+    return find_document(session, f"{province.plan_key.partition('/')[0]}/{home.cluster}")
+
+
+def get_cluster(session: Session, province: Document) -> Document:
+    """Return the same; raises PlanNotFound where there is none."""
+    if (cluster := find_cluster(session, province)) is None:
         raise PlanNotFound(f"Expected a cluster for {province.unit} in this cycle, but there is none.")
-    values = mapping(given)
-    closed = cluster.inputs_closed_at is not None
+    return cluster
+
+
+def takes_only_addenda(cluster: Document) -> bool:
+    """Tell whether a cluster has closed its inputs, or its plan has come to its end."""
+    return cluster.inputs_closed_at is not None or cluster.state in FINAL_STATES
+
+
+def _keep_input(
+    session: Session, cluster: Document, province: Document, given: object, *, late: bool, actor: Actor,
+    now: dt.datetime,
+) -> ClusterInput:  # fmt: skip
+    values, closed = mapping(given), cluster.inputs_closed_at is not None
     sent = ClusterInput(
         document_id=cluster.id,
         province=province.unit,
@@ -95,7 +135,7 @@ def submit_input(
         summary=text(values, "summary"),
         received_at=now,
         sent_by=actor.id,
-        late=_is_late(session, cycle, province, now),
+        late=late,
         state=InputState.ADDENDUM if closed else InputState.RECEIVED,
         comment="",
     )
@@ -103,18 +143,27 @@ def submit_input(
     session.flush()
     if cluster.state in FINAL_STATES:  # nobody is there any more to settle it
         _settle(session, cluster, [sent], InputState.CARRIED_OVER, now=now)
-    key = input_key(cluster.plan_key, province.unit)
-    return {"unit": province.unit, "name": home.name, "late": closed, "key": key, "signed": is_signed(cluster)}
+    return sent
 
 
-def _is_late(session: Session, cycle: Cycle, province: Document, now: dt.datetime) -> bool:
-    """Tell whether a province sends after its own date, as its task and its page tell it."""
+def _told(session: Session, cluster: Document, province: Document) -> dict[str, object]:
+    """Return what the cluster's process learns of an input."""
+    name, key = (
+        session.get_one(CycleUnit, (province.cycle_id, province.unit)).name,
+        input_key(cluster.plan_key, province.unit),
+    )
+    closed = cluster.inputs_closed_at is not None
+    return {"unit": province.unit, "name": name, "late": closed, "key": key, "signed": is_signed(cluster)}
+
+
+def _due_and_done(session: Session, cycle: Cycle, province: Document) -> tuple[dt.datetime | None, dt.datetime | None]:
+    """Return a province's own date, as its task and its page tell it, and when that task was done."""
     tasks = select(Step).where(Step.document_id == province.id, Step.due_step == "cluster_inputs")
     task = session.scalar(tasks.order_by(Step.id.desc()).limit(1))
     if task is not None and task.due is not None:
-        return (task.done_at or now) > task.due
+        return task.due, task.done_at
     due = due_row(session, cycle, "cluster_inputs", province.unit)
-    return due is not None and now > due.due
+    return (due.due if due is not None else None), None
 
 
 def read_cut_off(session: Session, cycle: Cycle, cluster: Document, *, now: dt.datetime) -> dict[str, object]:
@@ -154,10 +203,11 @@ def is_signed(cluster: Document) -> bool:
 
 def settle_addendum(session: Session, cluster: Document, addendum: object, *, now: dt.datetime) -> None:
     """Take a late input into this edition, or keep it for an addendum or the next; once it is signed, only that."""
+    session.flush()
+    session.refresh(cluster, with_for_update=True)  # what is being added to the addendum is settled with it
     values = mapping(addendum)
     taken = values.get("outcome") == ACCEPT and not is_signed(cluster)
-    of_province = ClusterInput.province == text(values, "province")
-    waiting = _inputs(session, cluster, of_province & (ClusterInput.state == InputState.ADDENDUM))
+    waiting = _waiting(session, cluster, text(values, "province"))
     for row in waiting:
         row.comment = text(values, "comment")
     _settle(session, cluster, waiting, InputState.ACCEPTED if taken else InputState.CARRIED_OVER, now=now)
@@ -183,6 +233,10 @@ def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime
         keep_what_came_after(session, cluster, now=now)
         left = ClusterInput.state == InputState.ADDENDUM
     _settle(session, cluster, _inputs(session, cluster, left), InputState.CARRIED_OVER, now=now)
+
+
+def _waiting(session: Session, cluster: Document, province: str) -> Sequence[ClusterInput]:
+    return _inputs(session, cluster, (ClusterInput.province == province) & (ClusterInput.state == InputState.ADDENDUM))
 
 
 def _inputs(session: Session, cluster: Document, which: ColumnElement[bool]) -> Sequence[ClusterInput]:

@@ -8,8 +8,10 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from workflows.content.chapters import begin_with_chapters, chapters_for
-from workflows.content.copying import can_carry_over, carry_over, derive
+from workflows.content.copying import can_carry_over, carry_over
 from workflows.content.kinds import Project, Section
+from workflows.content.offers.answering import derive
+from workflows.content.offers.sending import offer
 from workflows.content.tree import Origin
 from workflows.content.working_copy import WorkingCopy, writing
 from workflows.organization.roles import UnitKind
@@ -49,6 +51,13 @@ def amend(uow: UnitOfWork, key: str) -> None:
     """Write into a plan what its consultation has led to."""
     with writing(uow, key) as copy:
         _write(copy, Round.AMENDED, whole=False)
+
+
+def offer_shared(uow: UnitOfWork, key: str) -> None:
+    """Offer to the cluster what a province's file names."""
+    unit = key.rpartition("/")[2]
+    said = said_in(unit)["offered"]
+    offer(uow, key, [invented_uid(unit, one) for one in said["projects"]], note=said["note"], provinces=said["for"])
 
 
 def take_over(uow: UnitOfWork, key: str) -> None:

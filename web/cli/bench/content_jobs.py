@@ -16,11 +16,12 @@ from web.cli.bench.content_plans import FRAME, objects
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.timing import Act, Times
+from workflows.content.across import Sited, likely_duplicates
 from workflows.content.alike import pairs_in
-from workflows.content.codec import dumps, plain
 from workflows.content.findings import findings_of
 from workflows.content.kinds import Body, Project
-from workflows.content.rows import SCHEMA
+from workflows.content.rows import file_of_items
+from workflows.content.summaries import Summary, summaries
 from workflows.content.tree import Content, Item
 from workflows.papers.forms import filled, laid_out, printed_book
 from workflows.papers.pdf import as_pdf, as_pdf_book
@@ -54,6 +55,9 @@ def jobs(run: Run) -> Iterator[Row]:
     yield from _rows(run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5)
     for name, some, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
         yield from _rows(run, name, partial(_pairs, some), partial(_same_names, some), rounds)
+    yield from _rows(
+        run, "duplicates", partial(_across, summaries(orjson.loads(file)["objects"])), partial(_same_names, items), 3
+    )
     file = _file(list(objects(printed, chapters=0)))
     yield from _rows(run, "pdf", partial(_pdf, file, Style()), partial(_pdf, file, Style(source=_BARE)), 1)
     if not run.quick:
@@ -82,6 +86,12 @@ def _pairs(items: Sequence[Item[Body]]) -> int:
     return len(list(pairs_in(Content(FRAME, items))))
 
 
+def _across(projects: Sequence[Summary]) -> int:
+    """A quarter are the province's own; the others those of its cluster and of ministries, in the same area."""
+    sited, own = [Sited.of(FRAME.unit, one) for one in projects], len(projects) // 4
+    return sum(map(len, likely_duplicates(sited[:own], sited[own:])))
+
+
 def _same_names(items: Sequence[Item[Body]]) -> int:
     return len({(one.body.name, one.body.places) for one in items if isinstance(one.body, Project)})
 
@@ -97,8 +107,4 @@ def _bare_book(file: bytes) -> bytes:
 
 
 def _file(items: Sequence[Item[Body]]) -> bytes:
-    entries = [
-        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent, "derived_from": None, "body": plain(one.body)}
-        for one in items
-    ]
-    return dumps({"schema": SCHEMA, "frame": plain(FRAME), "objects": entries}).encode()
+    return file_of_items(FRAME, items)

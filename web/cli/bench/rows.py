@@ -90,6 +90,7 @@ _BARS: Final = {
     ("content/findings", ""): Bar(500, 250, of_ratio=False),
     ("content/pairs-2000", ""): Bar(2_000, 300, of_ratio=False),
     ("content/pairs-10000", ""): Bar(30_000, 3_000, of_ratio=False),
+    ("content/duplicates", ""): Bar(2_000, 1_000, of_ratio=False),
     ("content/pdf", ""): Bar(5_000, 2_000, of_ratio=False),
     ("content/book", ""): Bar(15_000, 7_500, of_ratio=False),
     **{

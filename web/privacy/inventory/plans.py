@@ -64,6 +64,12 @@ TABLES: Final = (
         ("who changed the official forms", OFFICE, "administrators, auditors", ARCHIVED),
     ),
     table("paper_font", Way.NONE, "plain:sha256,family,body", NOTHING),
+    table(
+        "content_offer",
+        Way.REPLACED,
+        "plain:province,uid,sha256,provinces,state,into_uid text:name,note,reason,into_name person:sent_by,answered_by",
+        ("what a province offered to its cluster, and the answer", OFFICE, "the province; its cluster", ARCHIVED),
+    ),
     table("content_assignment", Way.NONE, "plain:uid,position,run", NOTHING),
     table("content_project", Way.BY_LAW, "plain:sha256,uid,offices,areas,points text:name,leads,places,words", RECORD),
     table("content_file", Way.BY_LAW, "plain:sha256 data:body", RECORD),

@@ -307,7 +307,7 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
 
 
 def input_from(session: Session, province: Document) -> InputView | None:
-    """Return the latest input of a province as its cluster sees it; None where it has no cluster in the cycle."""
+    """Return the first input of a province as its cluster sees it; None where it has no cluster in the cycle."""
     member = session.get(CycleUnit, (province.cycle_id, province.unit))
     if member is None or member.cluster is None:
         return None
@@ -315,7 +315,7 @@ def input_from(session: Session, province: Document) -> InputView | None:
         select(Document).where(Document.cycle_id == province.cycle_id, Document.unit == member.cluster)
     )
     sent = inputs_to(session, cluster) if cluster is not None else ()
-    return next((row for row in reversed(sent) if row.province == province.unit), None)
+    return next((row for row in sent if row.province == province.unit), None)
 
 
 def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:

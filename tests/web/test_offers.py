@@ -1,0 +1,189 @@
+"""Offers from the tick to the answer, without scripts: in time, sent anew, late, and after the cluster's end."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from lxml import html
+from sqlalchemy import select, update
+
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.support.writing import form_in
+from tests.web.test_findings import at
+from workflows.content import commands, queries
+from workflows.content.kinds import Activity, Project
+from workflows.content.models import Offer
+from workflows.content.tree import Content
+from workflows.content.values import Money, Place
+from workflows.plans.models import Document
+
+CYCLE = "FY2571-NEW"
+CLUSTER, LAMPANG, LAMPHUN = (f"{CYCLE}/{unit}" for unit in ("NU1", "TH-52", "TH-51"))
+FIRE, ROAD = "โครงการจัดทำแนวกันไฟป่าโดยชุมชน", "โครงการถนนเชื่อมแหล่งท่องเที่ยว"
+STATES, SUMMARY = "//*[@data-offers]//@data-offer-state", "//*[@data-error-summary]"
+
+
+class Side:
+    """The writers of one plan."""
+
+    def __init__(self, product: Product, key: str, role: str) -> None:
+        self.product, self.key, self.offers = product, key, f"/plans/{key}/offers"
+        self.actor = product.holder(f"{role}@{key.partition('/')[2]}").actor
+        self.browser: Browser = product.browser(self.actor.id, self.actor.capacity)
+
+    def write(self, name: str, area: str, baht: int) -> str:
+        with self.product.engine.unit_of_work(self.actor) as uow:
+            uid = commands.add(uow, self.key, Project(name=name, places=(Place(area=area),))).item.uid
+            commands.add(uow, self.key, Activity(name="งาน", money=(Money(year=2028, satang=baht * 100),)), parent=uid)
+        return uid
+
+    def content(self) -> Content:
+        with self.product.engine.reading() as read:
+            return queries.working_copy(read, self.key)
+
+    def ask_for(self, uid: str, baht: int) -> None:
+        (one,) = self.content().parts(uid, Activity)
+        with self.product.engine.unit_of_work(self.actor) as uow:
+            body = replace(one.body, money=(Money(year=2028, satang=baht * 100),))
+            commands.change(uow, self.key, one.uid, body, revision=one.revision)
+
+    def offer(self, *uids: str, **typed: object) -> int:
+        """Return the id of the newest offer."""
+        assert self.send(self.offers, {"uid": list(uids), "note": "ไฟข้ามจังหวัด", **typed})[0] == 303
+        with self.product.engine.reading() as read:
+            return max(read.session.scalars(select(Offer.id)))
+
+    def answer(self, offer: int, outcome: str, reason: str = "ตามมติ", **typed: str) -> tuple[int, str]:
+        address = f"{self.offers}/{offer}"
+        shown = form_in(self.browser.get(address), address)
+        return self.send(address, shown | {"outcome": outcome, "reason": reason, **typed})
+
+    def send(self, address: str, form: dict) -> tuple[int, str]:
+        """Return the status, and the page of a refusal."""
+        answer = self.browser.post(address, {"proof_from": address.removesuffix("/withdraw"), **form})
+        return answer.status_code, answer.text
+
+    def reads(self, path: str, below: object = "") -> list[str]:
+        return at(self.browser, f"{self.offers}/{below}".rstrip("/"), path)
+
+    def told(self) -> str:
+        return " ".join(at(self.browser, "/notifications", "//main"))
+
+
+def refusal(answer: tuple[int, str]) -> tuple[int, str]:
+    return answer[0], " ".join(html.fromstring(answer[1]).xpath(SUMMARY)[0].text_content().split())
+
+
+def refuses(answer: tuple[int, str], status: int, words: str) -> bool:
+    assert (refusal(answer)[0], words in refusal(answer)[1]) == (status, True), refusal(answer)
+    return True
+
+
+@pytest.fixture
+def sides(database_url: str, tmp_path: Path) -> Iterator[tuple[Side, Side, Side]]:
+    product = Product(database_url, tmp_path)
+    product.open_cycle(["NU1", "TH-51", "TH-52"])
+    yield (
+        Side(product, CLUSTER, "cluster_office"),
+        *(Side(product, key, "province_strategy") for key in (LAMPANG, LAMPHUN)),
+    )
+    product.close()
+
+
+def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_each(
+    sides: tuple[Side, Side, Side],
+) -> None:
+    cluster, lampang, lamphun = sides
+    fire, road = lampang.write(FIRE, "5208", 1_000_000), lampang.write(ROAD, "5206", 5_000_000)
+    lampang.write("โครงการที่ยังไม่เปิดเผย", "5206", 7_000)
+    its_fire = lamphun.write(f"{FIRE} บ้านก้อ", "5104", 2_000_000)
+
+    assert refuses(lampang.send(lampang.offers, {"note": "ไฟข้ามจังหวัด"}), 422, "โปรดทำเครื่องหมาย")
+    refused = lampang.send(lampang.offers, {"uid": fire, "note": " "})
+    assert refuses(refused, 422, "ประโยชน์ร่วม")
+    assert html.fromstring(refused[1]).xpath("//input[@name='uid'][@checked]/@value") == [fire]
+    second = lampang.offer(fire, road, province=["TH-58", "TH-90"])
+    first, third = second - 1, lamphun.offer(its_fire)
+    assert lamphun.offer(its_fire) == third, "the same twice is sent once"
+    lampang.ask_for(fire, 9_000_000)
+    assert len(lampang.reads("//*[@data-offers]//*[@data-changed]")) == 1
+    assert "จังหวัดลำปางเสนอโครงการ 2 โครงการ" in cluster.told()
+    assert ("ยังไม่เปิดเผย" in cluster.reads("//main")[0], len(cluster.reads("//*[@data-alike]"))) == (False, 2)
+    assert lamphun.browser.get(f"{lamphun.offers}/{first}").status_code == 404
+    assert lampang.send(f"{lampang.offers}/{first}", {"outcome": "taken", "reason": "รับเอง"})[0] == 404
+    sides_of_money = "//*[@data-duplicate='elsewhere']//tr[th='รวม (บาท)']/td"
+    assert cluster.reads(sides_of_money, first) == ["1,000,000", "2,000,000"], "as it was sealed"
+
+    assert refuses(cluster.answer(first, "taken", " "), 422, "เหตุผล")
+    assert refuses(cluster.answer(first, ""), 422, "โปรดเลือกผลการพิจารณา")
+    assert cluster.answer(first, "taken")[0] == 303
+    (shared,) = (one.uid for one in cluster.content().every(Project))
+    refused = cluster.answer(third, "merged", "แนวเดียวกัน")
+    assert refuses(refused, 422, "โปรดเลือกโครงการ")
+    assert "แนวเดียวกัน</textarea>" in refused[1]
+    assert cluster.answer(third, "merged", "แนวเดียวกัน", into=shared)[0] == 303
+    assert cluster.answer(second, "declined", "อยู่ในจังหวัดเดียว")[0] == 303
+    assert refuses(cluster.answer(second, "taken", turn="0"), 409, "ระหว่างนี้")
+    assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน")
+    assert refuses(lampang.send(f"{lampang.offers}/{second}/withdraw", {}), 409, "ระหว่างนี้")
+    assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (["taken", "declined"], "เหตุผล: อยู่ในจังหวัดเดียว")  # fmt: skip
+    assert f"รวม “{FIRE} บ้านก้อ” เข้ากับ “{FIRE}” แล้ว" in lamphun.told()
+    assert "แนวเดียวกัน" in lamphun.told()
+    link = at(lamphun.browser, "/notifications", "//main//a[contains(., 'เข้ากับ')]/@href")[0]
+    assert lamphun.browser.get(link).location == f"{lamphun.offers}/{third}"
+
+    page, listed = f"/plans/{CLUSTER}/projects/{shared}", f"/plans/{CLUSTER}/projects"
+    assert [one.body.places for one in cluster.content().parts(shared, Activity)] == [(), (Place(area="5104"),)]
+    assert at(cluster.browser, listed, "//*[@data-serves]") == ["จังหวัดที่ได้รับประโยชน์: ลำพูน · ลำปาง · แม่ฮ่องสอน"]
+    cluster.browser.post(
+        page, form_in(cluster.browser.get(page), shared) | {"province.TH-50": "1", "province.TH-58": ""}
+    )
+    assert at(cluster.browser, page, "//*[@id='project-served'] | //*[@id='sum-all']") == ["จังหวัดที่ได้รับประโยชน์: เชียงใหม่ · ลำพูน · ลำปาง", "3,000,000"]  # fmt: skip
+    assert len(at(cluster.browser, page, "//*[@data-held]/a")) == 2
+
+    anew = lampang.offer(fire)
+    assert cluster.reads("//form//*[@name='outcome']/@value", anew) == ["merged", "declined"]
+    assert (cluster.answer(anew, "merged")[0], cluster.content().money()) == (303, {2028: 1_100_000_000})
+    assert cluster.reads("//*[@data-outdated] | //form[.//*[@name='outcome']]", first) == ["โครงการนี้มีข้อเสนออื่นที่ใช้พิจารณา"]
+    task = cluster.product.task(LAMPANG, "cluster_input").id
+    lampang.browser.post(f"/tasks/{task}/claim")
+    assert at(lampang.browser, f"/tasks/{task}", "//textarea[contains(@name, 'projects')]") == [f"{FIRE} {ROAD}"]
+    assert at(lampang.browser, f"/tasks/{task}", "//*[@data-offering]//a/@href") == [lampang.offers]
+    _late(cluster, lampang, lamphun, road)
+
+
+def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
+    product = cluster.product
+    product.act(LAMPANG, "cluster_input", {"projects": FIRE, "summary": "ไฟข้ามจังหวัด"})
+    product.act(CLUSTER, "close_gathering")
+    assert len(lampang.reads("//*[@data-late]")) == 1
+    late, later = lampang.offer(road), lampang.offer(lampang.write("โครงการตลาดร่วม", "5201", 3_000))
+    assert product.open(CLUSTER) == ["consolidate", "settle_addendum"], "one task settles both"
+    assert lampang.send(f"{lampang.offers}/{later}/withdraw", {})[0] == 303
+    assert lampang.reads(STATES) == ["taken", "late", "withdrawn"]
+    task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
+    assert cluster.reads("//*[@data-late]//a/@href", late) == [task]
+    assert at(cluster.browser, task, "//*[@data-offers-waiting]//a") == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
+    assert "1/2" in at(cluster.browser, f"/plans/{CLUSTER}", "//nav//a[contains(@href, 'tab=data')]")[0]
+    assert refuses(cluster.answer(late, "taken"), 422, "มาหลังปิดรับข้อมูล")
+    product.act(CLUSTER, "settle_addendum", outcome="accept")
+    assert cluster.answer(late, "taken")[0] == 303
+    made = cluster.content().every(Project)[1]
+    cluster.browser.post(remove := f"/plans/{CLUSTER}/projects/{made.uid}/remove", form_in(cluster.browser.get(remove), "/remove"))  # fmt: skip
+    assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (1, ["ข้อเสนอที่รอพิจารณา 1 โครงการ"])  # fmt: skip
+
+    kept = lamphun.offer(lamphun.write("โครงการขุดลอกลำน้ำ", "5101", 4_000))
+    product.act(CLUSTER, "settle_addendum", {"comment": "ปีหน้า"}, "carry_over")
+    assert (lamphun.reads(STATES), lamphun.reads("//*[@data-reason]", kept)) == (["merged", "kept"], ["เหตุผล: ปีหน้า"])
+    assert cluster.reads("//form//*[@name='outcome']/@value", kept) == ["declined"]
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(Document).filter_by(plan_key=CLUSTER).values(state="submitted"))
+    assert refuses(cluster.answer(late, "taken"), 422, "ลงนาม")
+    with product.engine.unit_of_work() as uow:
+        uow.session.execute(update(Document).filter_by(plan_key=CLUSTER).values(state="unchanged"))
+    last = lamphun.offer(lamphun.write("โครงการสุดท้าย", "5101", 4_000))
+    assert (lamphun.reads("//@data-offer-state", last), product.open(CLUSTER)) == (["kept"], ["consolidate"])

@@ -1,0 +1,187 @@
+"""What the pages of offers get: a province's, a cluster's, and that of one offer."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
+
+from flask import request
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Task, TaskFilter, sought_words
+from web.core.composition import Reading
+from web.plans.content_words import name_of, told
+from web.plans.workspace import Workspace
+from web.projects.offer_duplicates import Pool, beside
+from web.staffing.paging import AT_ONCE, part_of
+from workflows.content.across import Near
+from workflows.content.kinds import Project
+from workflows.content.models import Offer
+from workflows.content.offers.queries import (
+    IN_THE_PLAN,
+    VOID,
+    Offered,
+    State,
+    counting,
+    homes_in,
+    lines_of,
+    offers_to,
+    sealed_with,
+    with_its_others,
+)
+from workflows.content.offers.sending import hash_of
+from workflows.content.summaries import summary_of
+from workflows.content.sums import unread_amounts
+from workflows.content.tree import Content
+from workflows.organization.geography import provinces_around
+from workflows.plans.inputs import find_cluster, get_cluster, is_signed, takes_only_addenda
+from workflows.plans.queries.registers import inputs_to
+from workflows.plans.states import Level
+from workflows.plans.values import mapping, text
+
+STATES: Final[Mapping[State, LazyString]] = {
+    State.OPEN: _l("waits for the cluster's answer"),
+    State.LATE: _l("came after the closing, to be considered as an addendum"),
+    State.KEPT: _l("kept for an addendum or the next edition"),
+    State.TAKEN: _l("taken into the cluster's plan"),
+    State.MERGED: _l("merged into a project of the cluster"),
+    State.DECLINED: _l("declined by the cluster"),
+    State.WITHDRAWN: _l("withdrawn by the province"),
+    State.REPLACED: _l("replaced by a later offer"),
+}
+LOOKS: Final = {
+    **dict.fromkeys(State, ("", "x-lg")),
+    **dict.fromkeys(IN_THE_PLAN, ("chip-done", "check-circle")),
+    State.OPEN: ("chip-brand", "hourglass-split"),
+    State.LATE: ("chip-due", "clock"),
+    State.KEPT: ("", "clock"),
+}
+NEAR: Final[Mapping[Near, LazyString]] = {
+    Near.SAME: _l("the same works in the same place"),
+    Near.CLOSE: _l("like works close by"),
+    Near.ELSEWHERE: _l("like works elsewhere"),
+}
+ANSWER_WORDS: Final[Mapping[State, LazyString]] = {
+    State.TAKEN: _l("Take it as a project of the cluster"),
+    State.MERGED: _l("Merge it into a project of the cluster"),
+    State.DECLINED: _l("Decline it"),
+}
+WORDS: Final = {"states": STATES, "looks": LOOKS, "near": NEAR}
+WAITING: Final = frozenset({State.OPEN, State.LATE})
+
+
+def offers_title(level: str) -> str:
+    """Return what the page of offers is called in a plan of this level."""
+    return str(_("Offers of the provinces") if level == Level.CLUSTER else _("Offers to the cluster"))
+
+
+def sent(read: Reading, space: Workspace) -> dict[str, Any]:
+    """Return a province's offers, and a page of the projects that the cluster does not have as they stand."""
+    cluster, content, unit = find_cluster(read.session, space.document), space.content, space.document.unit
+    if cluster is None:
+        return {"cluster": None}
+    made = {one.row.uid: one for one in counting(offers_to(read.session, cluster, Offer.province == unit)).values()}
+    changed = {uid for uid, one in made.items() if has_changed(content, one)}
+    there = {uid for uid, one in made.items() if one.state in WAITING | IN_THE_PLAN} - changed
+    words, only = sought_words(request.args.get("q", "")), request.args.get("only", "")
+    found = [
+        one
+        for one in (content.of_projects(summary_of).values() if space.may_write else ())
+        if one.uid not in there and only in ("", one.uid) and all(word in one.words for word in words)
+    ]
+    part, of_offers = part_of("page", len(found)), part_of("offers", len(made))
+    lines = found[part.skip : part.skip + AT_ONCE]
+    return {
+        "cluster": cluster, "is_late": takes_only_addenda(cluster), "is_signed": is_signed(cluster),
+        "offers": list(made.values())[of_offers.skip : of_offers.skip + AT_ONCE], "of_offers": of_offers,
+        "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
+        "alike": Pool.of_cluster(read, cluster).likely(lines) if lines else (),
+        "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
+        "neighbours": [code for code in provinces_around(cluster.unit) if code != unit],
+        "task": next(iter(_tasks(read, space, "cluster_input")), None),
+    }  # fmt: skip
+
+
+def received(read: Reading, space: Workspace) -> dict[str, Any]:
+    """Return a page of a cluster's offers, those that wait first, each with its likeliest duplicate."""
+    every = offers_to(read.session, space.document)
+    offers = sorted(counting(every).values(), key=lambda one: (not waits(space.content, one), one.row.province))
+    part, lines = part_of("page", len(offers)), lines_of(read.session, offers)
+    shown = offers[part.skip : part.skip + AT_ONCE]
+    waiting = [one for one in shown if waits(space.content, one) and one.row.sha256 in lines]
+    alike = (
+        Pool.around(read, space, offers, lines).likely([lines[one.row.sha256] for one in waiting]) if waiting else []
+    )
+    offering = {one.row.province for one in offers if one.state not in VOID and one.row.sent_by is not None}
+    return {
+        "offers": shown, "part": part, "lines": lines, "waiting": sum(waits(space.content, one) for one in offers),
+        "alike": {one.row.id: its for one, its in zip(waiting, alike, strict=True)},
+        "unread": {one.row.id: unread_amounts(sealed_with(read.session, one.row)) for one in shown},
+        "silent": {one.province for one in inputs_to(read.session, space.document)} - offering,
+    }  # fmt: skip
+
+
+def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
+    """Return an offer to its province or to its cluster; raises PlanNotFound for that of others."""
+    is_cluster = space.document.level == Level.CLUSTER
+    cluster = space.document if is_cluster else get_cluster(read.session, space.document)
+    own = () if is_cluster else (Offer.province == space.document.unit,)
+    offered, every = with_its_others(read.session, cluster, offer_id, *own)
+    sealed, counts = sealed_with(read.session, offered.row), counting(every)[offered.key]
+    shown = {
+        "offered": offered, "counts": counts, "others": [one for one in reversed(every) if one is not offered],
+        "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
+    }  # fmt: skip
+    if not is_cluster:
+        return shown | {"has_changed": has_changed(space.content, offered)}
+    return shown | _to_answer(read, space, offered, sealed)
+
+
+def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | None:
+    """Return for the page of a project what went into it, or how its offer stands; None without a cluster."""
+    if space.document.level == Level.CLUSTER:
+        return {"held": list(counting(offers_to(read.session, space.document, Offer.into == uid)).values())}
+    if (cluster := find_cluster(read.session, space.document)) is None:
+        return None
+    key = space.document.unit, uid
+    own = counting(offers_to(read.session, cluster, Offer.province == key[0], Offer.uid == uid)).get(key)
+    return {"own": own, "has_changed": own is not None and has_changed(space.content, own)}
+
+
+def waits(content: Content, offered: Offered) -> bool:
+    """Tell whether a cluster owes an answer: also where it has removed the project into which an offer went."""
+    return offered.state in WAITING or (offered.state in IN_THE_PLAN and offered.row.into not in content.items)
+
+
+def has_changed(content: Content, offered: Offered) -> bool:
+    """Tell whether a province's project says something else than its offer."""
+    row = offered.row
+    return offered.state not in VOID and row.uid in content.items and hash_of(content, row.uid) != row.sha256
+
+
+def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Content) -> dict[str, Any]:
+    every, content, row = offers_to(read.session, space.document), space.content, offered.row
+    offers, home = list(counting(every).values()), homes_in(content, every).get(offered.key)
+    pool = Pool.around(read, space, offers, lines_of(read.session, offers), but=row.into)
+    (alike,) = pool.likely([summary_of(sealed, sealed.every(Project)[0])])
+    first = [*filter(None, [home]), *(one.uid for one, _near in alike if one.uid in content.items)]
+    tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
+    return {
+        "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
+        "projects": {uid: name_of(content.items[uid]) for uid in (*first, *content.of_projects(summary_of))},
+        "may_take": offered.is_admitted and not is_signed(space.document), "waits": waits(content, offered),
+        "task": next((one for one in tasks if sender_of(one) == row.province), None),
+    }  # fmt: skip
+
+
+def sender_of(task: Task) -> str | None:
+    """Return the province whose addendum a task settles."""
+    return text(mapping(task.variables.get("cluster_input")), "unit")
+
+
+def _tasks(read: Reading, space: Workspace, element_id: str) -> Sequence[Task]:
+    """Return the open tasks of a step to the writers of its plan."""
+    found = read.tasks.find(TaskFilter(business_key=space.key, element_id=element_id)) if space.may_write else ()
+    return [read.tasks.get(one.id) for one in found]

@@ -1,0 +1,85 @@
+"""Offers beside tasks: a province's input names them, and a cluster is told which still wait."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import url_for
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.panels import Panel, Panels
+from web.plans.page import may_draft
+from web.plans.workspace import place_of
+from web.projects.offer_page import WAITING, offers_title, sender_of
+from workflows.content.models import Offer
+from workflows.content.offers.queries import VOID, Offered, counting, offers_to
+from workflows.plans.documents import find_document
+from workflows.plans.enclosures import SENDING_STEPS, SendingStep
+from workflows.plans.inputs import find_cluster
+from workflows.plans.models import Document
+from workflows.plans.states import Level
+
+_INPUT: Final = ("provincial-plan", "cluster_input")
+_SETTLING: Final = "settle_addendum"
+
+
+def install_panels(panels: Panels) -> None:
+    """Register all of it."""
+    panels.add_news(*_INPUT, _offered_now)
+    panels.add_panel(offering_panel, order=2)
+    panels.add_panel(waiting_panel, order=5)
+
+
+def offering_panel(read: Reading, task: Task) -> Panel | None:
+    """The way to the offers, above the form of a province's input."""
+    province = _written(read, task) if (task.process_id, task.element_id) == _INPUT else None
+    if province is None:
+        return None
+    context = {"count": len(_sent_by(read, province)), "address": _address(province)}
+    return Panel("offering", offers_title(province.level), "projects/_panel_offering.html", context, first=True)
+
+
+def waiting_panel(read: Reading, task: Task) -> Panel | None:
+    """The offers that a cluster has not answered, above the forms of its writers; of an addendum, its own."""
+    is_sending = SendingStep(task.process_id, task.element_id) in SENDING_STEPS
+    cluster = _written(read, task) if task.process_id == "cluster-plan" or is_sending else None
+    if cluster is None or cluster.level != Level.CLUSTER:
+        return None
+    is_addendum = task.element_id == _SETTLING
+    only = (Offer.province == sender_of(task), Offer.input_id.is_not(None)) if is_addendum else ()
+    waiting = [one for one in counting(offers_to(read.session, cluster, *only)).values() if one.state in WAITING]
+    if not waiting:
+        return None
+    context = {"count": len(waiting), "address": _address(cluster), "is_addendum": is_addendum}
+    template = "projects/_panel_offers.html"
+    return Panel("offers", offers_title(cluster.level), template, context, first=True, warns=template * is_sending)
+
+
+def _offered_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the list of the input as the offers have it: nobody types it again."""
+    province = _written(read, task)
+    offers = [one.row for one in _sent_by(read, province)] if province is not None else []
+    if not offers:
+        return {}
+    notes = dict.fromkeys(one.note for one in offers)
+    return {"projects": "\n".join(one.name for one in offers), "summary": "\n".join(notes)}
+
+
+def _sent_by(read: Reading, province: Document) -> list[Offered]:
+    cluster = find_cluster(read.session, province)
+    own = (Offer.province == province.unit, Offer.sent_by.is_not(None))
+    offers = counting(offers_to(read.session, cluster, *own)).values() if cluster is not None else ()
+    return [one for one in offers if one.state not in VOID]
+
+
+def _written(read: Reading, task: Task) -> Document | None:
+    """Return the plan of an open task to its writers."""
+    document = find_document(read.session, task.business_key or "") if task.ended_at is None else None
+    return document if document is not None and may_draft(current_user, document) else None
+
+
+def _address(document: Document) -> str:
+    return url_for("projects.offers", **place_of(document.plan_key))

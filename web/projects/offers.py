@@ -1,0 +1,85 @@
+"""Offers to the cluster: a province sends and withdraws them, the cluster answers each, and both read them."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.route_guards import signed_in
+from web.plans.workspace import plan_to_write, workspace
+from web.projects.blueprint import blueprint
+from web.projects.offer_page import ANSWER_WORDS, WORDS, offers_title, one_offer, received, sent
+from workflows.content.offers.answering import Reply, answer
+from workflows.content.offers.queries import State
+from workflows.content.offers.sending import LONGEST_TEXT, offer, withdraw
+from workflows.plans.states import Level
+
+blueprint.add_app_template_global(offers_title)
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=WORDS))
+
+
+@blueprint.get("/offers")
+@signed_in
+def offers(cycle: str, unit: str) -> str:
+    """List what a cluster was offered; to a province what it has offered, and what it could."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        if space.document.level == Level.CLUSTER:
+            return render_template("projects/offers_received.html", space=space, **received(read, space))
+        return render_template("projects/offers_sent.html", space=space, longest=LONGEST_TEXT, **sent(read, space))
+
+
+@blueprint.post("/offers")
+@signed_in
+def send_offers(cycle: str, unit: str) -> Response:
+    """Offer the ticked projects."""
+    key, form = _key(cycle, unit), request.form
+    uids, note, provinces = form.getlist("uid"), form.get("note", ""), form.getlist("province")
+    if count := transact(lambda uow: len(offer(uow, key, uids, note=note, provinces=provinces))):
+        flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
+    else:
+        flash(_("The cluster has these projects already, as they stand."), "due")
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.get("/offers/<int:offer_id>")
+@signed_in
+def show_offer(cycle: str, unit: str, offer_id: int) -> str:
+    """Show an offer as it was sealed, with its answer; to the cluster beside its likely duplicates."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        shown = one_offer(read, space, offer_id)
+        return render_template("projects/offer.html", space=space, longest=LONGEST_TEXT, answers=ANSWER_WORDS, **shown)
+
+
+@blueprint.post("/offers/<int:offer_id>")
+@signed_in
+def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
+    """Take, merge or decline an offer, and go back to the others."""
+    key, form = _key(cycle, unit), request.form
+    reply = Reply(
+        outcome=form.get("outcome", ""), reason=form.get("reason", ""), turn=form.get("turn", 0, type=int),
+        into=form.get("into", ""), with_parts="with_parts" in form,
+    )  # fmt: skip
+    state = transact(lambda uow: answer(uow, key, offer_id, reply).state)
+    told = _("The province is told of the answer.")
+    following = _("Choose on the page of the project what it serves in this plan.")
+    flash(f"{told} {following}" if state == State.TAKEN else told, "done")
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.post("/offers/<int:offer_id>/withdraw")
+@signed_in
+def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
+    """Take back an offer that has no answer."""
+    key = _key(cycle, unit)
+    transact(lambda uow: withdraw(uow, key, offer_id))
+    flash(_("The offer is withdrawn, and the cluster is told."), "done")
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+def _key(cycle: str, unit: str) -> str:
+    with reading() as read:
+        return plan_to_write(read, cycle, unit).plan_key

@@ -1,0 +1,166 @@
+"""A cluster takes, merges or declines an offer; what it copies from a sealed edition is an offer that it takes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING
+
+from workflows.content.copying import bring
+from workflows.content.kinds import Activity, Body, Project
+from workflows.content.models import Offer
+from workflows.content.offers.errors import (
+    NoAnswerChosen,
+    NothingToMergeInto,
+    OfferChanged,
+    OfferInThePlan,
+    OfferNotAdmitted,
+)
+from workflows.content.offers.queries import (
+    ANSWERS,
+    VOID,
+    State,
+    counting,
+    homes_in,
+    offers_to,
+    sealed_with,
+    with_its_others,
+)
+from workflows.content.offers.sending import said_in, sealed_offer
+from workflows.content.offers.telling import tell_of_offers
+from workflows.content.queries import edition_content
+from workflows.content.tree import Content, Item, Origin
+from workflows.content.working_copy import WorkingCopy, writing
+from workflows.plans.documents import get_document
+from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
+from workflows.plans.inputs import find_cluster, is_signed
+from workflows.plans.models import Document
+from workflows.plans.reach import Reader, readable
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Reply:
+    """What a cluster says to an offer."""
+
+    outcome: str  # one of `ANSWERS`
+    reason: str
+    turn: int = 0  # of the offer as it was shown
+    into: str = ""  # the uid of the project into which it is merged
+    with_parts: bool = True  # its activities and their money go into that too
+
+
+def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer:
+    """Answer an offer, or answer it anew, and tell its province.
+
+    Raises:
+        NotAuthorized: The actor is none of the writers of the cluster's plan.
+        PlanNotFound: It has no such offer.
+        OfferChanged: The offer was answered, withdrawn or sent anew since it was shown.
+        NoAnswerChosen: The outcome is none of `ANSWERS`.
+        ReasonRequired: The reason is empty.
+        InputTooLate: It is to go into a plan that is signed.
+        OfferNotAdmitted: It is to go into the plan, and its addendum is not taken in.
+        OfferInThePlan: It is to go elsewhere, and the project that was made of it still stands.
+        NothingToMergeInto: The plan has no such project.
+    """
+    with writing(uow, plan_key) as copy:
+        offered, every = with_its_others(uow.session, copy.document, offer_id)
+        row, content = offered.row, copy.content()
+        if offered.state in VOID or counting(every)[offered.key] is not offered or row.turn != reply.turn:
+            raise OfferChanged(state=row.state)
+        if reply.outcome not in ANSWERS:
+            raise NoAnswerChosen(field="outcome")
+        if not (reason := said_in(reply.reason, field="reason")):
+            raise ReasonRequired
+        home = homes_in(content, every).get(offered.key)
+        into = {State.TAKEN: home, State.MERGED: reply.into}.get(State(reply.outcome))
+        if row.state == State.TAKEN and row.into in content.items and into != row.into:
+            raise OfferInThePlan(uid=row.into)
+        if reply.outcome != State.DECLINED:
+            if is_signed(copy.document):
+                raise InputTooLate
+            if not offered.is_admitted:
+                raise OfferNotAdmitted
+            origin = Origin(plan=_key_of(copy, row), edition=row.edition, uid=row.uid, offer=row.sha256)
+            into = _work_in(uow, copy, row, origin, into=into, with_parts=reply.with_parts)
+        outcome = State.DECLINED if into is None else State.TAKEN if _is_made_of(copy, into, row) else State.MERGED
+        _keep(uow, copy, row, outcome, reason=reason, into=into)
+    return row
+
+
+def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
+    """Take a project of a province's sealed edition unasked; returns the uid of its one copy, or of what holds it.
+
+    Raises:
+        PlanNotFound: The plan is not that of the province's cluster, does not read that edition, or it has no such
+            project.
+    """
+    with writing(uow, plan_key) as copy:
+        source = _read_by(uow, copy.document, origin)
+        key = source.frame.unit, origin.uid
+        earlier = offers_to(uow.session, copy.document, Offer.province == key[0], Offer.uid == key[1])
+        if (home := homes_in(copy.content(), earlier).get(key)) is not None:
+            return home
+        before = counting(earlier).get(key)
+        row = sealed_offer(uow, copy.document, source, origin.uid, before=before, edition=origin.edition)
+        row.provinces = before.row.provinces if before is not None else row.provinces
+        uow.session.add(row)
+        into = _work_in(uow, copy, row, origin, into=None, with_parts=True)
+        _keep(uow, copy, row, State.TAKEN, reason="", into=into)
+    return into
+
+
+def _work_in(
+    uow: UnitOfWork, copy: WorkingCopy, row: Offer, origin: Origin, *, into: str | None, with_parts: bool
+) -> str:
+    """Make a project of an offer, or add its parts to one; that serves the provinces of the offer from now on."""
+    if into is not None and not isinstance(getattr(copy.find(into), "body", None), Project):
+        raise NothingToMergeInto(field="into")
+    top, *parts = sealed_with(uow.session, row).within(row.uid)
+    if into is None:
+        into = bring(copy, [top, *parts], origin)
+    elif with_parts:
+        bring(copy, [top, *(_speaking_for(top.body, one) for one in parts)], origin, into=into)
+    body = copy.part(into).items[into].body
+    assert isinstance(body, Project)
+    copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
+    return into
+
+
+def _speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
+    """Return an activity with the places and offices of its project, which it leaves, where it names none."""
+    if not (isinstance(project, Project) and isinstance(body := part.body, Activity)):
+        return part
+    places, parties = body.places or project.places, body.parties or project.parties
+    return replace(part, body=replace(body, places=places, parties=parties))
+
+
+def _is_made_of(copy: WorkingCopy, uid: str, row: Offer) -> bool:
+    origin = copy.part(uid).items[uid].derived_from
+    return origin is not None and origin.uid == row.uid
+
+
+def _keep(uow: UnitOfWork, copy: WorkingCopy, row: Offer, outcome: State, *, reason: str, into: str | None) -> None:
+    project = copy.find(into) if into is not None else None
+    row.state, row.reason, row.turn = outcome, reason, row.turn + 1
+    row.into, row.into_name = (project.uid, " ".join(project.body.name.split())) if project else ("", "")
+    row.answered_at, row.answered_by = uow.now, uow.actor.id
+    uow.session.flush()
+    tell_of_offers(uow.session, get_document(uow.session, _key_of(copy, row)), [row], now=uow.now)
+
+
+def _key_of(copy: WorkingCopy, row: Offer) -> str:
+    """Return the key of the plan from which an offer came."""
+    return f"{copy.frame.plan.partition('/')[0]}/{row.province}"
+
+
+def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:
+    other = get_document(uow.session, origin.plan)
+    is_member = find_cluster(uow.session, other) is cluster
+    if is_member and origin.edition in readable(uow.session, other, Reader.PARTNER, tuple).editions.values():
+        source = edition_content(uow, origin.plan, origin.edition).content
+        if origin.uid in source.items and isinstance(source.items[origin.uid].body, Project):
+            return source
+    raise PlanNotFound(f"Expected {origin.uid} in an edition that {cluster.unit} reads, but it is in none.")

@@ -1,0 +1,119 @@
+"""Reading offers: those that count, how each stands, and what was sealed with it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.content.copying import copies_in
+from workflows.content.kinds import Project
+from workflows.content.models import Offer, SealedProject
+from workflows.content.rows import read_file
+from workflows.content.sealing import sealed_bytes
+from workflows.content.tree import Content
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import ClusterInput, Document
+from workflows.plans.states import FINAL_STATES, InputState
+
+
+class State(StrEnum):
+    """How an offer stands."""
+
+    OPEN = "open"
+    TAKEN = "taken"
+    MERGED = "merged"
+    DECLINED = "declined"
+    WITHDRAWN = "withdrawn"
+    REPLACED = "replaced"  # by a later one of the same project, before it was answered
+    LATE = "late"  # never stored: it is open, and its addendum is not settled
+    KEPT = "kept"  # never stored: it is open, and its addendum is kept for later or the cluster's plan has ended
+
+
+IN_THE_PLAN: Final = frozenset({State.TAKEN, State.MERGED})
+ANSWERS: Final = (State.TAKEN, State.MERGED, State.DECLINED)
+VOID: Final = frozenset({State.WITHDRAWN, State.REPLACED})
+
+
+@dataclass(frozen=True, slots=True)
+class Offered:
+    """An offer, and the addendum with which it came, if it was late."""
+
+    row: Offer
+    state: State
+    addendum: ClusterInput | None
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """Its province and its project there."""
+        return self.row.province, self.row.uid
+
+    @property
+    def reason(self) -> str:
+        """What the cluster has said to it, or to its addendum."""
+        return self.addendum.comment if self.addendum and self.state is State.KEPT else self.row.reason
+
+    @property
+    def is_admitted(self) -> bool:
+        """Whether it came in time, or its addendum was taken in."""
+        return self.addendum is None or self.addendum.state in {InputState.RECEIVED, InputState.ACCEPTED}
+
+
+def offers_to(session: Session, cluster: Document, *only: ColumnElement[bool]) -> list[Offered]:
+    """Return all that a cluster's plan was ever offered, the earliest first."""
+    wanted = select(Offer, ClusterInput).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
+    found = session.execute(wanted.where(Offer.document_id == cluster.id, *only).order_by(Offer.id))
+    return [Offered(row, _state(cluster, row, addendum), addendum) for row, addendum in found]
+
+
+def counting(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
+    """Return the offer that counts for each project: the latest, unless that is void and an earlier one is not."""
+    found: dict[tuple[str, str], Offered] = {}
+    for one in offers:
+        if one.state not in VOID or one.key not in found or found[one.key].state in VOID:
+            found[one.key] = one
+    return found
+
+
+def with_its_others(
+    session: Session, cluster: Document, offer_id: int, *only: ColumnElement[bool]
+) -> tuple[Offered, list[Offered]]:
+    """Return an offer, and all offers of its project.
+
+    Raises:
+        PlanNotFound: The cluster's plan has no such offer.
+    """
+    row = session.scalar(select(Offer).where(Offer.id == offer_id, Offer.document_id == cluster.id, *only))
+    if row is None:
+        raise PlanNotFound(f"Expected an offer {offer_id} to {cluster.plan_key}, but there is none.")
+    every = offers_to(session, cluster, Offer.province == row.province, Offer.uid == row.uid)
+    return next(one for one in every if one.row is row), every
+
+
+def homes_in(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str], str]:
+    """Return for projects of provinces the uid of the cluster's project that was made of each, or holds it."""
+    copies = {key: one.uid for key, one in copies_in(content).items() if isinstance(one.body, Project)}
+    held = (one for one in offers if one.state in IN_THE_PLAN and one.row.into in content.items)
+    return copies | {one.key: one.row.into for one in held}
+
+
+def lines_of(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
+    """Return the projects of offers as the search has them, by their hashes."""
+    wanted = select(SealedProject).where(SealedProject.sha256.in_({one.row.sha256 for one in offers}))
+    return {one.sha256: one for one in session.scalars(wanted)} if offers else {}
+
+
+def sealed_with(session: Session, offer: Offer) -> Content:
+    """Return the project as it was offered; raises SealBroken where that is gone or another."""
+    return read_file(sealed_bytes(session, offer.sha256))
+
+
+def _state(cluster: Document, row: Offer, addendum: ClusterInput | None) -> State:
+    late = addendum.state if addendum is not None else None
+    if row.state == State.OPEN and (late == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
+        return State.KEPT
+    return State.LATE if row.state == State.OPEN and late == InputState.ADDENDUM else State(row.state)

@@ -1,0 +1,28 @@
+"""Tells a cluster of what it is offered, and a province of each answer."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+
+from sqlalchemy.orm import Session
+
+from workflows.content.models import Offer
+from workflows.notifications import MessageKind, Notice, notify
+from workflows.organization.capacities import holders_of_any
+from workflows.plans.documents import drafters_of
+from workflows.plans.models import Document
+
+
+def tell_of_offers(session: Session, readers: Document, offers: Sequence[Offer], *, now: dt.datetime) -> None:
+    """Tell the writers of a plan how some offers of one sending stand now."""
+    first, position = offers[0], drafters_of(readers)
+    facts = {
+        "business_key": readers.plan_key, "group": position, "as": "concerned", "offer": first.id,
+        "count": len(offers), "name": first.name, "province": first.province, "how": first.state,
+        "into": first.into_name, "reason": first.reason,
+    }  # fmt: skip
+    key = f"offer:{first.id}:{first.turn}"
+    people = sorted({one.person for one in holders_of_any(session, [position], now)})
+    notices = [Notice(person_id=one, kind=MessageKind.PLAN_OFFER, key=key, facts=facts) for one in people]
+    notify(session, notices, now=now)
