@@ -12,6 +12,7 @@ from playwright.sync_api import Page, expect
 from tests.support.browser import Complaints, look, served, sign_in
 from tests.support.drafting import open_drafting, prepare_drafting
 from tests.support.writing import DESK, WRITERS, added, chapter, content_of, texts_of
+from tests.web.test_writing_together import AGRI, two
 from workflows.content.kinds import Guideline, Indicator, Issue, Need
 from workflows.content.values import Baseline, BlockKind, Direction, YearValue
 
@@ -39,6 +40,41 @@ def _type_after(page: Page, paragraph: int, text: str) -> None:
 def _save(page: Page, state: str = "บันทึกแล้ว") -> None:
     page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")  # as on a look at another window
     expect(page.locator("[data-state]")).to_contain_text(state)
+
+
+def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
+    sqlite_template: Path, tmp_path: Path, desk: Page, phone: Page
+) -> None:
+    product = open_drafting(prepare_drafting(sqlite_template, tmp_path), tmp_path)
+    uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
+    two(product, uid)
+    complaints = Complaints(desk)
+    with served(product.app) as address:
+        for page, position in ((desk, WRITERS), (phone, AGRI)):
+            sign_in(page, address, person=product.holder(position).actor.id)
+            page.goto(f"{address}{DESK}/{uid}")
+        with phone.expect_response(lambda answer: "blocks%3Ap1" in (answer.request.post_data or "")):
+            _type_after(phone, 1, " 22 แห่ง")
+        _type_after(desk, 0, " ในปี 2568")
+        expect(desk.locator("#blocks > .is-written-in")).to_contain_text("ชุมชน")
+        expect(desk.locator("[data-writers]")).to_be_visible()
+        for _sign in "2568":
+            desk.keyboard.press("Shift+ArrowLeft")
+        desk.click("[data-to-comment]")
+        expect(desk.locator("#quote")).to_have_value("2568")
+        desk.fill("#text", "ขอที่มาของตัวเลข")
+        desk.select_option("#owner", index=desk.locator("#owner option").count() - 1)
+        desk.click("#new .btn-primary")
+        look(desk, "writing-comments")
+        desk.click(".crumbs a")
+        expect(desk.locator(".is-quoted")).to_have_text("2568")
+        look(desk, "writing-together")
+        phone.click("[data-to-undo]")
+        look(phone, "writing-changes")
+        phone.click("[data-step] button")
+        expect(phone.locator("#messages")).to_contain_text("เลิกทำแล้ว")
+        assert (texts_of(product, uid), complaints.lines) == (["ฝุ่นเกินมาตรฐาน 68 วัน ในปี 2568", "ชุมชนมีเครื่องมือครบ"], [])
+    product.close()
 
 
 def test_nothing_is_lost_of_what_two_write(sqlite_template: Path, tmp_path: Path, desk: Page, phone: Page) -> None:

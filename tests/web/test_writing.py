@@ -44,7 +44,7 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
     planner.post(f"{DESK}/arrange", {"uid": second.uid, "before": first.uid})
     page = planner.get(f"{DESK}/{first.uid}")
     assert len(html.fromstring(page.text).xpath("//*[@data-finding='empty_chapter']")) == 4
-    assert len(html.fromstring(page.text).xpath("//*[@id='writing-going'][contains(., 'เรียกคืนไม่ได้')]//li")) == 4
+    assert len(html.fromstring(page.text).xpath("//*[@id='writing-going']//li")) == 4
     typed(planner, first.uid, {"lines": "เพิ่งเขียน"})
     assert "ระบบยังไม่ได้ลบ" in planner.get(planner.post(f"{DESK}/remove", form_in(page, "/remove")).location).text
     below = following.rpartition("/")[2]

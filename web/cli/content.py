@@ -86,7 +86,8 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     pdf and docx are the forms จ.1 and จ.1-1, form-xlsx and form-pdf are จ.1 alone, book-pdf and book-docx the plan
     book: as they were printed for the edition, else printed now.
     """
-    from web.core.spreadsheet_writer import Sheet, as_workbook
+    from web.core.spreadsheet_writer import as_workbook
+    from web.projects.exports import as_sheets
     from workflows.content.imports.workbook import tables_of
 
     if form.startswith("book-"):
@@ -99,7 +100,7 @@ def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
     if form == "json":
         file.write_bytes(found.file)
     else:
-        file.write_bytes(as_workbook([Sheet(one.name, one.headings, one.rows) for one in tables_of(found.content)]))
+        file.write_bytes(as_workbook(as_sheets(tables_of(found.content))))
 
 
 @command.command("carry-over")

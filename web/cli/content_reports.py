@@ -61,7 +61,13 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
     show_findings(len(proposal.lines), proposal.findings)
     _show_gaps(proposal.after, findings_of(proposal.after))
     told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])
-    say(" · ".join(filter(None, (told, "" if done and proposal.items else _("Nothing has been changed.")))))
+    say(
+        " · ".join(
+            filter(
+                None, (told, "" if done and (proposal.items or proposal.removed) else _("Nothing has been changed."))
+            )
+        )
+    )
 
 
 def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json: bool) -> None:

@@ -166,6 +166,7 @@ DOMAIN_STATUS = {
     "plan_closed": 409,
     "nothing_to_pin": 409,
     "offer_changed": 409,
+    "comment_settled": 409,
     "shown_changed": 409,
     "not_correctable": 409,
 }

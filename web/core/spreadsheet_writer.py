@@ -9,8 +9,8 @@ import csv
 import datetime as dt
 import io
 import re
-from collections.abc import Iterable, Iterator, Sequence
-from dataclasses import dataclass
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import TYPE_CHECKING, Final, TypeAlias
 from urllib.parse import quote
@@ -29,6 +29,8 @@ THAI_DATE: Final = "[$-107041E]d mmm yyyy"
 """Days as spreadsheets show them with the Thai solar calendar; the value stays a date that can be reckoned with."""
 _UNPRINTABLE: Final = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f]")
 _WIDEST: Final = 60
+_LOCKED_WIDTH: Final = 24
+_LAST_ROW: Final = 1_048_576
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +40,8 @@ class Sheet:
     name: str
     headings: Sequence[str]
     rows: Iterable[Sequence[Value]]
+    locked: Collection[int] = ()  # columns, from 0, that a slip of the hand cannot change; there is no password
+    offered: Mapping[int, str] = field(default_factory=dict)  # by column, a list's formula; other texts are taken too
 
 
 def as_file(sheet: Sheet, kind: str) -> Response:
@@ -88,15 +92,47 @@ def as_workbook(sheets: Iterable[Sheet]) -> bytes:
 
 def _fill(page: WriteOnlyWorksheet, sheet: Sheet) -> None:
     from openpyxl.utils import get_column_letter
+    from openpyxl.worksheet.datavalidation import DataValidation
 
     page.freeze_panes = "A2"
     rows = list(sheet.rows)
     for number, heading in enumerate(sheet.headings, 1):
         widest = max([len(heading), *(len(str(row[number - 1] or "")) for row in rows[:200])])
         page.column_dimensions[get_column_letter(number)].width = min(widest + 2, _WIDEST)
+    for at, formula in sheet.offered.items():
+        cells = f"{get_column_letter(at + 1)}2:{get_column_letter(at + 1)}{_LAST_ROW}"
+        page.data_validations.append(DataValidation(type="list", formula1=formula, allow_blank=True, sqref=cells))
+    lock = _protect(page, sheet) if sheet.locked else lambda cells: cells
     page.append([_cell(page, heading, bold=True) for heading in sheet.headings])
     for row in rows:
-        page.append([_cell(page, value) for value in row])
+        page.append(lock([_cell(page, value) for value in row]))
+
+
+def _protect(page: WriteOnlyWorksheet, sheet: Sheet) -> Callable[[list[WriteOnlyCell]], list[WriteOnlyCell]]:
+    """Lock the headings and some columns, and leave the others open, for new rows too; returns what marks a row."""
+    from openpyxl.styles import PatternFill, Protection
+    from openpyxl.utils import get_column_letter
+    from openpyxl.worksheet.protection import SheetProtection
+
+    free = dict.fromkeys(("formatCells", "formatColumns", "formatRows", "insertRows", "sort", "autoFilter"), False)
+    page.protection = SheetProtection(sheet=True, **free)
+    is_open, grey = Protection(locked=False), PatternFill("solid", fgColor="E7E6E6")
+    for at in range(len(sheet.headings)):
+        column = page.column_dimensions[get_column_letter(at + 1)]
+        if at not in sheet.locked:
+            column.protection = is_open
+        elif len(sheet.locked) < len(sheet.headings):
+            column.width = _LOCKED_WIDTH
+
+    def lock(cells: list[WriteOnlyCell]) -> list[WriteOnlyCell]:
+        for at, cell in enumerate(cells):
+            if at in sheet.locked:
+                cell.fill = grey
+            else:
+                cell.protection = is_open
+        return cells
+
+    return lock
 
 
 def _cell(page: WriteOnlyWorksheet, value: Value, *, bold: bool = False) -> WriteOnlyCell:

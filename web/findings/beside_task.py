@@ -19,7 +19,8 @@ from web.findings.shown import Shown, before_signature, counted_twice, is_own, s
 from web.plans.broken_seals import alarm
 from web.plans.files import readable_file
 from web.plans.workspace import place_of
-from workflows.content.blocking import blocking, examined, rules_at
+from workflows.content.blocking import blocking, comments_block, examined, rules_at
+from workflows.content.comments import open_comments
 from workflows.content.errors import SealBroken
 from workflows.content.kinds import Project
 from workflows.content.old_books import old_books
@@ -53,6 +54,9 @@ class InTheWay:
     is_broken: bool = False
     address: str = ""  # of all findings
     old_books: Sequence[str] = ()
+    comments: int = 0  # open ones
+    comments_block: bool = False
+    comments_address: str = ""
 
 
 def install_panels(panels: Panels) -> None:
@@ -101,6 +105,9 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             is_sealed=is_sealed,
             address=url_for("findings.index", **place_of(document.plan_key)),
             old_books=old_books(read.session, file),
+            comments=len(open_comments(read.session, document.id)) if comments_block(rules) or not is_sealed else 0,
+            comments_block=comments_block(rules),
+            comments_address=url_for("writing.comments", **place_of(document.plan_key)),
         )
 
 

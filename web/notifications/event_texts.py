@@ -9,6 +9,7 @@ from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.notifications.new_task_texts import in_short
 from web.text import labels
 from web.text.areas import area_name
 from workflows.content.offers.queries import State
@@ -64,6 +65,16 @@ def say_offer(facts: Mapping[str, object], _unit: str) -> str:
     if (count := number(facts, "count") or 1) > 1:
         return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
     return str(_OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
+
+
+def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
+    """Return a comment on an object of a plan, or how it was settled."""
+    said = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
+    if facts.get("result") == "answered":
+        return str(_("Your comment on “%(part)s” is settled with this answer: %(note)s", **said))
+    if facts.get("result"):
+        return str(_("Your comment on “%(part)s” is settled: “%(note)s”", **said))
+    return str(_("A comment on “%(part)s” is for you to see to: %(note)s", **said))
 
 
 def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:

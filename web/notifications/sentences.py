@@ -14,7 +14,14 @@ from web.core.acting import unsignable_words
 from web.core.panels import Subject
 from web.core.run_words import TROUBLES
 from web.notifications.deputy_texts import say_acted_for, say_way_in
-from web.notifications.event_texts import say_answered, say_comment, say_offer, say_part, say_taken_back
+from web.notifications.event_texts import (
+    say_answered,
+    say_comment,
+    say_content_comment,
+    say_offer,
+    say_part,
+    say_taken_back,
+)
 from web.notifications.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.result_texts import name_result, say_result
 from web.text.formatting import bangkok_date, came_late_words, due_day, weekday_date
@@ -352,6 +359,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
     MessageKind.STUCK: _stuck,
     MessageKind.PLAN_PART: say_part,
     MessageKind.PLAN_OFFER: say_offer,
+    MessageKind.PLAN_COMMENT: say_content_comment,
     MessageKind.OWN_MATTER: _own_matter,
     MessageKind.TAKEN_BACK: say_taken_back,
     MessageKind.ACTED_FOR: say_acted_for,

@@ -152,9 +152,11 @@ def _place_of_subject(message: Message) -> str:
     """Return the page of what a message is about; of several results of a meeting, the list of them."""
     if "results" in message.facts:
         return url_for("cycles.decisions", code=_key(message), body=message.facts["body"])
-    if "part" in message.facts and message.facts["group"] in current_user.actor.groups:
+    if message.facts.keys() & {"part", "about"} and message.facts["group"] in current_user.actor.groups:
         cycle, _sign, unit = _key(message).partition("/")
-        return url_for("writing.part", cycle=cycle, unit=unit, uid=message.facts["part"])
+        comments = url_for("writing.comments", cycle=cycle, unit=unit, about=message.facts.get("about"))
+        part = message.facts.get("part")
+        return url_for("writing.part", cycle=cycle, unit=unit, uid=part) if part else comments
     if "offer" in message.facts and message.facts["group"] in current_user.actor.groups:
         cycle, _sign, unit = _key(message).partition("/")
         if message.facts["count"] != 1:

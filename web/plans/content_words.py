@@ -96,6 +96,15 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
     )
 
 
+def said_by(content: Content, body: Body) -> list[str]:
+    """Return all that an object says, a fact or a paragraph a line."""
+    facts = [(_("Name"), body.name), *_own(body), *_of_any(content, Item(uid="", body=body))]
+    facts += [(f"{title} {year}", figure) for title, years in _figures(body) for year, figure in years]
+    facts += [(_("set aside"), one.reason or "✓") for one in body.answers]
+    blocks = body.blocks if isinstance(body, Section) else ()
+    return [*(f"{title}: {text}" for title, text in facts if text), *("".join(r.text for r in b.runs) for b in blocks)]
+
+
 def _own(body: Body) -> Iterator[_Fact]:
     match body:
         case Need():

@@ -23,7 +23,17 @@ from workflows.lists.findings import Code, Finding, Place
 ODD: Final = "odd"
 """Doubtful for more than a name that is still to be matched: most lines of a first list have such a name."""
 EDITED: Final = "edited"
-SHOWN: Final = (EDITED, State.LEFT, ODD, State.DOUBTFUL, State.NEW, State.CHANGED, State.UNCHANGED)
+SHOWN: Final = (
+    EDITED,
+    State.CONFLICT,
+    State.LEFT,
+    ODD,
+    State.DOUBTFUL,
+    State.NEW,
+    State.CHANGED,
+    State.REMOVED,
+    State.UNCHANGED,
+)
 _AREA: Final = re.compile(r"TH-[0-9]{2}|[0-9]{4}|[0-9]{6}")
 
 
@@ -164,6 +174,8 @@ class Review:
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
             cell = cell if total == cell.old else replace(cell, new=total, state=State.CHANGED)
         old, new = _words(cell.field, cell.old), _words(cell.field, cell.new)
+        if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:  # it waits with its line
+            return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
         if cell.doubt is Doubt.EDITED:  # what stays, as the total counts it
             return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)
         if cell.state is State.UNCHANGED:  # an empty text says nothing
@@ -185,4 +197,4 @@ def _to_mend(line: ProposedLine) -> list[Cell]:
 
 
 def _is_odd(cell: Cell) -> bool:
-    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, *OF_PEOPLE)
+    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, Doubt.CONFLICT, *OF_PEOPLE)

@@ -16,9 +16,10 @@ from engine import UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
-from web.core.spreadsheet_writer import Sheet, workbook_file
+from web.core.spreadsheet_writer import workbook_file
 from web.projects.attached import attached_list, bytes_of
 from web.projects.blueprint import blueprint
+from web.projects.exports import as_sheets
 from web.projects.import_page import EDITED, SHOWN, Review, lacking
 from web.projects.import_store import (
     Source,
@@ -37,6 +38,7 @@ from web.staffing.imports import MOST_LINES, too_long
 from web.staffing.paging import AT_ONCE, part_of
 from web.text.content import STATES, lacking_words
 from web.text.lists import place_words, refusal_words
+from web.writing.offices import office_names
 from workflows.content.codec import clean
 from workflows.content.imports.columns import columns_of, to_keep
 from workflows.content.imports.lines import Line, Listed, ListKind, State
@@ -148,7 +150,8 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
         if answered != listed or review.unanswered() or request.form.get("act") in ("answer", "others"):
             sent.content, sent.changed_at = written(answered, source_of(sent)), uow.now
             return True  # what follows from the answers is shown first
-        if overriding := review.ticked(request.form.getlist("override"), EDITED):
+        ticks = set(request.form.getlist("override"))
+        if overriding := review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT):
             review = Review(preview(uow, document.plan_key, listed, overriding=overriding))
         skipped = review.ticked(request.form.getlist("skip"))
         held = {line.at for line in review.lines(State.DOUBTFUL)} if request.form.get("act") == "sure" else set()
@@ -190,7 +193,8 @@ def list_export(cycle: str, unit: str) -> Response:
     with reading() as read:
         space, office = project_space(read, cycle, unit)
         own = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
-        return _file(tables_of(space.content, only=own), space.document.title)
+        offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
+        return _file(tables_of(space.content, only=own, offices=offices), space.document.title)
 
 
 def _read(
@@ -232,7 +236,7 @@ def _left(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, st
 
 
 def _file(tables: Sequence[Table], name: str) -> Response:
-    return workbook_file([Sheet(one.name, one.headings, one.rows) for one in tables], name)
+    return workbook_file(as_sheets(tables), name)
 
 
 def _form(read: Reading, cycle: str, unit: str, wrong: Sequence[str] = ()) -> str:

@@ -83,7 +83,7 @@ def remove(cycle: str, unit: str, uid: str) -> Response:
     except commands.StaleRevision:
         say_it_stays()
         return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
-    flash(_("It is removed from the plan."), "done")
+    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
     if project == uid:
         return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
     return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project), code=303)

@@ -12,7 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.lists import baht, field_words
 from workflows.content.findings import Finding, Gap
-from workflows.content.imports.lines import TARGETS, Doubt, ListKind, State, Value
+from workflows.content.imports.lines import REMOVE, TARGETS, Doubt, ListKind, State, Value
 from workflows.content.imports.proposal import Cell
 from workflows.content.values import Kind, Likeness
 from workflows.lists.areas import full_name
@@ -43,6 +43,8 @@ STATES: Final[Mapping[State, LazyString]] = {
     State.UNCHANGED: _l("as in the plan"),
     State.DOUBTFUL: _l("cells to check"),
     State.LEFT: _l("not taken in"),
+    State.CONFLICT: _l("in conflict with the plan"),
+    State.REMOVED: _l("removed by the list"),
 }
 _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.KEPT_AS_TYPED: _l("%(field)s: “%(new)s” is not known here; it is kept as typed."),
@@ -51,9 +53,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not taken. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not taken."),
-    Doubt.CONFLICT: _l(
-        "%(field)s: the file says “%(new)s”, the plan “%(old)s”. The plan has changed since the export; export anew."
-    ),
+    Doubt.CONFLICT: _l("%(field)s: the file says “%(new)s”, but the plan was changed to “%(old)s” since the export."),
     Doubt.EDITED: _l(
         "%(field)s: %(other)s has changed it to “%(old)s” in the plan. That stays; the list says “%(new)s”."
     ),
@@ -63,6 +63,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
         "%(field)s: “%(new)s” lies outside of what your office was given, so it is not taken. "
         "Add it on the page of your part, or send it to the plan's writers."
     ),
+    Doubt.NO_REMOVAL: _l("To remove a row that came from the plan, write only ลบ in this cell. Else leave it empty."),
     Doubt.NAMELESS: _l("This row has no name. Fill it in, and send the file again."),
 }
 GAPS: Final[Mapping[Gap, LazyString]] = {
@@ -106,6 +107,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
     Gap.DUPLICATE: _l("The project seems to repeat another."),
     Gap.ALIKE: _l("The same works stand in another project close by."),
+    Gap.OPEN_COMMENT: _l("A comment on the content is not settled yet."),
 }
 _FIELDS: Final[Mapping[str, LazyString]] = {
     "urgency": _l("Rank of urgency"),
@@ -115,6 +117,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     "last_year": _l("Last fiscal year (B.E.)"),
     "expense": _l("Kind of expense"),
     "provinces": _l("Provinces that it serves"),
+    REMOVE: _l("Remove it from the plan"),
     **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
 """Those that findings name, and no list has."""
@@ -149,6 +152,8 @@ def cell_words(cell: Cell, kind: ListKind) -> str:
     field, old, new = cell_title(cell.field, kind), value_words(cell.old), value_words(cell.new)
     if cell.doubt is None:
         return f"{field}: {old} → {new}"
+    if (cell.field, cell.doubt) == (REMOVE, Doubt.CONFLICT):
+        return str(_("The file removes it, but it was changed in the plan since the export."))
     other = full_name(cell.taken_for) or _("An administrator")
     return str(_DOUBTS[cell.doubt]) % {"field": field, "old": old, "new": new, "other": other}
 

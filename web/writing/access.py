@@ -33,11 +33,23 @@ def _written(answer: Answer = Answer.YES) -> tuple[Line, ...]:
     return (*at_work, *others, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
 
 
+_OF_READERS: Final = tuple(
+    Line(one.thing, {Answer.FORBIDDEN: one.answers.get(Answer.FORBIDDEN, NOBODY)}, Answer.UNKNOWN)
+    for one in WORKING_COPY_LINES
+)
+"""Of what the readers of a working copy do to something in it that is not there."""
+
 ROUTES: Final = under(
     "plans",
     Route("GET", "writing.index", _l("The workspace in which a plan is written"), WORKING_COPY_LINES),
     Route("GET", "writing.part", _l("One part of a plan that is being written"), WORKING_COPY_LINES),
     Route("GET", "writing.members", _l("Projects of the provinces"), WORKING_COPY_LINES),
+    Route("GET", "writing.comments", _l("Comments on the content"), WORKING_COPY_LINES),
+    Route("POST", "writing.comment", _l("Write a comment"), _OF_READERS),
+    Route("POST", "writing.settle", _l("Settle this comment"), _OF_READERS),
+    Route("POST", "writing.present", _l("Who is writing where in a plan"), WORKING_COPY_LINES),
+    Route("GET", "writing.changes", _l("One's own changes to the content of a plan"), _written()),
+    Route("POST", "writing.undo", _l("Undo my changes"), _written()),
     Route("POST", "writing.copy_project", _l("Copy a project of a province"), _written(Answer.UNKNOWN)),
     Route("POST", "writing.save", _l("Save a part of a plan"), _written(Answer.CONFLICT)),
     Route("POST", "writing.begin", _l("Begin a plan with chapters, or with last year's"), _written()),

@@ -80,7 +80,7 @@ def remove(cycle: str, unit: str) -> Response:
     except commands.StaleRevision as stale:
         say_it_stays()
         return _to(cycle, unit, stale.theirs.uid if stale.theirs else uid)
-    flash(_("The part has been removed from the plan."), "done")
+    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
     return _to(cycle, unit, form.get("page"))
 
 

@@ -74,12 +74,15 @@ def part_panel(read: Reading, task: Task) -> Panel | None:
         return None
     context: dict[str, object] = {"address": url_for("writing.part", **place_of(plan), uid=uid)}
     context["projects"] = url_for("projects.index", **place_of(plan))
+    context["workbook"] = url_for("projects.list_form", **place_of(plan))
     context["request"] = text(task.variables, "request") or ""
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
     if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
         satang = sum(sum(part.whole.money(one).values()) for one in part.share.projects)
         context |= {"count": len(part.share.projects), "satang": satang, "others": part.others}
         context["unread"] = sum(unread_amounts(part.whole, one) for one in part.share.projects)
+        context |= {"comments": part.comments, "comments_block": part.comments_block}
+        context["comments_address"] = url_for("writing.comments", **place_of(plan))
         context["lines"] = shown(read, part.whole, part.in_the_way)
     title = _("The part that your office writes")
     return Panel("part", title, "writing/_panel_part.html", context, first=True, warns="writing/_warns_part.html")

@@ -37,6 +37,11 @@ class Desk:
         self.offices = directory().group_titles(read.session, {one.position for one in self.given.values()})
         self.sending = _sending(read, space.key) if space.may_write else None
 
+    @property
+    def may_undo(self) -> bool:
+        """Whether the person still changes anything in the plan."""
+        return self.space.may_write or (self.is_office and any(one.task for one in self.given.values()))
+
     def is_written_here(self, item: Item[Body]) -> bool:
         """Tell whether an object has its page in this room, and not among the projects."""
         return all(one.body.kind not in OF_PROJECTS for one in (item, *self.path(item)))

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
 from workflows.content.alignment import trees_of
+from workflows.content.comments import CommentsOpen, open_comments
 from workflows.content.errors import SealBroken
 from workflows.content.findings import Finding, Gap, all_findings
 from workflows.content.models import FindingRule
@@ -29,6 +30,7 @@ MISPRINTS: Final = (
 """What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
 _FREE: Final = Rule(Demand.FREE)
+_SHIPPED: Final = dict.fromkeys(MISPRINTS, Rule(Demand.REASON)) | {Gap.OPEN_COMMENT: Rule(Demand.REQUIRED)}
 _LATEST: Final = select(func.max(FindingRule.id)).group_by(
     FindingRule.process_id, FindingRule.element_id, FindingRule.code
 )
@@ -56,7 +58,7 @@ def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
 
 
 def _rules(step: SendingStep, changed: Mapping[tuple[str, str, str], Rule]) -> dict[Gap, Rule]:
-    shipped = dict.fromkeys(MISPRINTS, Rule(Demand.REASON)) if step in HANDING_OVER else {}
+    shipped = _SHIPPED if step in HANDING_OVER else {}
     return {gap: changed.get((step.process_id, step.element_id, gap)) or shipped.get(gap, _FREE) for gap in Gap}
 
 
@@ -106,6 +108,11 @@ def blocking(findings: Iterable[Finding], rules: Mapping[Gap, Rule]) -> list[Fin
     ]
 
 
+def comments_block(rules: Mapping[Gap, Rule]) -> bool:
+    """Tell whether open comments keep an edition back; to settle one is to set it aside."""
+    return rules[Gap.OPEN_COMMENT].demand is not Demand.FREE
+
+
 def examined(session: Session, file: PlanFile, written: bytes | None = None) -> tuple[Content, list[Finding]]:
     """Return a file of content with all its findings, answered ones too; `written` is its `bytes_of`, if at hand.
 
@@ -120,6 +127,8 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
     """Yield for what a file of content does not pass a step (plans.written.Examiner)."""
     rules = rules_at(session, step)
+    if comments_block(rules) and (waiting := open_comments(session, file.document_id)):
+        yield CommentsOpen(count=len(waiting))
     try:
         if all(rule.demand is Demand.FREE for rule in rules.values()):
             bytes_of(session, file)

@@ -80,6 +80,7 @@ class Gap(StrEnum):
     PERIOD_REVERSED = "period_reversed"
     DUPLICATE = "duplicate"  # of `other`, which is called `text`
     ALIKE = "alike"  # the same works as `other`, in another stretch or close by
+    OPEN_COMMENT = "open_comment"  # it stands in no content, but has its rule at each step as the others have
 
 
 OF_THE_PLAN: Final = (Gap.PLAN_WITHOUT_TARGET, Gap.PLAN_WITHOUT_ISSUE, Gap.PLAN_ONLY_PROJECTS)

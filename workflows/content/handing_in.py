@@ -12,7 +12,8 @@ import engine
 from workflows.content.alignment import trees_of
 from workflows.content.assigned import NOBODY, Assigned
 from workflows.content.at_hand import content_of
-from workflows.content.blocking import MISPRINTS, FindingsBlock, blocking, rules_on_the_way
+from workflows.content.blocking import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
+from workflows.content.comments import CommentsOpen, open_comments
 from workflows.content.findings import OF_THE_PLAN, Finding, all_findings
 from workflows.content.models import ContentAssignment
 from workflows.content.shares import Share
@@ -34,6 +35,8 @@ class Part:
     share: Share
     in_the_way: list[Finding]  # what blocks the plan, and the office can mend by itself
     others: int  # further open findings
+    comments: int  # open ones on it that the office is to see to
+    comments_block: bool
 
 
 def part_of_run(session: Session, run: str) -> Part | None:
@@ -46,8 +49,11 @@ def part_of_run(session: Session, run: str) -> Part | None:
     share = Share.of(session, whole, {row.uid: Assigned(row.uid, row.position, run, None)})
     own = [one for one in all_findings(whole, trees_of(session, whole)) if one.is_open and share.has(whole, one.uid)]
     own = [one for one in own if one.code not in OF_THE_PLAN]
-    blocks = [one for one in blocking(own, rules_on_the_way(session, document)) if one.code in MISPRINTS]
-    return Part(row.uid, document, whole, share, blocks, len(own) - len(blocks))
+    rules = rules_on_the_way(session, document)
+    blocks = [one for one in blocking(own, rules) if one.code in MISPRINTS]
+    owned = (one for one in open_comments(session, document.id) if one.owner_position == row.position)
+    comments = sum(share.has(whole, one.uid) for one in owned)
+    return Part(row.uid, document, whole, share, blocks, len(own) - len(blocks), comments, comments_block(rules))
 
 
 def hand_in(session: Session, event: object, now: dt.datetime) -> None:
@@ -55,6 +61,7 @@ def hand_in(session: Session, event: object, now: dt.datetime) -> None:
 
     Raises:
         FindingsBlock: The part has findings that would block the plan.
+        CommentsOpen: It has comments that the office is to see to.
     """
     if not isinstance(event, engine.events.TaskCompleted) or event.process_id != PART_OF_A_PLAN:
         return
@@ -63,6 +70,8 @@ def hand_in(session: Session, event: object, now: dt.datetime) -> None:
     if found := part.in_the_way:
         codes = ", ".join(dict.fromkeys(one.code for one in found))
         raise FindingsBlock(f"Expected a part without findings that block, but got: {codes}.", count=len(found))
+    if part.comments and part.comments_block:
+        raise CommentsOpen(count=part.comments)
     facts = {"name": part.whole.items[part.uid].body.name, "part": part.uid, "office": part.share.office.name}
     facts["reason"] = str(event.variables.get("comment") or "")
     tell_of_part(session, part.document, drafters_of(part.document), facts, run=event.instance_id, now=now)

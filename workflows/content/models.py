@@ -130,3 +130,41 @@ class Offer(Base):
     into_name: Mapped[Txt]  # as the province was told it
     answered_at: Mapped[Moment | None]
     answered_by: Mapped[Txt | None]
+
+
+class ContentComment(Base):
+    """What somebody asks or wants of an object of a working copy, who is to see to it, and how it was settled."""
+
+    __tablename__ = "content_comment"
+    __table_args__ = (Index("ix_content_comment_document_id", "document_id", "settled_at"),)  # the open ones of a plan
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    uid: Mapped[Txt]
+    quote: Mapped[Txt]
+    text: Mapped[Txt]
+    owner: Mapped[Txt]
+    owner_position: Mapped[Txt]
+    asked_by: Mapped[Txt]
+    asked_as: Mapped[Txt]  # a position
+    asked_at: Mapped[Moment]
+    answer: Mapped[Txt]
+    settled_by: Mapped[Txt | None]
+    settled_at: Mapped[Moment | None]
+
+
+class ContentPresence(Base):
+    """Somebody who writes in an object; their page renews the row, and one that is not renewed counts no more."""
+
+    __tablename__ = "content_presence"
+    __table_args__ = (
+        Index("ix_content_presence_document_id", "document_id", "seen_at"),  # who is in a plan now
+        Index("ix_content_presence_seen_at", "seen_at"),  # what is over its time
+    )
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"))
+    person_id: Mapped[Txt]
+    uid: Mapped[Txt]
+    spot: Mapped[Txt]
+    seen_at: Mapped[Moment]

@@ -150,6 +150,14 @@ class WorkingCopy:
         """Return an object, None where the plan has none with this id."""
         return item_of(self._row(uid)) if uid in self._rows else None
 
+    def reaches(self, uid: str) -> bool:
+        """Tell whether the plan has an object, and it may be changed here."""
+        try:
+            self._row(uid)
+        except (PlanNotFound, NotAuthorized):
+            return False
+        return True
+
     def has_parts(self, uid: str | None) -> bool:
         """Tell whether anything stands below an object, or in the plan."""
         return bool(self._parts[uid])
@@ -194,8 +202,7 @@ class WorkingCopy:
         row = self._row(uid)
         self._ensure_may_leave(row)
         self._ensure_place(row, parent, before)
-        alike = [one.uid for one in self._parts[row.parent] if one.kind == row.kind]
-        old = {"parent": row.parent, "before": [*alike, None][alike.index(uid) + 1]}
+        old = {"parent": row.parent, "before": self._next(row)}
         new = {"parent": parent, "before": before}
         if old != new and before != uid:
             row = self._to_write(row)
@@ -209,14 +216,15 @@ class WorkingCopy:
         return [item_of(row) for row in walk(self._parts, uid)]
 
     def remove(self, uid: str) -> None:
-        """Take an object out with its parts; the log keeps all that they said."""
+        """Take an object out with its parts; the log keeps all that they said, and where it stood."""
         row = self._row(uid)
         self._ensure_may_leave(row)
         leaving = [self._to_write(one) for one in (row, *walk(self._parts, uid))]
+        place = {uid: {"before": self._next(row)}}
         self._parts[row.parent].remove(leaving[0])
         take_back_parts(self._uow, self.document, {one.uid for one in leaving}, reason=_REMOVED)
         for gone in leaving:
-            self._note(gone, Act.REMOVED, old=entry_of(gone))
+            self._note(gone, Act.REMOVED, old={**entry_of(gone), **place.get(gone.uid, {})})
             self._uow.session.delete(self._rows.pop(gone.uid))
 
     def mark_seen(self, uid: str) -> None:
@@ -253,6 +261,10 @@ class WorkingCopy:
             raise PlanNotFound(f"Expected an object {uid!r} in {self.frame.plan}, but there is none.", uid=uid)
         self._ensure_reach(uid)
         return self._rows[uid]
+
+    def _next(self, row: ContentObject) -> str | None:
+        alike = [one.uid for one in self._parts[row.parent] if one.kind == row.kind]
+        return [*alike, None][alike.index(row.uid) + 1]
 
     def _to_write(self, row: ContentObject) -> ContentObject:
         """Return a row as an object of the session, which stands in its place from now on."""

@@ -10,7 +10,8 @@ from openpyxl import load_workbook
 
 from tests.support.list_files import workbook
 from tests.unit.content.plans import FRAME, OFFICE, plan
-from web.core.spreadsheet_writer import Sheet, as_workbook
+from web.core.spreadsheet_writer import as_workbook
+from web.projects.exports import as_sheets
 from workflows.content.findings import Gap, findings_of
 from workflows.content.imports.proposal import Proposal, propose
 from workflows.content.imports.reading import read_list
@@ -44,9 +45,7 @@ def told(proposal: Proposal) -> list[tuple[str, dict[str, str]]]:
 
 
 def exported(content: Content, *edits: tuple[str, object], copies: bool = False) -> bytes:
-    book = load_workbook(
-        io.BytesIO(as_workbook([Sheet(one.name, one.headings, one.rows) for one in tables_of(content)]))
-    )
+    book = load_workbook(io.BytesIO(as_workbook(as_sheets(tables_of(content)))))
     page = book.worksheets[0]
     if copies:
         page.append([cell.value for cell in page[2]])
@@ -183,11 +182,20 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
         replace(plan().items["project"].body, name="ปลูกข้าวหอม")
     ]
     assert lay(meanwhile, exported(plan())).items == []
-    conflict = lay(meanwhile, edited)
-    assert (conflict.items, conflict.lines[0].state) == ([], "left")
-    assert ("money.2028", 500, 100_000_050) in [
-        (one.field, one.old, one.new) for one in conflict.lines[0].cells if one.doubt
+    merged = lay(meanwhile, edited).after
+    assert (merged.items["project"].body.name, merged.money("project")) == ("ปลูกข้าวหอม", {2028: 500})
+    more = lay(meanwhile, exported(plan(), ("J2", 7_000))).after
+    assert (more.money("project"), more.items["project"].body.stated_total) == ({2028: 500, 2029: 700_000}, None)
+    conflict = lay(meanwhile, exported(plan(), ("B2", "ปลูกข้าวหอม"), ("I2", 9_000)))
+    assert (conflict.items, conflict.lines[0].state) == ([], "conflict")
+    assert [(one.field, one.old, one.new) for one in conflict.lines[0].cells if one.doubt] == [("money.2028", 500, 900_000)]  # fmt: skip
+    assert [
+        told(lay(one, exported(plan(), ("R2", word))))[0] for one, word in ((plan(), "ไม่ลบ"), (meanwhile, "ลบ"))
+    ] == [
+        ("left", {"remove": "no_removal"}),
+        ("conflict", {"remove": "conflict"}),
     ]
+    assert lay(plan(), exported(plan(), ("R2", " ลบ"))).after.items == plan(without="project activity").items
     negative = lay(plan(), exported(plan(), ("I2", -500))).after
     assert negative.items["project"].body.typed == (Typed(field="money.2028", text="-500.00"),)
     assert negative.money("project") == plan().money("project")

@@ -48,6 +48,18 @@ TABLES: Final = (
         ("who wrote what in a plan", OFFICE, "the unit that makes the plan", ARCHIVED),
     ),
     table(
+        "content_comment",
+        Way.REPLACED,
+        "plain:uid,owner_position,asked_as text:quote,text,answer person:owner,asked_by,settled_by",
+        ("comments on a working copy", OFFICE, "the unit that makes the plan; an office its own", ARCHIVED),
+    ),
+    table(
+        "content_presence",
+        Way.DELETED,
+        "plain:uid,spot person:person_id",
+        ("who is writing where in a plan", OFFICE, "who reads that part of the working copy", "a day"),
+    ),
+    table(
         "paper_book",
         Way.BY_LAW,
         "plain:state,version,content_sha256,pdf_sha256,docx_sha256 data:troubles,pdf,docx",

@@ -15,7 +15,7 @@ def fenced(outcome: Outcome, share: Share, content: Content, *, name: str) -> Ou
     """Return what a line may do; one about anything else is left at its cell `name`, and tells nothing of the plan."""
     known = content.items.get(outcome.uid)
     refused = Outcome("", doubts={name: (Doubt.NOT_YOURS, "")})
-    if known is not None and not share.has(content, known.uid):
+    if known is not None and (not share.has(content, known.uid) or (outcome.removes and known.uid in share.parts)):
         return refused
     project = cast("Item[Project] | None", next((one for one in outcome.items if isinstance(one.body, Project)), None))
     if project is None:

@@ -2,14 +2,13 @@
 
 from __future__ import annotations
 
-import hashlib
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from enum import StrEnum
 from typing import Final
 
-from workflows.content.codec import clean, dumps, plain
+from workflows.content.codec import clean, plain
 from workflows.content.kinds import Body
 from workflows.content.tree import Item
 from workflows.content.values import Typed
@@ -22,7 +21,9 @@ Value = str | int | Decimal | None
 
 MONEY, VALUES, TARGETS, TOTAL = "money", "values", "targets", "total"
 """The first three have a cell a year: `money.2028`."""
-_STAMP: Final = 12
+REMOVE: Final = "remove"
+"""The cell of a workbook of ours in which one of `REMOVING` takes its object out of the plan."""
+REMOVING: Final = ("ลบ", "delete", "remove")
 
 
 class ListKind(StrEnum):
@@ -40,6 +41,8 @@ class State(StrEnum):
     UNCHANGED = "unchanged"
     DOUBTFUL = "doubtful"  # of a cell: it is taken as well as can be, and somebody should look at it
     LEFT = "left"  # it is not taken
+    CONFLICT = "conflict"  # of a line of a workbook: it is not taken, since the plan has changed the same cells
+    REMOVED = "removed"  # of a line of a workbook: its object is taken out
 
 
 class Doubt(StrEnum):
@@ -56,13 +59,14 @@ class Doubt(StrEnum):
     EDITED = "edited"  # somebody has changed it in the plan since a list wrote it
     REMOVED = "removed"  # somebody has taken the project out of the plan
     NAMELESS = "nameless"
+    NO_REMOVAL = "no_removal"  # it is no word that removes, or its line is of no object
     NOT_YOURS = "not_yours"  # it lies outside of what the office that sends the list may change
 
 
 OF_PEOPLE: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
 """These are taken where the sender chooses so."""
 NOT_TAKEN: Final = OF_PEOPLE | frozenset(
-    {Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NOT_YOURS}
+    {Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NO_REMOVAL, Doubt.NOT_YOURS}
 )
 
 
@@ -106,6 +110,7 @@ class Outcome:
     items: list[Item[Body]] = field(default_factory=list)
     changed: set[str] = field(default_factory=set)
     doubts: dict[str, tuple[Doubt, str]] = field(default_factory=dict)  # with what was guessed, or who did it
+    removes: bool = False
 
     def keep_typed(self, typed: tuple[Typed, ...], name: str, text: str | None) -> tuple[Typed, ...]:
         """Return what an object keeps as typed, with this text for a field, or without any for it."""
@@ -119,9 +124,3 @@ class Outcome:
 def compared(value: Value) -> str:
     """Return a cell in the form in which it is the same before and after a spreadsheet has had it."""
     return "" if value is None else canonical(narrow(clean(str(plain(value)))))
-
-
-def stamp_of(cells: Mapping[str, Value]) -> str:
-    """Return what tells whether any cell of a line has changed."""
-    said = {name: text for name, value in cells.items() if (text := compared(value))}
-    return "v" + hashlib.sha256(dumps(said).encode()).hexdigest()[:_STAMP]

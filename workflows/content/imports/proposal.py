@@ -10,9 +10,11 @@ from typing import Any, Final, Protocol
 
 from workflows.content.imports.edits import Edits, sparing
 from workflows.content.imports.fence import fenced
-from workflows.content.imports.indicators import IndicatorLines
+from workflows.content.imports.indicators import IndicatorLines, indicator_cells
 from workflows.content.imports.lines import (
     NOT_TAKEN,
+    REMOVE,
+    REMOVING,
     TOTAL,
     Doubt,
     Line,
@@ -22,10 +24,10 @@ from workflows.content.imports.lines import (
     State,
     Value,
     compared,
-    stamp_of,
 )
-from workflows.content.imports.projects import ProjectLines, place_name
-from workflows.content.kinds import Body, Indicator, Project
+from workflows.content.imports.projects import ProjectLines, place_name, project_cells
+from workflows.content.imports.stamps import caught_up, changed_since, is_as_stamped
+from workflows.content.kinds import Body, Project
 from workflows.content.matching import Surroundings
 from workflows.content.shares import Share
 from workflows.content.tree import Content, Item
@@ -34,7 +36,7 @@ from workflows.lists.findings import Code, Finding, Place
 
 NAMES: Final = {ListKind.PROJECTS: "name", ListKind.INDICATORS: "measure"}
 """The cell by which a line is called."""
-_BODIES: Final = {ListKind.PROJECTS: Project, ListKind.INDICATORS: Indicator}
+_KINDS: Final = {ListKind.PROJECTS: Kind.PROJECT, ListKind.INDICATORS: Kind.INDICATOR}
 _OF_THE_TOTAL: Final = (Code.SUM_MISMATCH, Code.NO_MONEY)
 _MOST_COMPARED: Final = 30
 """Objects of one name in one place."""
@@ -76,6 +78,7 @@ class Proposal:
     after: Content
     meant: Collection[str]  # the objects that its lines are about, taken or not
     lacking: Sequence[Kind]  # what its lines name, and the plan has none of
+    removed: Sequence[str] = ()  # the objects that go, each with its parts
 
     @property
     def is_whole(self) -> bool:
@@ -101,7 +104,7 @@ def propose(
 ) -> Proposal:
     """Lay a list beside a plan, or an office's share of it; lines that are held back still claim what they mean.
 
-    What `edits` knows that people have changed stays, but in the lines that are `overriding`.
+    What `edits` knows that people have changed stays, and so does a conflict, but in lines that are `overriding`.
     """
     content = share.to_choose_from(content) if share else content
     projects = ProjectLines(content, around)
@@ -130,7 +133,10 @@ def propose(
     for given in listed.lines:
         line = given if owners.get(given.uid) is given else replace(given, uid=None)
         line, of_kind = projects.sorted(line), kinds[line.kind]
-        outcome = _by_uid(line, of_kind, content) if line.uid else _by_name(line, of_kind, claimed, owners)
+        if line.uid:
+            line, outcome = _by_uid(line, of_kind, content, overrides=line.at in overriding)
+        else:
+            outcome = _by_name(line, of_kind, claimed, owners)
         if edits and former and not line.uid and _adds_project(line, outcome, content):
             was = [one.uid for one in former.meant(line) if one.uid not in claimed and one.uid not in owners]
             outcome = _as_it_was(line, was, of_kind, content, edits, overrides=line.at in overriding) or outcome
@@ -148,11 +154,14 @@ def propose(
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         proposed = _proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items)
         lines.append(replace(proposed, namesakes=free, same_as=same_as) if free else proposed)
-    after = Content(content.frame, {**content.items, **items}.values())
+    removed = [outcome.uid for line, outcome in laid if outcome.removes and line.at not in without]
+    going = {one.uid for uid in removed for one in content.within(uid)}
+    after = Content(content.frame, (one for uid, one in {**content.items, **items}.items() if uid not in going))
     lacking = [kind for kind in projects.lacking if any(line.text(kind) for line, _outcome in laid)]
     return Proposal(
-        lines=lines, findings=listed.findings, items=list(items.values()), after=after, meant=meant, lacking=lacking
-    )
+        lines=lines, findings=listed.findings, items=list(items.values()), after=after, meant=meant, lacking=lacking,
+        removed=removed,
+    )  # fmt: skip
 
 
 def field_of(finding: Finding, kind: ListKind) -> str:
@@ -178,6 +187,8 @@ def _by_name(line: Line, lines: _Lines, claimed: set[str], named: Collection[str
     name = NAMES[line.kind]
     if not line.text(name):
         return Outcome("", doubts={name: (Doubt.NAMELESS, "")})
+    if line.text(REMOVE):
+        return Outcome("", doubts={REMOVE: (Doubt.NO_REMOVAL, "")})
     free = [one for one in lines.meant(line) if one.uid not in claimed and one.uid not in named]
     outcomes = []
     for known in free[:_MOST_COMPARED]:
@@ -214,22 +225,29 @@ def _among(
     return as_new, ""
 
 
-def _by_uid(line: Line, lines: _Lines, content: Content) -> Outcome:
-    """A line that nobody touched changes nothing; one that was changed here and there is left, with both versions."""
-    known = content.items.get(line.uid or "")
-    if known is None or not isinstance(known.body, _BODIES[line.kind]):
-        return Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
+def _by_uid(line: Line, lines: _Lines, content: Content, *, overrides: bool) -> tuple[Line, Outcome]:
+    """Only what was changed in the file counts; a line with a cell that was changed here too is left, with both."""
+    known: Item[Any] | None = content.items.get(line.uid or "")
+    if known is None or known.body.kind is not _KINDS[line.kind]:
+        return line, Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
     kept = (one for one in known.body.typed if compared(one.text) == compared(line.written.get(one.field)))
     line = replace(line, cells={**line.cells, **{one.field: one.text for one in kept}})  # it is not read anew
+    present = project_cells(content, known) if line.kind is ListKind.PROJECTS else indicator_cells(known)
+    if is_as_stamped(line.cells, line.stamp):
+        return line, Outcome(known.uid, present)
+    if word := line.text(REMOVE).casefold():
+        is_seen = overrides or is_as_stamped(present, line.stamp)
+        doubt = Doubt.NO_REMOVAL if word not in REMOVING else None if is_seen else Doubt.CONFLICT
+        return line, Outcome(known.uid, present, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt)
+    line = caught_up(line, present)
     outcome = lines.outcome(line, known)
-    if stamp_of(line.cells) == line.stamp:
-        return Outcome(known.uid, outcome.before)
-    if stamp_of(outcome.before) == line.stamp or not outcome.changed:
-        return outcome
-    differing = (
-        name for name in outcome.changed if compared(line.cells.get(name)) != compared(outcome.before.get(name))
-    )
-    return Outcome(known.uid, outcome.before, doubts=dict.fromkeys(differing, (Doubt.CONFLICT, "")))
+    both = outcome.changed & changed_since(present, line.stamp, line.cells)
+    differing = [name for name in both if compared(line.cells[name]) != compared(present.get(name))]
+    if line.cells.get(TOTAL) is None and TOTAL in differing:
+        differing.remove(TOTAL)
+    if overrides or not differing:
+        return line, outcome
+    return line, Outcome(known.uid, outcome.before, doubts=dict.fromkeys(sorted(differing), (Doubt.CONFLICT, "")))
 
 
 def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_new: bool) -> ProposedLine:
@@ -251,6 +269,8 @@ def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_n
         if compared(old) or compared(new) or doubt or field in odd:
             cells.append(Cell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=taken_for))
     whole = State.LEFT if is_left else State.NEW if is_new else State.CHANGED if outcome.changed else State.UNCHANGED
+    if outcome.removes or any(cell.doubt is Doubt.CONFLICT for cell in cells):
+        whole = State.REMOVED if outcome.removes else State.CONFLICT
     return ProposedLine(
         kind=line.kind, at=line.at, name=line.text(name), uid=outcome.uid or None, state=whole, cells=cells
     )

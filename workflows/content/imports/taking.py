@@ -62,4 +62,6 @@ def take(
             copy.change(item.uid, item.body)
             if item.parent != before.items[item.uid].parent:
                 copy.move(item.uid, item.parent)
+        for uid in filter(copy.find, proposal.removed):
+            copy.remove(uid)
     return proposal

@@ -6,14 +6,28 @@ Each line carries its uid and a stamp of its cells, by which it is known on retu
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from decimal import Decimal
+from itertools import zip_longest
 from typing import Final
 
 from workflows.content.imports.indicators import indicator_cells
-from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value, stamp_of
+from workflows.content.imports.lines import (
+    MONEY,
+    REMOVE,
+    REMOVING,
+    TARGETS,
+    TOTAL,
+    VALUES,
+    Line,
+    Listed,
+    ListKind,
+    Value,
+)
 from workflows.content.imports.projects import project_cells
-from workflows.content.kinds import Indicator, Project
+from workflows.content.imports.stamps import stamp_of
+from workflows.content.kinds import Body, Guideline, Indicator, Issue, Programme, Project, ProjectSet
+from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
 from workflows.lists.amounts import SATANG, read_money, read_number, says_nothing
 from workflows.lists.findings import Code, Finding, Place
@@ -23,8 +37,16 @@ from workflows.lists.years import read_year
 from workflows.thai import BUDDHIST_ERA, canonical
 
 _UID, _STAMP = "uid", "stamp"
-_OURS: Final = {_UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
+_OURS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
 _SHEETS: Final = {ListKind.PROJECTS: "โครงการ", ListKind.INDICATORS: "ตัวชี้วัด"}
+_CHOICES: Final = "รายการให้เลือก"
+_CHOSEN: Final[Mapping[str, type[Body]]] = {
+    "set": ProjectSet,
+    "issue": Issue,
+    "programme": Programme,
+    "guideline": Guideline,
+    "indicator": Indicator,
+}
 _HEADINGS: Final[Mapping[ListKind, Mapping[str, str]]] = {
     ListKind.PROJECTS: {
         "set": "ชุดโครงการ", "name": "ชื่อโครงการ", "issue": "ประเด็นการพัฒนา", "programme": "แผนงาน",
@@ -50,14 +72,30 @@ class Table:
     name: str
     headings: Sequence[str]
     rows: Sequence[Sequence[Value]]
+    locked: Collection[int] = ()  # columns, from 0
+    offered: Mapping[int, str] = field(default_factory=dict)  # by column, the formula of its list
 
 
-def tables_of(content: Content, *, only: Collection[str] | None = None) -> list[Table]:
-    """Return the projects and the indicators of a plan, or `only` some, as the sheets of a workbook."""
+def tables_of(content: Content, *, only: Collection[str] | None = None, offices: Sequence[str] = ()) -> list[Table]:
+    """Return the projects and the indicators of a plan, or `only` some, and the names to choose from."""
     uids = content.items if only is None else only
     projects = {one.uid: project_cells(content, one) for one in content.every(Project) if one.uid in uids}
     indicators = {one.uid: indicator_cells(one) for one in content.every(Indicator) if one.uid in uids}
-    return [_table(ListKind.PROJECTS, projects, content), _table(ListKind.INDICATORS, indicators, content)]
+    names = {
+        name: [one.body.name for one in content.every(kind) if one.body.name and is_of_the_plan(content, one)]
+        for name, kind in _CHOSEN.items()
+    } | {"unit": list(offices)}
+    lists = {
+        name: f"'{_CHOICES}'!${letters(at)}$2:${letters(at)}${len(its) + 1}"
+        for at, (name, its) in enumerate(names.items())
+        if its
+    }
+    headings = [_HEADINGS[ListKind.PROJECTS][name] for name in names]
+    return [
+        _table(ListKind.PROJECTS, projects, content, lists),
+        _table(ListKind.INDICATORS, indicators, content, {}),
+        Table(_CHOICES, headings, list(zip_longest(*names.values())), locked=range(len(names))),
+    ]
 
 
 def returned_tables(left: Sequence[tuple[Line, str]], *, heading: str) -> list[Table]:
@@ -79,19 +117,24 @@ def is_ours(opened: Opened) -> bool:
 
 def read_workbook(opened: Opened) -> Listed:
     """Return the lines of a workbook of ours."""
-    kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows]
+    kinds = [(sheet, _kind_of(sheet)) for sheet in opened.sheets if sheet.rows and sheet.name != _CHOICES]
     findings = [Finding(code=Code.HIDDEN_SHEET, sheet=name) for name in opened.hidden]
     findings += [Finding(code=Code.SHEET_UNUSED, sheet=sheet.name) for sheet, kind in kinds if kind is None]
     return Listed([line for sheet, kind in kinds if kind for line in _lines(sheet, kind, findings)], findings)
 
 
-def _table(kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content) -> Table:
+def _table(
+    kind: ListKind, lines: Mapping[str, Mapping[str, Value]], content: Content, lists: Mapping[str, str]
+) -> Table:
     used = {name for cells in lines.values() for name in cells}
     used |= {f"{name}.{year}" for name in (MONEY, TARGETS) for year in content.frame.years}
     columns = _columns(kind, used)
     whole = ({**cells, _UID: uid, _STAMP: stamp_of(cells)} for uid, cells in lines.items())
     rows = [[_written(cells.get(name)) for name in columns] for cells in whole]
-    return Table(_SHEETS[kind], list(columns.values()), rows)
+    lists = {**lists, REMOVE: f'"{REMOVING[0]}"'}
+    locked = [at for at, name in enumerate(columns) if name in (_UID, _STAMP)]
+    offered = {at: lists[name] for at, name in enumerate(columns) if name in lists}
+    return Table(_SHEETS[kind], list(columns.values()), rows, locked, offered)
 
 
 def _columns(kind: ListKind, used: Collection[str]) -> dict[str, str]:

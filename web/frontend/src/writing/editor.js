@@ -4,6 +4,7 @@ import { history, redo, undo } from "prosemirror-history";
 import { keymap } from "prosemirror-keymap";
 import { EditorState, Plugin, TextSelection } from "prosemirror-state";
 import { EditorView } from "prosemirror-view";
+import { ofOthers, spotOf } from "./marks.js";
 import { cleanHtml, cleanText } from "./paste.js";
 import { newId, schema, toDocument, toJson } from "./schema.js";
 
@@ -55,7 +56,7 @@ export function startEditor(place, onChange) {
     return only;
   };
   const view = new EditorView((editor) => plain.after(editor), {
-    state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins: [ownIds, history(), keymap(keys), keymap(baseKeymap)] }),
+    state: EditorState.create({ doc: toDocument(place.dataset.editorOf), plugins: [ownIds, ofOthers, history(), keymap(keys), keymap(baseKeymap)] }),
     attributes: { id: "blocks", class: "writing-text", role: "textbox", "aria-multiline": "true", "aria-labelledby": "blocks-label" },
     transformPastedText: cleanText,
     transformPastedHTML: (html) => cleanHtml(html, tell),
@@ -80,6 +81,8 @@ export function startEditor(place, onChange) {
     get: () => toJson(view.state.doc),
     set: (json) => replaceText(view, json),
     isBusy: () => view.composing,
+    spot: () => spotOf(view.state.selection.$head.parent),
+    mark: (writers, quotes) => view.composing || view.dispatch(view.state.tr.setMeta(ofOthers, { writers, quotes })),
   };
 }
 

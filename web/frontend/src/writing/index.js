@@ -1,5 +1,6 @@
 // The workspace of a plan: its forms save themselves, nothing leaves the page before them, and the findings follow.
 import { allKept, keep } from "./kept.js";
+import { startOthers } from "./others.js";
 import { inWords, Part } from "./part.js";
 
 const desk = document.querySelector("[data-writing]");
@@ -26,7 +27,7 @@ function tell(saved) {
 
 async function freshen() {
   const turn = ++freshening;
-  const answer = await fetch(location.pathname, { redirect: "manual" }).catch(() => null);
+  const answer = await fetch(location.pathname + location.search, { redirect: "manual" }).catch(() => null);
   const text = answer?.ok && (await answer.text().catch(() => ""));
   if (!text || turn !== freshening) return;
   const page = new DOMParser().parseFromString(text, "text/html");
@@ -75,6 +76,7 @@ for (const record of allKept().filter(({ to }) => to?.startsWith(`${words.writin
 }
 for (const part of parts) if (part.isChanged) part.changed();
 markFields();
+startOthers(desk, parts, freshen);
 // The outline scrolls by itself on a desk, and the page must not move with it.
 const here = desk.querySelector("#outline [aria-current]");
 here?.closest("#outline").scrollTo(0, here.offsetTop - window.innerHeight / 2);

@@ -1,0 +1,113 @@
+"""Somebody's own changes in a working copy, and taking one back."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any, Final
+
+from flask import flash, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.route_guards import signed_in
+from web.plans.content_words import name_of, said_by
+from web.plans.workspace import content_address, workspace, written_plan
+from web.text.content import KINDS
+from web.writing.presence import office_share
+from web.writing.views import blueprint, plan_of
+from workflows.content import undoing
+from workflows.content.own_changes import Touched, own_steps
+from workflows.content.pieces import body_of
+from workflows.content.rows import item_in
+from workflows.content.tree import Content
+from workflows.content.values import Kind
+from workflows.content.working_copy import writable_share
+
+_LARGEST_ID: Final = 2**63 - 1
+_LONGEST_SHOWN: Final = 3_000
+
+
+@dataclass(frozen=True, slots=True)
+class Told:
+    """What a step did to one object, in words."""
+
+    act: str
+    name: str
+    address: str = ""
+    old: str = ""
+    new: str = ""
+
+
+@blueprint.get("/changes")
+@signed_in
+def changes(cycle: str, unit: str) -> str:
+    """List the person's own steps, the latest first; all, or those `about` an object with its parts."""
+    actor = current_user.actor
+    with reading() as read:
+        writable_share(read, written_plan(read, cycle, unit)[0].plan_key, actor=actor)
+        space = workspace(read, cycle, unit, or_parts=True)
+        whole, share = space.whole, office_share(read, space)
+        seen = share.to_choose_from(whole) if share else whole
+        item = seen.items.get(request.args.get("about", ""))
+        about = [one.uid for one in seen.within(item.uid)] if item else None
+        steps, earlier = own_steps(read.session, space.document, actor, about=about, before=_number("before") or None)
+        told = [(step, [_told(whole, seen, one) for one in step.touched[:5]]) for step in steps]
+        return render_template("writing/changes.html", space=space, item=item, steps=told, earlier=earlier)
+
+
+@blueprint.post("/changes")
+@signed_in
+def undo(cycle: str, unit: str) -> Response:
+    """Take a step back; where anybody has gone on from it, ask first."""
+    key, first, last = plan_of(cycle, unit), _number("first"), _number("last")
+    done = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
+    back = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
+    if isinstance(done, undoing.Question):
+        with reading() as read:
+            return make_response(
+                _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
+            )
+    if done:
+        flash(_("The change is undone. That stands first in this list, and can be undone in turn."), "done")
+    else:
+        flash(_("Nothing of this change is left to undo."), "due")
+    return redirect(back, code=303)
+
+
+def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **form: object) -> str:
+    space = workspace(read, cycle, unit, or_parts=True)
+    share = office_share(read, space)
+    seen = share.to_choose_from(space.whole) if share else space.whole
+    names = directory().names_of(read.session, {person for one in question.obstacles for person in one.by})
+    lines = [
+        (one, *(_both(seen, one.item.body.kind, one.present, one.undone) if one.item and one.present else ("", "")))
+        for one in question.obstacles[:50]
+    ]
+    ways = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
+    return render_template(
+        "writing/undo.html", space=space, question=question, lines=lines, names=names, ways=ways, **form
+    )
+
+
+def _told(whole: Content, seen: Content, touched: Touched) -> Told:
+    item = seen.items.get(touched.uid)
+    address = content_address(whole, touched.uid) if item else ""
+    if (shown := item or (item_in(touched.whole) if touched.whole else None)) is None:
+        return Told(touched.act, _("a part that is no longer here"))
+    name = f"{KINDS[shown.body.kind]}: {name_of(shown)}" if shown.body.name.strip() else name_of(shown)
+    return Told(touched.act, name, address, *_both(seen, shown.body.kind, touched.old, touched.new))
+
+
+def _both(content: Content, kind: Kind, one: Mapping[str, Any], other: Mapping[str, Any]) -> tuple[str, str]:
+    """Return what two sets of pieces say, without the lines that they share."""
+    first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (one, other))
+    own, others = ([line for line in side if line not in rest] for side, rest in ((first, second), (second, first)))
+    return "\n".join(own)[:_LONGEST_SHOWN], "\n".join(others)[:_LONGEST_SHOWN]
+
+
+def _number(name: str) -> int:
+    return min(max(request.values.get(name, 0, type=int), 0), _LARGEST_ID)

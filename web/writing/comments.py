@@ -1,0 +1,79 @@
+"""The comments on a working copy, or on one of its objects: reading, writing and settling them."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.route_guards import signed_in
+from web.plans.workspace import workspace
+from web.staffing.paging import AT_ONCE, part_of
+from web.task_forms.values import clean_text
+from web.writing.presence import office_share
+from web.writing.views import blueprint
+from workflows.content import comments as verbs
+from workflows.content.kinds import Section
+from workflows.content.models import ContentComment
+from workflows.plans.states import FINAL_STATES
+
+_LARGEST_ID = 2**63 - 1
+
+
+@blueprint.get("/comments")
+@signed_in
+def comments(cycle: str, unit: str) -> str:
+    """List the comments, the open ones first; those `about` an object come with the form for another."""
+    actor, about = current_user.actor, request.args.get("about", "")
+    with reading() as read:
+        space = workspace(read, cycle, unit, or_parts=True)
+        whole, share = space.whole, office_share(read, space)
+        known = {uid: one for uid, one in whole.items.items() if share is None or share.has(whole, uid)}
+        wanted = select(ContentComment).filter_by(document_id=space.document.id)
+        wanted = wanted.where(verbs.seen_by(actor.groups if share else None))
+        if item := known.get(about):
+            below = [item] if isinstance(item.body, Section) else whole.within(about)
+            wanted = wanted.where(ContentComment.uid.in_([one.uid for one in below]))
+        part = part_of("page", read.session.scalar(select(func.count()).select_from(wanted.subquery())) or 0)
+        order = (verbs.IS_OPEN.desc(), ContentComment.id.desc())
+        rows = read.session.scalars(wanted.order_by(*order).offset(part.skip).limit(AT_ONCE)).all()
+        is_open = space.document.state not in FINAL_STATES
+        owners = verbs.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
+        people = {one for row in rows for one in (row.owner, row.asked_by, row.settled_by) if one}
+        return render_template(
+            "writing/comments.html", space=space, item=item, known=known, rows=rows, part=part, is_open=is_open,
+            owners=owners, titles=directory().group_titles(read.session, {one.position for one in owners}),
+            names=directory().names_of(read.session, people), is_office=share is not None, longest=verbs.LONGEST,
+            settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
+            quote=clean_text(request.args.get("quote", ""))[: verbs.LONGEST_QUOTE], longest_quote=verbs.LONGEST_QUOTE,
+        )  # fmt: skip
+
+
+@blueprint.post("/comments")
+@signed_in
+def comment(cycle: str, unit: str) -> Response:
+    """Comment on an object, for one of those who write it."""
+    text, quote, uid = (clean_text(request.form.get(name, "")) for name in ("text", "quote", "uid"))
+    position, _gap, owner = request.form.get("owner", "").partition(" ")
+
+    def write(uow: Reading) -> None:
+        key = workspace(uow, cycle, unit, or_parts=True).key
+        verbs.comment(uow, key, uid, text, owner=owner, position=position, quote=quote)
+
+    transact(write)
+    flash(_("The comment is kept, and its owner is told."), "done")
+    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=uid), code=303)
+
+
+@blueprint.post("/comments/settle")
+@signed_in
+def settle(cycle: str, unit: str) -> Response:
+    """Settle a comment, with an answer or without."""
+    number = min(max(request.form.get("comment", 0, type=int), 0), _LARGEST_ID)
+    answer = clean_text(request.form.get("answer", ""))
+    transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, number, answer))
+    flash(_("The comment is settled."), "done")
+    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)

@@ -1,0 +1,54 @@
+"""What an object says, in the pieces that people change apart: a field, a paragraph, the money of a year, a link."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import Any, Final
+
+from workflows.content.codec import read
+from workflows.content.kinds import BODIES, Body
+from workflows.content.merging import Clash, merge, merged_order
+from workflows.content.values import Kind
+
+Pieces = dict[str, Any]
+"""By `field`, or by `field/which` where a field lists; the values are as JSON has them."""
+
+_TOLD_APART_BY: Final = {
+    "blocks": ("id",), "values": ("year",), "money": ("year", "stage"), "links": ("kind", "uid", "typed"),
+    "typed": ("field",), "codes": ("scheme",), "alignments": ("tree", "node"), "answers": ("code", "field", "about"),
+}  # fmt: skip
+
+
+def pieces_of(said: Mapping[str, Any]) -> Pieces:
+    """Return fields in pieces; what is empty has none."""
+    pieces: Pieces = {}
+    for field, value in said.items():
+        if field not in _TOLD_APART_BY:
+            pieces |= {} if value is None else {field: value}
+            continue
+        seen: Counter[str] = Counter()
+        for one in value or ():
+            which = "/".join(str(one.get(name, "")) for name in _TOLD_APART_BY[field])
+            seen[which] += 1
+            pieces[f"{field}/{which}/{seen[which]}"] = one
+    return pieces
+
+
+def body_of(kind: Kind, pieces: Mapping[str, Any]) -> Body:
+    """Return an object that says these pieces, and nothing else."""
+    said: dict[str, Any] = {}
+    for key, value in pieces.items():
+        field, is_listed, _which = key.partition("/")
+        if value is not None:
+            said[field] = [*said.get(field, ()), value] if is_listed else value
+    return read(BODIES[kind], said)
+
+
+def taken_back(old: Pieces, new: Pieces, present: Pieces) -> tuple[Pieces, Pieces, list[Clash[Any]]]:
+    """Return what stands without a change from `old` to `new`: sparing later ones, over them, and where they are."""
+    spared = merge(new, old, present)
+    over = merge(new, old, present, {one.choice("yours") for one in spared.clashes})
+    order = merged_order([*new], [*old], [*present])
+    first, second = ({key: side.kept[key] for key in order if key in side.kept} for side in (spared, over))
+    return first, second, spared.clashes
