@@ -153,6 +153,10 @@ def test_own_changes_are_undone_and_never_silently_over_a_later_one(drafting: Pr
     tick(lambda: planner.post(f"{DESK}/arrange", {"uid": last, "before": uid}))
     tick(lambda: undo(planner))
     assert [one.uid for one in content_of(drafting).parts(None, Section)] == [uid, last]
+    cluster, theirs = drafting.browser(drafting.holder("cluster_office@NU1").actor.id), PROJECTS.replace("TH-52", "NU1")
+    project = cluster.post(theirs, {"name": "ถนน"}).location
+    tick(lambda: cluster.post(project, form_in(cluster.get(project), project) | {"output": "5 กม."}))
+    assert said(cluster.get(CHANGES.replace("TH-52", "NU1")), "//*[@class='writing-version']") == ["–", "ผลผลิต: 5 กม."]
     assert planner.post(CHANGES, {"first": "x", "last": "9" * 30, "answer": "over"}).status_code in (303, 409)
 
 

@@ -98,7 +98,8 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
 
 def said_by(content: Content, body: Body) -> list[str]:
     """Return all that an object says, a fact or a paragraph a line."""
-    facts = [(_("Name"), body.name), *_own(body), *_of_any(content, Item(uid="", body=body))]
+    item, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
+    facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
     facts += [(f"{title} {year}", figure) for title, years in _figures(body) for year, figure in years]
     facts += [(_("set aside"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
