@@ -149,6 +149,7 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
     yield "<int:incident_id>", world.case if known else UNKNOWN_ID
     yield "<int:definition_id>", world.definition if known else UNKNOWN_ID
     yield "<form>", "xlsx"
+    yield "<kind>.<suffix>", "data-request.docx"
     yield "<mark>", world.mark if known else "0" * 20
     yield "<element_id>", "work"
     yield "/content/<uid>", f"/content/{UNKNOWN_ID}"  # who may read or write is told that it has been removed
@@ -228,6 +229,7 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "staffing.follow": {"v:reason": "x", **A_NEW_PERSON},
         "staffing.go": {"v:reason": "x"},
         "operations.repair": {"name": "budget", "kind": "number", "value": "1", "reason": "เหตุผล"},
+        "papers.save_letterhead": {"address": "x"},
         "plans.files.upload": {"file": (io.BytesIO(PDF), "a.pdf"), "role": "plan"},
         "plans.observations.carry": {"reason": "รอผลสำรวจ"},
         "plans.observations.close": {"edition": "1", "answer": "หน้า 3"},

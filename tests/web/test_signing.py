@@ -103,7 +103,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     signer, above = at(product, GOVERNOR), "//ul[@aria-labelledby='group-above']//a"
     beside_it = html.fromstring(signer.get(f"/tasks/{product.task(key, 'sign_submission').id}").text)
     covering = beside_it.xpath("normalize-space(//*[@data-covering])")
-    assert ("ลงนามแผนฉบับที่ 1" in covering, "ระบบไม่ได้จัดทำหนังสือนำส่ง" in covering) == (True, True)
+    assert ("ลงนามแผนฉบับที่ 1" in covering, "ระบบจะจัดทำหนังสือ" in covering) == (True, True)
     assert beside_it.xpath("//*[@data-part]/a/@href") == [f"/plans/{key}?tab=history"]
     product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")
     for reader in (signer, at(product, PLANNER)):

@@ -79,7 +79,7 @@ PLACES: Final = (
         _l("What must be with a plan at each step"),
         SYSTEM,
     ),
-    Place("papers.index", _l("Printed forms"), "file-earmark-text", "KeyJ", _l("Versions of the forms"), SYSTEM),
+    Place("papers.index", _l("Forms and letters"), "file-earmark-text", "KeyJ", _l("Versions of the forms"), SYSTEM),
     Place(
         "operations.index", _l("Stuck"), "exclamation-triangle", "KeyS", _l("What cannot go on, and its repair"), SYSTEM
     ),

@@ -135,6 +135,7 @@ RULES: Final[Mapping[str, LazyString]] = {
     "papers_settled": _l("The forms are ready, or are being made. Look at what stands now."),
     "not_printed": _l("The forms could not be printed. Try again, or tell the administrator."),
     "font_refused": _l("This file holds no font. Choose a TrueType or OpenType file (.ttf, .otf)."),
+    "emblem_refused": _l("This is no picture that can be printed. Choose a PNG or JPEG file of at most 500 KB."),
     "enclosures_missing": _l("Files that this step asks for are missing. Add them, then send again."),
     "named_twice": _l("An edition holds one file of a kind and name. Take the others out."),
     "still_on_its_way": _l("This message is still on its way. Wait for how it ends before you send it again."),

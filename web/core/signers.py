@@ -15,7 +15,7 @@ from web.core.skipped_tasks import skipped_decision, skipped_words
 from web.text.template_texts import language
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
-from workflows.organization.signatures import posts_signed
+from workflows.organization.signatures import posts_of
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.states import Outcome
@@ -51,10 +51,8 @@ def signature_of(session: Session, person: str, capacity: str, at: dt.datetime) 
     name = directory().names_then(session, [person]).at(person, at) or person
     order_id = split_capacity(capacity)[1]
     order = session.get(ActingOrder, order_id) if order_id is not None else None
-    if order is None:
-        return Signature(name, list(filter(None, [directory().capacity_title(session, capacity)])))
-    posts = posts_signed(session, order, at, language=language())
-    return Signature(name, posts, order_with_authors(session, order))
+    posts = posts_of(session, capacity, at, language=language())
+    return Signature(name, posts, "" if order is None else order_with_authors(session, order))
 
 
 def deputy_of(decision: DecisionView) -> Signature | None:

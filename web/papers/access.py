@@ -9,17 +9,28 @@ from flask_babel import lazy_gettext as _l
 from web.core.access_terms import (
     ADMINISTRATORS,
     EVERYBODY,
+    NOBODY,
     OVERSEERS,
+    PLANNERS,
+    PLANS,
     PROVINCE,
+    SEES,
     Answer,
+    Line,
     Route,
     Thing,
     line,
     page_lines,
+    seen_lines,
     under,
     written_lines,
 )
 from web.plans.access import READ_LINES
+
+_OF_OTHERS: Final = (
+    *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
 
 ROUTES: Final = (
     *under(
@@ -35,6 +46,19 @@ ROUTES: Final = (
         )),
         Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
         Route("GET", "papers.book_progress", _l("How far the book of an edition is"), READ_LINES),
+        Route("GET", "papers.letters", _l("The letters and minutes of a plan"), seen_lines(*PLANS)),
+        Route("GET", "papers.letter", _l("A letter of a plan as a file"), (
+            # That of a task which is still open: a draft is its unit's own.
+            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)),
+        ), trace=_l("It is kept when it is first asked for. Who reads a file is written down.")),
+        Route("POST", "papers.renew_letter", _l("Print a letter anew"), (
+            # None is finished in this plan, as its writers are told.
+            Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
+        )),
+        Route("POST", "papers.save_letterhead", _l("Change the letterhead of a unit"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN), *_OF_OTHERS,
+        )),
         Route("GET", "papers.ask_code", _l("Check a printed form"), page_lines(EVERYBODY)),
         Route("GET", "papers.check", _l("Check a printed form by its code"), (
             line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),

@@ -2,11 +2,12 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping
 from difflib import unified_diff
 from typing import Final
 
-from flask import flash, make_response, redirect, render_template, request, url_for
+from flask import abort, flash, make_response, redirect, render_template, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -19,7 +20,8 @@ from web.core.refusal_words import own_words
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import oversees, requires_role
 from web.core.second_person import transact_for_two
-from web.papers.page import FORMATS, trouble_words
+from web.papers.page import trouble_words
+from web.papers.previews import LETTERS, SAMPLES, plans_to_preview, preview
 from web.papers.views import ONE_AT_A_TIME, blueprint
 from web.text.areas import area_choices, area_name
 from workflows.calendar import day_of
@@ -27,8 +29,10 @@ from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.papers import versions
 from workflows.papers.errors import OF_LAYOUT, FontRefused, NotPrinted
-from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format
+from workflows.papers.forms import BookFormat, Format, printed_letter
 from workflows.papers.layout import BOOK, fields_by_section
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.letter_layout import fields_by_letter, letters_of, sample_facts
 from workflows.papers.models import Template
 from workflows.papers.pdf import family_of
 from workflows.papers.style import (
@@ -36,10 +40,13 @@ from workflows.papers.style import (
     SHIPPED,
     Digits,
     MoneyUnit,
+    Style,
     shipped_book,
     shipped_layout,
+    shipped_letters,
     shipped_source,
 )
+from workflows.repairs import act_asked
 from workflows.thai import BUDDHIST_ERA, canonical
 
 _DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
@@ -47,22 +54,30 @@ _MONEY: Final[Mapping[str, LazyString]] = {
     MoneyUnit.BAHT: _l("In baht"),
     MoneyUnit.MILLIONS: _l("In millions of baht, to four places"),
 }
-_SAMPLES: Final[Mapping[Format | BookFormat, str | LazyString]] = {
-    **{form: FORMATS[form] for form in Format},
-    BookFormat.PDF: _l("Book as PDF"),
-    BookFormat.DOCX: _l("Book as Word"),
-}
-_FIELDS: Final = ("unit", "from_year", "digits", "money", "font", "layout", "source", "note")
+_FIELDS: Final = ("unit", "from_year", "to_year", "digits", "money", "font", "layout", "letters", "source", "note")
 _YEARS: Final = frozenset(map(str, range(2500, 2700)))
 _LONGEST_SOURCE: Final = 100_000
-_SHIPPED: Final = {"layout": shipped_layout, "source": shipped_source}
+_SHIPPED: Final = {"layout": shipped_layout, "letters": shipped_letters, "source": shipped_source}
 
 
 @blueprint.get("/forms")
 @oversees
 def index() -> str:
-    """Show the versions, and a new one that begins as the newest or as the one that is asked for."""
-    return _page(_beginning(), {})
+    """Show the versions, and a new one that begins as the newest, as another, or as one that waits for approval."""
+    if (number := request.args.get("asked", type=int)) is None:
+        return _page(_beginning(), {})
+    with reading() as read:
+        asked = act_asked(read.session, number)
+    if asked.act != "forms":
+        abort(404)
+    sent = {name: values[0] for name, values in asked.sent.form.items() if values}
+    return _page(_typed(sent) | {"asked": str(number)}, {})
+
+
+def _typed(sent: Mapping[str, str]) -> dict[str, str]:
+    usual = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
+    names = (*_FIELDS, "plan", "letter", "asked")
+    return {name: sent.get(name, usual.get(name, "")).replace("\r\n", "\n") for name in names}
 
 
 def _beginning() -> dict[str, str]:
@@ -72,7 +87,7 @@ def _beginning() -> dict[str, str]:
     asked = request.args.get("from")
     usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
     last = next((one for one in known if asked in {None, str(one.id)}), usual)
-    typed = {name: str(getattr(last, name)) for name in _FIELDS}
+    typed = _typed({name: str(getattr(last, name) or "") for name in _FIELDS})
     typed |= {name: getattr(last, name) or shipped() for name, shipped in _SHIPPED.items()}
     if f"[{BOOK}]" not in typed["layout"]:
         typed["layout"] += shipped_book()
@@ -82,28 +97,27 @@ def _beginning() -> dict[str, str]:
 @blueprint.post("/forms")
 @requires_role(ADMINISTRATOR)
 def save() -> Response:
-    """Print a sample in a new version, and show it or put the version in force; one that fails names its line."""
-    typed = {name: request.form.get(name, "").replace("\r\n", "\n") for name in _FIELDS}
-    looks_at = next((form for form in _SAMPLES if request.form.get("sample") == form), None)
+    """Try a new version, and show a paper in it or put it in force; one that fails names its line."""
+    typed = _typed(request.form)
+    looks_at = next((form for form in SAMPLES if request.form.get("sample") == form), None)
     with reading() as read:
         if problems := _problems(read, typed, needs_note=looks_at is None):
             return make_response(_page(typed, problems), 422)
         own = {name: "" for name, shipped in _SHIPPED.items() if typed[name].strip() == shipped().strip()}
-        values = {**typed, **own, "from_year": int(canonical(typed["from_year"]))}
+        years = {name: int(canonical(typed[name]) or 0) or None for name in ("from_year", "to_year")}
+        values = {**{name: typed[name] for name in _FIELDS}, **own, **years}
         style, day = versions.style_of(read.session, Template(**values, at=read.now)), day_of(read.now)
     try:
-        with ONE_AT_A_TIME:
-            versions.sample_of(style, day, sealed=False)
-            if values["source"] and style.sets_books:
-                versions.sample_of(style, day, sealed=True, form=BookFormat.PDF)
-            sample = versions.sample_of(style, day, sealed=True, form=looks_at or Format.PDF)
+        letters_of(style.letters)
     except NotPrinted as error:
-        name = "layout" if error.trouble in OF_LAYOUT else "source"
-        faulty = "".join(typed[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
-        return make_response(_page(typed, {name: trouble_words(error.trouble, error.said, error.line)}, faulty), 422)
-    if looks_at is not None:
-        saved_as = {"Content-Disposition": f"attachment; filename=sample.{looks_at.suffix}"}
-        return Response(sample, mimetype=MEDIA_TYPES[looks_at.suffix], headers=saved_as)
+        return _faulty(typed, "letters", error)
+    try:
+        if looks_at is not None:
+            shown = preview(style, looks_at, plan=typed["plan"], kind=LetterKind(typed["letter"]), day=day)
+            return make_response(_page(typed, {"plan": shown}), 422) if isinstance(shown, str) else shown
+        _try(style, day, has_template=bool(values["source"]))
+    except NotPrinted as error:
+        return _faulty(typed, "layout" if error.trouble in OF_LAYOUT else "source", error)
 
     def keep(uow: UnitOfWork) -> None:
         uow.session.add(Template(**values, actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now))
@@ -116,8 +130,23 @@ def save() -> Response:
     transact_for_two(
         "forms", [_described(Template(**values)), _("Reason: %(reason)s", reason=typed["note"]), *changes], keep
     )
-    flash(_("Saved. It holds for every edition that is sent on from now on."), "done")
+    flash(_("Saved. It holds for editions that are sent on, and tasks that are finished, from now on."), "done")
     return redirect(url_for("papers.index"), code=303)
+
+
+def _try(style: Style, day: dt.date, *, has_template: bool) -> None:
+    with ONE_AT_A_TIME:
+        for sealed in (False, True):
+            versions.sample_of(style, day, sealed=sealed)
+        if has_template and style.sets_books:
+            versions.sample_of(style, day, sealed=True, form=BookFormat.PDF)
+        if has_template and style.sets_letters:
+            printed_letter(Format.PDF, sample_facts(LetterKind.ANSWERS, day), style)
+
+
+def _faulty(typed: Mapping[str, str], name: str, error: NotPrinted) -> Response:
+    line = "".join(typed[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
+    return make_response(_page(typed, {name: trouble_words(error.trouble, error.said, error.line)}, line), 422)
 
 
 @blueprint.post("/forms/fonts")
@@ -146,13 +175,17 @@ def _keep_font() -> str:
 def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
     units = {code: name for code, name in area_choices(clusters_too=True) if code in provinces() or code in clusters()}
     fonts = {name: name for name in versions.families(read.session)}
-    return {"unit": {"": _("the whole country"), **units}, "digits": _DIGITS, "money": _MONEY, "font": fonts}
+    looks = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
+    return {"unit": {"": _("the whole country"), **units}, **looks, "plan": plans_to_preview(read), "letter": LETTERS}
 
 
 def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
     found = {name: _("Choose one of the list.") for name, known in _choices(read).items() if typed[name] not in known}
-    if canonical(typed["from_year"]) not in _YEARS:
+    first, last = canonical(typed["from_year"]), canonical(typed["to_year"])
+    if first not in _YEARS:
         found["from_year"] = _("Write a year of the Buddhist era, such as 2571.")
+    elif last and (last not in _YEARS or last < first):
+        found["to_year"] = _("Write a year of the Buddhist era from %(year)s on, or nothing.", year=first)
     for name in _SHIPPED:
         if not typed[name].strip() or len(typed[name]) > _LONGEST_SOURCE:
             found[name] = _("A template has between 1 and 100,000 characters.")
@@ -164,11 +197,14 @@ def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> d
 def _described(one: Template) -> str:
     said = (
         area_name(one.unit) if one.unit else _("the whole country"),
-        _("from the cycles of fiscal year %(year)s", year=one.from_year),
+        _("for the cycles of fiscal years %(first)s to %(last)s", first=one.from_year, last=one.to_year)
+        if one.to_year
+        else _("from the cycles of fiscal year %(year)s", year=one.from_year),
         one.font,
         _DIGITS[one.digits],
         _MONEY[one.money],
         _("with a layout of its own") if one.layout else "",
+        _("with letters of its own") if one.letters else "",
         _("with a template of its own") if one.source else "",
     )
     return " · ".join(filter(None, map(str, said)))
@@ -179,7 +215,7 @@ def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "
         known = versions.versions(read.session)
         names = who_did(read.session, ["forms"], {(one.actor, one.at) for one in known})
         listed = [(one, _described(one), names.get((one.actor, one.at), one.actor)) for one in known]
-        choices = _choices(read)
+        choices, cycles = _choices(read), versions.cycles_held(read.session, known)
     return render_template(
         "papers/index.html",
         versions=listed,
@@ -188,6 +224,8 @@ def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "
         typed=typed,
         problems=problems,
         faulty=faulty,
-        formats=_SAMPLES,
+        formats=SAMPLES,
+        cycles=cycles,
         fields=fields_by_section(),
+        letter_fields=fields_by_letter(),
     )

@@ -80,7 +80,7 @@ def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
         except NotPrinted as error:
             flash(trouble_words(error.trouble, error.said, error.line), "late")
             return redirect(shelf.address(), code=303)
-    return _answer(file, name, Format(form).suffix, found)
+    return answer_paper(file, name, Format(form).suffix, found)
 
 
 def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
@@ -91,10 +91,11 @@ def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
                 return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
         except SealBroken:
             found = None
-    return damaged(file) if found is None else _answer(file, form.file_name, form.suffix, found)
+    return damaged(file) if found is None else answer_paper(file, form.file_name, form.suffix, found)
 
 
-def _answer(file: PlanFile, name: str, suffix: str, found: bytes) -> Response:
+def answer_paper(file: PlanFile, name: str, suffix: str, found: bytes) -> Response:
+    """Answer what was printed of a file, and write down who reads it."""
     said = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(found).hexdigest()}
     return answer_bytes(
         PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **said),

@@ -1,4 +1,4 @@
-"""Whoever signs a plan for the centre is told what the button signs, and that the office makes the letter."""
+"""Whoever signs a plan for the centre is told what the button signs, and where the letter comes from."""
 
 from __future__ import annotations
 

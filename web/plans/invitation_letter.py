@@ -20,18 +20,18 @@ from web.core.skipped_tasks import skipped_tasks
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
-from workflows.organization.titles import unit_name
-from workflows.organization.units import unit_names
-from workflows.plans.concerning import editions_before
+from workflows.papers.letter_facts import Occasion
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.letters import wording_of
 from workflows.plans.cycles import plan_key
-from workflows.plans.documents import drafters_of, find_document
+from workflows.plans.documents import find_document
 from workflows.plans.enclosures import INVITING, MEETING, MINUTES
 from workflows.plans.models import Step
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.reach import Reader, reader_of
-from workflows.plans.states import Level, Outcome, Sector
-from workflows.plans.values import day, mapping, number, rows, text, time_of_day
+from workflows.plans.states import Outcome, Sector
+from workflows.plans.values import rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)
 _WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
@@ -66,36 +66,26 @@ def letter_panel(read: Reading, task: Task) -> Panel | None:
         return None
     called = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
     planned = called.planned
-    meeting, edition = mapping(task.variables.get("meeting")), number(task.variables, "edition")
-    if task.ended_at is not None:  # the meeting may have been planned anew since
-        meeting = {**planned, "date": planned.get("meeting_date"), "time": called.time} if planned else {}
-        edition = editions_before(read.session, task).get(document.plan_key)
-    if not meeting:
+    if not planned:
         return None
     invited: dict[str, str] = {}
-    for row in rows(meeting.get("invitations")):
+    for row in rows(planned.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
     signed = given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
     with force_locale(_WRITTEN_IN):
         signature = _signature(read, task)
-        owner = directory().group_title(read.session, drafters_of(document))
-    unit = unit_names(read.session, [document.unit]).get(document.unit)
+    at = task.ended_at or read.now
+    it = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signed, by=None, at=at)
+    said, blocks = wording_of(read, it)
     context = {
         "spoken": _WRITTEN_IN,
-        "number": text(signed, "document_number"),
+        "number": said["เลขที่"] if text(signed, "document_number") else "",
         "dated": called.dated if signed else None,
-        "unit": unit_name(unit) if unit is not None else "",
-        "is_province": document.level == Level.PROVINCE,
-        "owner": owner,
-        "contact": text(meeting, "contact"),
-        "plan": document.title,
-        "edition": edition,
-        "date": day(meeting, "date"),
-        "time": time_of_day(meeting, "time"),
-        "place": text(meeting, "place"),
-        "channel": text(meeting, "channel"),
+        "sender": said["ส่วนราชการ"],
+        "blocks": blocks,
+        "foot": [said[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if said[name]],
         "signature": signature,
         "hides_names": is_partner(document),
         "count": len(invited),

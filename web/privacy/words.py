@@ -53,6 +53,8 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_project": _l("Projects of editions that were sent on"),
     "paper_book": _l("The plan as a book"),
     "paper_file": _l("Forms printed from the content of plans"),
+    "paper_letter": _l("Letters and minutes"),
+    "paper_letterhead": _l("Letterhead"),
     "paper_printing": _l("Printing of forms"),
     "paper_template": _l("Versions of the forms"),
     "content_file": _l("Content of editions that were sent on"),

@@ -118,6 +118,10 @@ class TaskForm:
         """Show the form of a task that is over: the variables hold its answers, `typed` what came too late."""
         return BoundForm(self.schema, self._controls(self._read(variables, typed, answered=True), {}))
 
+    def values_so_far(self, variables: Mapping[str, object], typed: Raw | None) -> dict[str, object]:
+        """Return what can be read of a form that is not sent yet; nothing is checked."""
+        return self._visible_values(self._read(variables, typed))
+
     def submit(self, variables: Mapping[str, object], typed: Raw) -> BoundForm:
         """Check what was typed; the result has errors, or the values of all visible fields."""
         kept = self.keep_declared(typed)

@@ -9,6 +9,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.acting import KIND_NAMES, KIND_NAMES_EN, signing_kind
+from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder, Holding, covers
 from workflows.organization.role_names import role_names
 from workflows.organization.roles import ROLES, split_group
@@ -18,7 +19,16 @@ _MOST_POSTS: Final = 50  # of one person at one moment
 _RANKS: Final = {code: place for place, code in enumerate(ROLES)}
 
 
-def posts_signed(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
+def posts_of(session: Session, capacity: str, at: dt.datetime, *, language: str = THAI) -> list[str]:
+    """Return the lines under the name of who signs in a capacity; none for an act from outside of the organisation."""
+    position, order_id = split_capacity(capacity)
+    order = session.get(ActingOrder, order_id) if order_id is not None else None
+    if order is not None:
+        return _by_order(session, order, at, language=language)
+    return [position_title(session, position, language=language)] if split_group(position)[1] else []
+
+
+def _by_order(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
     """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
     how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
     own = _own_post(session, order, at, language)

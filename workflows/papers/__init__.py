@@ -1,1 +1,1 @@
-"""The official forms of a plan as PDF, Word and Excel, printed from its content."""
+"""The official forms, the book and the letters of a plan as files, printed from its content and its records."""

@@ -12,12 +12,13 @@ EDGE: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
 _STRETCH: Final = re.compile(f"{_THAI}+")
 _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
-_WITH_PLACES: Final = re.compile(rf"({_PLACE})|(?:(?!{_PLACE}){_THAI})+")
+_WHOLE: Final = rf"{_PLACE}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
+_WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
 _FOLLOWS: Final = frozenset("ๆฯ")
 
 
 def marked(text: str, *, places: bool = False) -> str:
-    """Return a text with EDGE before and behind each Thai word; with `places`, the name of one is one word."""
+    """Return a text with EDGE before and behind each Thai word; with `places`, each place and year is one."""
     return (_WITH_PLACES if places else _STRETCH).sub(_mark, text.replace(EDGE, ""))
 
 

@@ -60,3 +60,9 @@ class FontRefused(DomainError):
     """Expected a TrueType or OpenType font, but got another file."""
 
     code = "font_refused"
+
+
+class EmblemRefused(DomainError):
+    """Expected a PNG or JPEG picture of at most 500 KB and 4,000 pixels a side, but got another file."""
+
+    code = "emblem_refused"

@@ -10,13 +10,15 @@ from workflows.content.rows import from_file
 from workflows.papers.book import book_of
 from workflows.papers.excel import as_excel
 from workflows.papers.layout import layout_of
+from workflows.papers.letter_layout import Facts, letter_of
 from workflows.papers.pages import brief_of, by_issue, summary_of
 from workflows.papers.passages import Book
-from workflows.papers.pdf import as_pdf, as_pdf_book
+from workflows.papers.pdf import as_pdf, as_pdf_book, as_pdf_letter
 from workflows.papers.sheets import DRAFT, Forms, Imprint
 from workflows.papers.style import Style
 from workflows.papers.word import as_word
 from workflows.papers.word_book import as_word_book
+from workflows.papers.word_letter import as_word_letter
 from workflows.papers.wording import Wording
 from workflows.plans.states import Level
 
@@ -116,6 +118,15 @@ def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
     if form.suffix == Format.PDF:
         return as_pdf(forms, style, file)
     return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)
+
+
+def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
+    """Return a letter as PDF or Word.
+
+    Raises:
+        NotPrinted: The layout or the template fails, or needs too much time or memory.
+    """
+    return (as_pdf_letter if suffix == Format.PDF else as_word_letter)(letter_of(facts, style), style)
 
 
 def laid_out(file: bytes, imprint: Imprint, style: Style) -> Book:

@@ -1,6 +1,7 @@
-// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1) and the plan book, in Typst.
+// The forms จ.1 and จ.1-1 (of a cluster กจ.1 and กจ.1-1), the plan book and letters, in Typst.
 // sys.inputs.forms has them filled in as the layout says: sheets with form, title, lines, tables and notes.
 // Of a plan book it has `book` instead, with title, cover, contents, passages and appendices.
+// Of a letter it has `letter`, with blocks and emblem.
 // sys.inputs.content is the plan's content as it is sealed, for columns that they lack.
 #let forms = json(bytes(sys.inputs.forms))
 #let digits = forms.digits // a function that names `forms` is slow: all of it is hashed at each call
@@ -140,4 +141,41 @@
     page(v(88mm) + heading(kept(one.title)))
     sheets(one.sheets, level: 2)
   }
+}
+
+// A letter, in the measures of the regulation on correspondence. Without an emblem, its room is left free.
+#let part(one, emblem) = if "rows" in one { block(above: 4mm, tabled(one)) } else {
+  let (label, said) = (kept(one.label), kept(one.text))
+  let spaced(room, body) = block(above: room + 5.3pt, width: 100%, sticky: one.stays or one.shape == "heading", body)
+  if one.shape == "head" {
+    v(-10mm)
+    grid(columns: (1fr, 34mm, 1fr), pad(top: 24mm, label), emblem, pad(top: 24mm, left: 10mm, said))
+  } else if one.shape in ("emblem", "title", "page") {
+    if one.shape == "emblem" { v(-10mm); align(center, emblem) }
+    if one.shape == "page" { pagebreak(weak: true) }
+    spaced(6pt, align(center, strong(said)))
+  } else if one.shape == "date" {
+    spaced(6pt, pad(left: 50%, said))
+  } else if one.shape == "line" {
+    spaced(6pt, grid(columns: (auto, 1fr), column-gutter: 4mm, label, said))
+  } else if one.shape == "paragraph" {
+    spaced(6pt, par(h(25mm) + said))
+  } else if one.shape == "item" {
+    spaced(0pt, pad(left: 15mm, if one.label == "" { par(hanging-indent: 10mm, said) } else { grid(columns: (10mm, 1fr), label, said) }))
+  } else if one.shape == "sign" {
+    spaced(12pt, block(breakable: false, width: 100%, inset: (left: 33mm), align(center, stack(label, 20mm, said))))
+  } else if one.shape == "foot" {
+    spaced(30pt, block(breakable: false, said))
+  } else { spaced(10pt, if one.shape == "heading" { strong(said) } else { said }) }
+}
+
+#if forms.letter != none {
+  set page(
+    margin: (left: 30mm, right: 20mm, top: 25mm, bottom: 20mm),
+    header: context if here().page() > 1 { align(center, "- " + in-digits(here().page()) + " -") },
+    footer: none,
+  )
+  let picture = forms.letter.emblem
+  let emblem = box(width: 34mm, height: 30mm, if picture != () { image(bytes(picture), width: 100%, height: 100%, fit: "contain") })
+  for one in forms.letter.blocks { part(one, emblem) }
 }

@@ -26,17 +26,20 @@ BOOK_INDICATORS, BOOK_RESULTS, BOOK_PROJECTS = "ตัวชี้วัดใ�
 COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบัญ", "บท", "บทว่าง", "ส่วน", "ภาคผนวก", "รายการ"
 SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
 
+IN_ORDER: Final = ""
+"""Under this key, a section has all its lines as they stand, each behind its own key."""
+
 Section = Mapping[str, Sequence[Sequence[str]]]
 """The lines of each key in their order, each as its parts."""
 Layout = Mapping[str, Section]
 
-_CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
+CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
 _MOST_FIELDS: Final = 400
 _OFFERED: Final = 3  # words in the place of an unknown one
 
 
 @dataclass(frozen=True, slots=True)
-class _Rule:
+class Rule:
     """What a key takes; a part is a text with the fields of a mapping, one of a tuple's words, or a width."""
 
     example: str
@@ -45,35 +48,35 @@ class _Rule:
     most: int = 1
 
 
-def _page(known: fields.Fields, *tables: str) -> dict[str, _Rule]:
+def _page(known: fields.Fields, *tables: str) -> dict[str, Rule]:
     return {
-        FORM: _Rule("แบบ จ.1", [known], 1),
-        PAPER: _Rule(WIDE, [(WIDE, "แนวตั้ง")], 1),
-        TITLE: _Rule("ข้อความ", [known]),
-        LINE: _Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20),
-        NOTE: _Rule("ข้อความ", [known], 0, 20),
-        **({TABLE: _Rule(tables[0], [tables], 1, len(tables))} if tables else {}),
+        FORM: Rule("แบบ จ.1", [known], 1),
+        PAPER: Rule(WIDE, [(WIDE, "แนวตั้ง")], 1),
+        TITLE: Rule("ข้อความ", [known]),
+        LINE: Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20),
+        NOTE: Rule("ข้อความ", [known], 0, 20),
+        **({TABLE: Rule(tables[0], [tables], 1, len(tables))} if tables else {}),
     }
 
 
-def _columns(known: fields.Fields) -> dict[str, _Rule]:
-    return {COLUMN: _Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), known], 1, 16)}
+def _columns(known: fields.Fields) -> dict[str, Rule]:
+    return {COLUMN: Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), known], 1, 16)}
 
 
-def _in_book(known: fields.Fields) -> dict[str, _Rule]:
-    lines = _Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20)
-    return {TITLE: _Rule("{ชื่อ}", [known], 1), LINE: lines, LIST: lines}
+def _in_book(known: fields.Fields) -> dict[str, Rule]:
+    lines = Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20)
+    return {TITLE: Rule("{ชื่อ}", [known], 1), LINE: lines, LIST: lines}
 
 
-_TOTAL: Final = _Rule("รวมทั้งสิ้น", [fields.PLAN])
+_TOTAL: Final = Rule("รวมทั้งสิ้น", [fields.PLAN])
 _INDICATORS: Final = _columns(fields.INDICATOR | fields.FIGURES_OF_YEAR)
 _PROJECTS: Final = {
     **_columns(fields.PROJECT | fields.MONEY_OF_YEAR),
-    GROUP: _Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
+    GROUP: Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
     TOTAL: _TOTAL,
 }
 _PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS)
-_RULES: Final[Mapping[str, Mapping[str, _Rule]]] = {
+_RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
     OVERVIEW: _page(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
     ISSUE: _page(fields.ISSUE, INDICATORS, PROJECTS),
     INDICATORS: _INDICATORS,
@@ -81,21 +84,21 @@ _RULES: Final[Mapping[str, Mapping[str, _Rule]]] = {
     PROJECTS: _PROJECTS,
     BRIEF: {
         **_page(fields.PROJECT),
-        HEAD: _Rule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
-        ROW: _Rule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
+        HEAD: Rule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
+        ROW: Rule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
     },
     BOOK: {
-        COVER: _Rule("ข้อความ", [fields.PLAN], 0, 8),
-        CONTENTS: _Rule(CONTENTS, [fields.PLAN], 1),
-        CHAPTER: _Rule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
-        EMPTY: _Rule("ข้อความ", [fields.PLAN]),
-        PART: _Rule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
-        APPENDIX: _Rule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
+        COVER: Rule("ข้อความ", [fields.PLAN], 0, 8),
+        CONTENTS: Rule(CONTENTS, [fields.PLAN], 1),
+        CHAPTER: Rule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
+        EMPTY: Rule("ข้อความ", [fields.PLAN]),
+        PART: Rule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
+        APPENDIX: Rule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
     },
     BOOK_NEEDS: _columns(fields.NEED),
     BOOK_TARGETS: _in_book(fields.TARGET),
     BOOK_ISSUES: _in_book(fields.ISSUE_IN_BOOK),
-    **{name: {TITLE: _Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
+    **{name: {TITLE: Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
     BOOK_PROJECTS: _PROJECTS,
 }
 
@@ -107,10 +110,15 @@ def layout_of(source: str) -> Layout:
     Raises:
         NotPrinted: It has a fault, whose line is named.
     """
-    return {**_read(shipped_book(), ()), **_read(source, (ISSUE, BRIEF))}
+    return {**sections_of(shipped_book(), _RULES), **sections_of(source, _RULES, (ISSUE, BRIEF))}
 
 
-def _read(source: str, needed: Sequence[str]) -> Layout:
+def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Sequence[str] = ()) -> Layout:
+    """Return the sections of a text, read by the rules of each.
+
+    Raises:
+        NotPrinted: It has a fault, whose line is named.
+    """
     layout: dict[str, dict[str, list[Sequence[str]]]] = {}
     begins: dict[str, int] = {}
     name, count, number = "", 0, 0
@@ -120,16 +128,16 @@ def _read(source: str, needed: Sequence[str]) -> Layout:
         if (count := count + line.count("{")) > _MOST_FIELDS:
             raise NotPrinted(Trouble.TOO_OFTEN, f"{{…}} × {_MOST_FIELDS}", number)
         if line.startswith("[") or not name:
-            name = _one_of(line, [f"[{one}]" for one in _RULES], number)[1:-1]
-            layout.setdefault(name, {key: [] for key in _RULES[name]})
+            name = _one_of(line, [f"[{one}]" for one in rules], number)[1:-1]
+            layout.setdefault(name, {key: [] for key in (*rules[name], IN_ORDER)})
             begins.setdefault(name, number)
         else:
-            _add(layout[name], _RULES[name], line, number)
+            _add(layout[name], rules[name], line, number)
     for name in (*needed, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
         if name not in layout:
             raise NotPrinted(Trouble.LACKS, f"[{name}]", number)
     for name, section in layout.items():
-        for key, rule in _RULES[name].items():
+        for key, rule in rules[name].items():
             if len(section[key]) < rule.least:
                 raise NotPrinted(Trouble.LACKS, f"{key} = {rule.example}", begins[name])
     return layout
@@ -145,11 +153,11 @@ def fields_by_section() -> dict[str, list[str]]:
     return {"": list(fields.PLAN), **rest}
 
 
-def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, _Rule], line: str, number: int) -> None:
+def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, number: int) -> None:
     key, _equals, said = map(str.strip, line.partition("="))
     rule, parts = rules[_one_of(key, rules, number)], [part.strip().replace("\\n", "\n") for part in said.split("|")]
     misshapen = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", number)
-    if len(parts) != len(rule.parts) or not said or _CONTROL.search(said):
+    if len(parts) != len(rule.parts) or not said or CONTROL.search(said):
         raise misshapen
     if len(section[key]) == rule.most:
         raise NotPrinted(Trouble.TOO_OFTEN, f"{key} × {rule.most}", number)
@@ -167,6 +175,7 @@ def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, _Rule], li
     if key == COLUMN:
         _check_column(parts, number, is_first=not section[key])
     section[key].append(parts)
+    section[IN_ORDER].append([key, *parts])
 
 
 def _check_column(parts: Sequence[str], number: int, *, is_first: bool) -> None:

@@ -41,21 +41,29 @@ class Manuscript:
         Raises:
             NotPrinted: All fail.
         """
-        return self._first(lambda style: printed(form, self.file, self.imprint, style), failed)
+        return in_first_of(self.styles, lambda style: printed(form, self.file, self.imprint, style), failed)
 
     def print_book(self, failed: Failed, done: Done = lambda _steps: None) -> tuple[BookFiles, Style]:
         """Return the plan book in the same way."""
-        return self._first(lambda style: printed_book(self.file, self.imprint, style, done), failed)
+        return in_first_of(self.styles, lambda style: printed_book(self.file, self.imprint, style, done), failed)
 
-    def _first(self, make: Callable[[Style], T], failed: Failed) -> tuple[T, Style]:
-        for style in self.styles:
-            try:
-                return make(style), style
-            except NotPrinted as error:
-                failed(style.version, error)
-                if style is self.styles[-1]:
-                    raise
-        raise AssertionError(self.styles)
+
+def in_first_of(
+    styles: Sequence[Style], make: Callable[[Style], T], failed: Failed = lambda _version, _error: None
+) -> tuple[T, Style]:
+    """Return what is made in the first version that does not fail, and that version.
+
+    Raises:
+        NotPrinted: All fail.
+    """
+    for style in styles:
+        try:
+            return make(style), style
+        except NotPrinted as error:
+            failed(style.version, error)
+            if style is styles[-1]:
+                raise
+    raise AssertionError(styles)
 
 
 def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:

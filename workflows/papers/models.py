@@ -1,4 +1,4 @@
-"""The tables of papers (paper_*): versions of the forms, fonts of offices, and what is printed for each edition."""
+"""The tables of papers (paper_*): versions of the forms, fonts, letterheads, and what is printed and kept."""
 
 from __future__ import annotations
 
@@ -29,7 +29,9 @@ class Template(Base):
     id: Mapped[Key]
     unit: Mapped[Txt]  # empty: for all
     from_year: Mapped[int]  # the first fiscal year (BE) whose cycles it is for
+    to_year: Mapped[int | None]  # the last one; None: until another version follows
     layout: Mapped[Txt] = mapped_column(server_default="")  # of all three files; empty: that of the product
+    letters: Mapped[Txt] = mapped_column(server_default="")  # the same of letters and minutes
     source: Mapped[Txt]  # the template of the PDF; empty: that of the product
     digits: Mapped[Txt]
     money: Mapped[Txt]
@@ -116,3 +118,48 @@ class Paper(Base):
     sha256: Mapped[Txt]
     size: Mapped[int]
     body: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+
+
+class Letterhead(Base):
+    """What the letters of a unit say of it from a moment on; append-only by trigger."""
+
+    __tablename__ = "paper_letterhead"
+
+    id: Mapped[Key]
+    unit: Mapped[Txt] = mapped_column(index=True)  # asked for each letter
+    address: Mapped[Txt]
+    prefix: Mapped[Txt]  # of the numbers of its letters
+    owner: Mapped[Txt]  # the office that answers for them
+    contact: Mapped[Txt]
+    signer: Mapped[Txt]  # of those that nobody signs in a task; empty: who heads the unit
+    post: Mapped[Txt]
+    emblem: Mapped[bytes] = mapped_column(LargeBinary)
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
+class KeptLetter(Base):
+    """A letter of a finished task as it was printed; append-only by trigger, and the last print of each stands."""
+
+    __tablename__ = "paper_letter"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read together
+    task_id: Mapped[Txt]
+    kind: Mapped[Txt]
+    mark: Mapped[Txt]  # which completion of the task, and which correction of its decision
+    version: Mapped[Txt]
+    letterhead: Mapped[Ref]  # 0: the usual one
+    pdf_sha256: Mapped[Txt]
+    docx_sha256: Mapped[Txt]
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    docx: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)
+    actor: Mapped[Txt]  # who has asked for it
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+    @property
+    def hashes(self) -> dict[str, str]:
+        """Those of its files by their suffixes."""
+        return {"pdf": self.pdf_sha256, "docx": self.docx_sha256}

@@ -1,4 +1,4 @@
-"""Forms and books as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
+"""Forms, books and letters as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
 
 from __future__ import annotations
 
@@ -20,6 +20,7 @@ import orjson
 
 from workflows.papers.breaks import marked
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
+from workflows.papers.letter_layout import Letter
 from workflows.papers.passages import Appendix, Book, Passage
 from workflows.papers.sheets import DRAFT, Forms, Row, Sheet, Table
 from workflows.papers.style import BUNDLED_FONT, Style, points_of, shipped_source
@@ -44,7 +45,7 @@ def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
         NotPrinted: The template fails, or needs too much time or memory.
     """
     sheets = [_with_words(one) for one in (*forms.summary, *forms.briefs)]
-    return _set(forms, style, content, {"sheets": sheets, "book": None}, SECONDS)
+    return _set(forms, style, content, {"sheets": sheets}, SECONDS)
 
 
 def as_pdf_book(book: Book, style: Style, content: bytes) -> tuple[bytes, list[int]]:
@@ -61,11 +62,27 @@ def as_pdf_book(book: Book, style: Style, content: bytes) -> tuple[bytes, list[i
         "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
     }
     style = style if style.sets_books else replace(style, source=shipped_source())
-    made = _set(book.forms, style, content, {"sheets": [], "book": said}, 2 * SECONDS)
+    made = _set(book.forms, style, content, {"book": said}, 2 * SECONDS)
     pages = [int(one) for found in _PAGES.findall(made)[-1:] for one in found.split()]
     if len(pages) != len(book.entries):
         raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
     return made, pages
+
+
+def as_pdf_letter(letter: Letter, style: Style) -> bytes:
+    """Return a letter.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    blocks = [
+        _table_with_words(one)
+        if isinstance(one, Table)
+        else replace(one, text=marked(one.text, places=True), label=marked(one.label))
+        for one in letter.blocks
+    ]
+    style = style if style.sets_letters else replace(style, source=shipped_source())
+    return _set(letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS)
 
 
 def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object], seconds: int) -> bytes:
@@ -76,10 +93,13 @@ def _set(forms: Forms, style: Style, content: bytes, pages: Mapping[str, object]
         "title": forms.imprint.title,
         "foot": forms.foot,
         "mark": DRAFT if forms.is_draft else None,
-        "qr": None if forms.is_draft else list(qr_code(forms.imprint.address)),
+        "qr": list(qr_code(forms.imprint.address)) if forms.has_qr else None,
         "fonts": [style.font, BUNDLED_FONT],
         "points": points_of(style.font),
         "digits": list(style.number("0123456789")),
+        "sheets": [],
+        "book": None,
+        "letter": None,
         **pages,
     }
     order = {

@@ -107,3 +107,8 @@ class Forms:
     def is_draft(self) -> bool:
         """Whether they show a working copy."""
         return not self.imprint.code
+
+    @property
+    def has_qr(self) -> bool:
+        """Whether a page checks them."""
+        return not self.is_draft and bool(self.imprint.address)

@@ -11,8 +11,8 @@ from typing import Final
 
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
-SHIPPED: Final = "2571.5"
-"""The version that comes with the product; it changes with its layout, `forms.typ` and what the forms say."""
+SHIPPED: Final = "2571.6"
+"""The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
@@ -46,12 +46,18 @@ def shipped_book() -> str:
     return Path(__file__).with_name("book.txt").read_text("utf-8")
 
 
+def shipped_letters() -> str:
+    """Return the layout of letters and minutes that comes with the product."""
+    return Path(__file__).with_name("letters.txt").read_text("utf-8")
+
+
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Style:
     """One version of the forms."""
 
     version: str = SHIPPED
     layout: str = field(default_factory=shipped_layout, repr=False)
+    letters: str = field(default_factory=shipped_letters, repr=False)
     source: str = field(default_factory=shipped_source, repr=False)
     digits: Digits = Digits.THAI
     money: MoneyUnit = MoneyUnit.BAHT
@@ -62,6 +68,11 @@ class Style:
     def sets_books(self) -> bool:
         """Whether its template knows the plan book; else the one of the product sets that."""
         return "forms.book" in self.source
+
+    @property
+    def sets_letters(self) -> bool:
+        """The same of letters."""
+        return "forms.letter" in self.source
 
     @property
     def money_word(self) -> str:

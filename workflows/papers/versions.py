@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from typing import Final
 
 import orjson
-from sqlalchemy import func, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from workflows.content.rows import SCHEMA
@@ -16,12 +16,22 @@ from workflows.papers.errors import FontRefused
 from workflows.papers.forms import BookFormat, Format, printed, printed_book
 from workflows.papers.models import Font, Template
 from workflows.papers.sheets import Imprint
-from workflows.papers.style import BUNDLED_FONT, Digits, MoneyUnit, Style, shipped_layout, shipped_source
+from workflows.papers.style import (
+    BUNDLED_FONT,
+    SHIPPED,
+    Digits,
+    MoneyUnit,
+    Style,
+    shipped_layout,
+    shipped_letters,
+    shipped_source,
+)
 from workflows.plans.models import Cycle, Document
 
 LARGEST_FONT: Final = 3 * 1024**2
 MOST_FONTS: Final = 50
 LONGEST_PAGE: Final = 50
+_CYCLES: Final = 6
 _TRIED: Final = 2
 """Versions of the installation that are tried before the one that comes with the product."""
 _SAMPLE: Final = (
@@ -36,12 +46,32 @@ _SAMPLE: Final = (
 )
 
 
-def styles_for(session: Session, document: Document) -> list[Style]:
-    """Return the version in force for a plan, then those to fall back on; a unit's own come before those for all."""
-    year = session.get_one(Cycle, document.cycle_id).fiscal_year
-    fitting = select(Template).where(Template.unit.in_(("", document.unit)), Template.from_year <= year)
-    newest = fitting.order_by(Template.unit.desc(), Template.from_year.desc(), Template.id.desc()).limit(_TRIED)
+def styles_for(session: Session, document: Document, *, at: dt.datetime | None = None) -> list[Style]:
+    """Return the version in force for a plan, now or `at` a moment, then those to fall back on."""
+    fitting = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+    newest = (fitting if at is None else fitting.where(Template.at <= at)).limit(_TRIED)
     return [*(style_of(session, one) for one in session.scalars(newest).all()), Style()]
+
+
+def cycles_held(session: Session, some: Sequence[Template]) -> dict[str, list[str]]:
+    """Return by version the names of the newest cycles for which it is in force, in its unit or in all others."""
+    cycles = session.scalars(select(Cycle).order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
+    held: dict[str, list[str]] = {}
+    for unit in {"", *(one.unit for one in some)}:
+        for cycle in reversed(cycles):
+            found = session.execute(
+                _fitting(unit, cycle.fiscal_year).with_only_columns(Template.id, Template.unit).limit(1)
+            ).first()
+            if (found.unit if found else "") == unit:
+                held.setdefault(str(found.id) if found else SHIPPED, []).append(cycle.name)
+    return held
+
+
+def _fitting(unit: str, year: int) -> Select[Template]:
+    """Return the question for the versions of a year, the best first; a unit's own come before those for all."""
+    holds = (Template.from_year <= year, func.coalesce(Template.to_year, year) >= year)
+    best = (Template.unit.desc(), Template.from_year.desc(), Template.id.desc())
+    return select(Template).where(Template.unit.in_(("", unit)), *holds).order_by(*best)
 
 
 def style_of(session: Session, template: Template) -> Style:
@@ -50,6 +80,7 @@ def style_of(session: Session, template: Template) -> Style:
     return Style(
         version=str(template.id or 0),
         layout=template.layout or shipped_layout(),
+        letters=template.letters or shipped_letters(),
         source=template.source or shipped_source(),
         digits=Digits(template.digits),
         money=MoneyUnit(template.money),

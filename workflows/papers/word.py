@@ -9,6 +9,7 @@ from html import escape
 from itertools import groupby
 from typing import Final
 
+from workflows.files.images import PNG_START
 from workflows.papers.pdf import qr_code
 from workflows.papers.sheets import DRAFT, Cell, Forms, Sheet, Table
 from workflows.papers.style import BUNDLED_FONT, Digits, Style, points_of
@@ -57,32 +58,41 @@ def as_word(forms: Forms, style: Style) -> bytes:
     return packed("".join(sheets(every, style)) + section_end(style, wide=every[-1].wide, is_last=True), forms, style)
 
 
-def packed(body: str, forms: Forms, style: Style, *, book_styles: str = "") -> bytes:
-    """Return the file of a body; that of a book has a cover without a number, and lets Word count its pages anew."""
+def packed(body: str, forms: Forms, style: Style, *, book_styles: str = "", emblem: bytes | None = None) -> bytes:
+    """Return the file of a body; a book lets Word count its pages anew, a letter has an `emblem`, be it empty.
+
+    The first page of either has no number.
+    """
     font, size = escape(named_font(style)), size_of(style)
     page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
+    is_letter = emblem is not None
     own = {
         "styles": _styles(font, size, book_styles),
-        "header": _header(forms, font, page),
+        "header": _header(forms, font, run("- ", size) + page + run(" -\n", size) if is_letter else page),
         "footer": _footer(forms, size),
-        **({"cover": _header(forms, font, ""), "settings": _SETTINGS} if book_styles else {}),
+        **({"cover": _header(forms, font, "")} if book_styles or is_letter else {}),
+        **({"settings": _SETTINGS} if book_styles else {}),
     }
+    pictures = {f"emblem.{'png' if emblem.startswith(PNG_START) else 'jpeg'}": emblem} if emblem else {}
     parts = {
         "[Content_Types].xml": _types(own),
         "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
-        "word/_rels/document.xml.rels": _relations({name: f"{name}.xml" for name in own}),
+        "word/_rels/document.xml.rels": _relations(
+            {name: f"{name}.xml" for name in own} | {"image": name for name in pictures}  # noqa: B035 (one at most)
+        ),
         "word/document.xml": f"<w:document {_NAMES}><w:body>{body}</w:body></w:document>",
         **{f"word/{name}.xml": xml for name, xml in own.items()},
     }
+    if forms.has_qr:
+        parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
+        pictures["qr.png"] = qr_code(forms.imprint.address)
     file = io.BytesIO()
     with zipfile.ZipFile(file, "w") as archive:
-        if not forms.is_draft:
-            parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
         for name, xml in parts.items():
             declared = f'<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n{xml}'
             archive.writestr(zipfile.ZipInfo(name), declared, zipfile.ZIP_DEFLATED)
-        if not forms.is_draft:
-            archive.writestr(zipfile.ZipInfo("word/qr.png"), qr_code(forms.imprint.address))
+        for name, picture in pictures.items():
+            archive.writestr(zipfile.ZipInfo(f"word/{name}"), picture)
     return file.getvalue()
 
 
@@ -95,16 +105,16 @@ def sheets(some: Sequence[Sheet], style: Style) -> Iterator[str]:
             yield from _sheet(sheet, size_of(style), breaks=number > 0)
 
 
-def section_end(style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False) -> str:
+def section_end(style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "") -> str:
     """Return what ends a section and describes its pages."""
+    margins = margins or f'w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}"'
     digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
     page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
     cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
     section = (
         f'<w:sectPr>{cover * has_cover}<w:headerReference w:type="default" r:id="header"/>'
         f'<w:footerReference w:type="default" r:id="footer"/><w:pgSz {page}/>'
-        f'<w:pgMar w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}" '
-        f'w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
+        f'<w:pgMar {margins} w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
         f"{'<w:titlePg/>' * has_cover}</w:sectPr>"
     )
     return paragraph("", spacing(0.05)) + section if is_last else paragraph("", spacing(0.05) + section)
@@ -211,7 +221,7 @@ def _footer(forms: Forms, size: int) -> str:
         "</v:rect></w:pict></w:r>"
     )
     said = run("\n".join(forms.foot), round(size * 0.75))
-    return f"<w:ftr {_NAMES}>{paragraph(('' if forms.is_draft else code) + said, spacing(0.7))}</w:ftr>"
+    return f"<w:ftr {_NAMES}>{paragraph(code * forms.has_qr + said, spacing(0.7))}</w:ftr>"
 
 
 def _styles(font: str, size: int, more: str) -> str:
@@ -240,6 +250,7 @@ def _types(parts: Iterable[str]) -> str:
     )
     return (
         f'<Types xmlns="{_OPEN}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
+        '<Default Extension="jpeg" ContentType="image/jpeg"/>'
         f'<Default Extension="rels" ContentType="{start}package.relationships+xml"/>'
         f'<Default Extension="xml" ContentType="application/xml"/>{"".join(each)}</Types>'
     )

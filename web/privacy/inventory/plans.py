@@ -65,6 +65,18 @@ TABLES: Final = (
         "plain:state,version,content_sha256,pdf_sha256,docx_sha256 data:troubles,pdf,docx",
         ("the plan as a book", OFFICE, "who reads the edition", f"{ARCHIVED}; of a working copy a day"),
     ),
+    table(
+        "paper_letter",
+        Way.BY_LAW,
+        "plain:task_id,kind,mark,version,pdf_sha256,docx_sha256,capacity data:pdf,docx person:actor",
+        ("letters and minutes as they were printed", OFFICE, PLAN, ARCHIVED),
+    ),
+    table(
+        "paper_letterhead",
+        Way.BY_LAW,
+        "plain:unit,prefix,post,emblem,capacity text:address,owner,contact name:signer person:actor",
+        ("what a unit's letters say of it", OFFICE, PLAN, ARCHIVED),
+    ),
     table("paper_file", Way.BY_LAW, "plain:format,name,sha256 data:body", RECORD),
     table(
         "paper_printing", Way.BY_LAW, "plain:code,state,version,capacity data:troubles text:reason person:actor", RECORD
@@ -72,7 +84,7 @@ TABLES: Final = (
     table(
         "paper_template",
         Way.BY_LAW,
-        "plain:unit,layout,source,digits,money,font,capacity text:note person:actor",
+        "plain:unit,layout,letters,source,digits,money,font,capacity text:note person:actor",
         ("who changed the official forms", OFFICE, "administrators, auditors", ARCHIVED),
     ),
     table("paper_font", Way.NONE, "plain:sha256,family,body", NOTHING),

@@ -1,0 +1,96 @@
+"""Letters from their layout: what is filled in, what is left out, and that both files say the same."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+import zipfile
+from dataclasses import replace
+
+import pytest
+from lxml import etree
+
+from workflows.papers.breaks import EDGE, marked
+from workflows.papers.errors import EmblemRefused, NotPrinted, Trouble
+from workflows.papers.forms import printed_letter
+from workflows.papers.letter_kinds import SORTS, LetterKind
+from workflows.papers.letter_layout import Block, fields_by_letter, letter_of, letters_of, sample_facts
+from workflows.papers.letterheads import check_emblem
+from workflows.papers.pdf import qr_code
+from workflows.papers.style import Digits, Style, shipped_source
+
+DAY = dt.date(2026, 3, 2)
+PICTURE = qr_code("an emblem")
+OWN = """[หนังสือขอข้อมูล]
+หัวหนังสือ = ที่ {เลขที่} | {ส่วนราชการ}
+บรรทัด = อ้างถึง | หนังสือของ{เจ้าของแผน} ที่ {หนังสือเวียน}
+รายการ = ข้อ 2 | {ข้อมูลที่ขอ}
+รายการ = ไม่มี | {หน่วยงานที่ขอข้อมูล}
+ย่อหน้า = ภายใน {วันครบกำหนด}นี้
+ลงชื่อ = | ({ผู้ลงนาม})
+"""
+TYPED = "ปี 2569 <b> & #panic() {แผน}"
+
+
+def said_in(docx: bytes) -> str:
+    with zipfile.ZipFile(io.BytesIO(docx)) as file:
+        body = etree.fromstring(file.read("word/document.xml"))
+    return "\n".join(" ".join(one.itertext()) for one in body.iter("{*}p") if any(one.itertext()))
+
+
+def test_lines_keep_their_order_and_those_without_facts_are_left_out() -> None:
+    sample = sample_facts(LetterKind.DATA_REQUEST, DAY)
+    said = {**sample.said, "หนังสือเวียน": "", "หน่วยงานที่ขอข้อมูล": (), "ข้อมูลที่ขอ": (f"{TYPED}\x0c",), "ส่วนราชการ": "ศาลากลาง"}
+    facts = replace(sample, said=said, emblem=PICTURE, is_draft=False)
+    asks = f'\n#assert.eq(forms.letter.blocks.at(2).text.replace("\\u{{200b}}", ""), "{TYPED}")'
+    style = Style(letters=OWN, source=shipped_source() + asks)
+
+    assert letter_of(facts, style).blocks == [
+        Block("head", "ศาลากลาง", "ที่ ตย ๐๐๑๗.๒/๑๒๓"),
+        Block("heading", "ข้อ ๒"),
+        Block("item", TYPED, "๑."),
+        Block("paragraph", "ภายใน ๓๑ มีนาคม ๒๕๖๙ นี้", stays=True),
+        Block("sign", "(ชื่อผู้ลงนาม)"),
+    ]
+    assert b"/Subtype/Image" in printed_letter("pdf", facts, style).replace(b" ", b"")
+    word = printed_letter("docx", facts, replace(style, digits=Digits.ARABIC))
+    assert said_in(word).split("\n")[:4] == ["ที่ ตย 0017.2/123", "ศาลากลาง", "ข้อ 2", f"1. {TYPED}"]
+    with zipfile.ZipFile(io.BytesIO(word)) as file:
+        assert (file.read("word/emblem.png"), "word/qr.png" in file.namelist()) == (PICTURE, False)
+        assert "ร่าง" not in file.read("word/cover.xml").decode()
+
+
+def test_no_line_breaks_within_a_year_or_the_number_of_an_edition() -> None:
+    assert marked("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(EDGE)[1::2] == ["แผน", "ฉบับที่ ๒", "พ.ศ. ๒๕๗๑–๒๕๗๕"]
+
+
+@pytest.mark.parametrize("kind", LetterKind)
+def test_every_field_that_a_letter_offers_can_be_named(kind: LetterKind) -> None:
+    known, sort = fields_by_letter(), SORTS[kind]
+    every = " ".join(f"{{{one}}}" for one in (*known[""], *sort.fields))
+    column = "\nคอลัมน์ = หัว | 1 | " + " ".join(f"{{{one}}}" for one in sort.columns) if sort.columns else ""
+
+    for style in (Style(), Style(letters=f"[{sort.name}]\nข้อความ = {every}{column}"), Style(letters=OWN)):
+        assert "{" not in said_in(printed_letter("docx", sample_facts(kind, DAY), style))
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong", "trouble", "line"),
+    [
+        ("{วันครบกำหนด}", "{มติ}", Trouble.WORD, 6),
+        ("ย่อหน้า", "คอลัมน์", Trouble.WORD, 6),
+        ("= | (", "= (", Trouble.SHAPE, 7),
+    ],
+    ids=range(3),
+)
+def test_a_fault_of_the_wording_names_its_line(right: str, wrong: str, trouble: Trouble, line: int) -> None:
+    with pytest.raises(NotPrinted) as refused:
+        letters_of(OWN.replace(right, wrong))
+
+    assert (refused.value.trouble, refused.value.line) == (trouble, line)
+
+
+@pytest.mark.parametrize("picture", [b"GIF89a", PICTURE[:40], PICTURE + bytes(600_000)], ids=range(3))
+def test_an_emblem_that_cannot_be_printed_is_refused(picture: bytes) -> None:
+    with pytest.raises(EmblemRefused):
+        check_emblem(picture, DAY)

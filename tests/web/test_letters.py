@@ -1,0 +1,248 @@
+"""A plan's letters from its first task to its announcement, and a new wording of them that two administrators make."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import io
+import zipfile
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+
+from tests.acceptance.story import LETTER, MEETING
+from tests.support.bodies import Bodies, fields_of
+from tests.support.drafting import LAMPANG as DRAFTED
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.unit.papers.test_letters import PICTURE, said_in
+from tests.web.for_two.conftest import SECOND
+from tests.web.for_two.test_ways_round import approve
+from tests.web.test_plan_files import send
+from workflows.content import commands
+from workflows.content.kinds import Project
+from workflows.papers import forms, letterheads
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.models import KeptLetter
+from workflows.papers.style import Style, shipped_layout, shipped_letters, shipped_source
+from workflows.plans.corrections import correct
+from workflows.plans.models import FileRead
+from workflows.plans.recorded import recorded_in
+
+UNIT = "TH-52"
+PLANNER, GOVERNOR = f"province_strategy@{UNIT}", f"governor@{UNIT}"
+HEAD = {"address": "ศาลากลางจังหวัดลำปาง\r\nถนนวชิราวุธดำเนิน", "prefix": "ลป 0017.2/", "owner": "สำนักงานจังหวัด"}
+
+
+@pytest.fixture(autouse=True)
+def _without_typesetter(monkeypatch: pytest.MonkeyPatch) -> None:
+    for module in (forms, letterheads):  # tests/unit/papers has the real one
+        monkeypatch.setattr(module, "as_pdf_letter", lambda letter, _style: f"%PDF-{letter}".encode())
+
+
+@pytest.fixture
+def story(database_url: str, tmp_path: Path) -> Iterator[Bodies]:
+    product = Product(database_url, tmp_path)
+    yield Bodies(product, tmp_path / "files")
+    product.close()
+
+
+def file_at(browser: Browser, address: str) -> bytes:
+    with browser.get(address) as answer:
+        assert answer.status_code == 200, address
+        return answer.data
+
+
+def lacks(docx: bytes, *wanted: str) -> list[str]:
+    said = said_in(docx)
+    return [f"{one} in {said}" for one in wanted if one not in said]
+
+
+def is_marked(docx: bytes) -> bool:
+    with zipfile.ZipFile(io.BytesIO(docx)) as file:
+        return 'string="ร่าง"' in file.read("word/header.xml").decode()
+
+
+def kinds(page: str) -> list[str]:
+    return html.fromstring(page).xpath("//@data-letter-kind")
+
+
+def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
+    story.open_cycle("TH-50", UNIT)
+    planner, letters = story.browser(PLANNER), f"/plans/{story.key(UNIT)}/letters"
+    governor, today = story.product.holder(GOVERNOR).name, story.product.day()
+
+    def letter(kind: str, query: str = "") -> bytes:
+        return file_at(planner, f"{letters}/{kind}.docx{query}")
+
+    def change_head(emblem: bytes = b"", **texts: str) -> tuple[int, str]:
+        sent = HEAD | texts | ({"emblem": (io.BytesIO(emblem), "ตรา.png")} if emblem else {})
+        answer = planner.post(f"/plans/{story.key(UNIT)}/letterhead", sent)
+        return answer.status_code, answer.text
+
+    story.do("decide_review", MEETING, "no_change", unit="TH-50", comment="แผนยังเหมาะสม")
+    story.do("sign_unchanged", LETTER, unit="TH-50")
+    unchanged = file_at(story.browser("nesdc@TH"), f"/plans/{story.key('TH-50')}/letters/unchanged.docx")
+    assert lacks(unchanged, "ครั้งที่ ๑/๒๕๖๘", "มีมติไม่ทบทวนแผน เนื่องจาก แผนยังเหมาะสม", "ศาลากลางจังหวัดเชียงใหม่") == []
+
+    status, refused = change_head(b"no picture", contact="โทร. 0 5426")
+    assert (status, "ไม่ใช่รูปภาพ" in refused, "โทร. 0 5426" in refused, change_head(address="")[0]) == (
+        422,
+        True,
+        True,
+        422,
+    )
+    assert change_head(PICTURE)[0] == 303
+    story.do("decide_review", MEETING, "revise", unit=UNIT)
+    asking = story.task("work_plan", UNIT)
+    story.post(asking, "/claim", {})
+    story.post(asking, "/draft", fields_of(story.page(asking)) | {"v:questions": "ยังพิมพ์ไม่จบ"})
+    (address,) = html.fromstring(story.page(asking).text).xpath("//*[@data-letter-kind]//a[@download]/@href")
+    draft = file_at(planner, address)
+    assert (lacks(draft, "๑. ยังพิมพ์ไม่จบ", "ที่ ลป ๐๐๑๗.๒/ว ...", f"({governor})"), is_marked(draft)) == ([], True)
+    assert "ยังพิมพ์ไม่จบ" not in said_in(file_at(story.browser(GOVERNOR), address))
+    assert story.browser("auditor@TH").get(address).status_code == 404
+
+    story.do("work_plan", {"note": "แผนงาน", "questions": "ผลผลิตปี 2568\nน้ำท่วม"}, unit=UNIT)
+    owed = story.task("return_data", UNIT)
+    with story.engine.reading() as read:
+        assert read.session.scalars(select(KeptLetter.kind)).all() == ["unchanged"], (
+            "neither a draft nor finishing keeps one"
+        )
+    story.clock.advance(minutes=1)
+    change_head(signer="นายรอง ลงนาม", post="รองผู้ว่าราชการจังหวัด")
+    (theirs,) = html.fromstring(story.page(owed).text).xpath("//*[@data-letter-kind]//a[@download]/@href")
+    agency = story.browser(owed.candidate_groups[0])
+    request, due = file_at(agency, theirs), Style().day(owed.due_at.date())
+    assert lacks(request, "๑. ผลผลิตปี 2568\n๒. น้ำท่วม", f"ภายในวันที่ {due}", f"({governor})", "ถนนวชิราวุธดำเนิน") == []
+    assert (letter("data-request"), is_marked(request)) == (request, False)
+    page = planner.get(letters)
+    assert hashlib.sha256(request).hexdigest() in page.text
+    for _twice in range(2):
+        assert planner.post(letters, fields_of(page, "/letters")).status_code == 303
+    (before,) = html.fromstring(planner.get(letters).text).xpath("//*[@data-replaced]//a[@download]/@href")
+    assert (file_at(planner, before), agency.get(before).status_code) == (request, 404)
+    assert lacks(letter("data-request"), "(นายรอง ลงนาม) รองผู้ว่าราชการจังหวัด") == []
+    assert PICTURE in letter("data-request"), "the emblem stays when no file is sent"
+
+    story.do("close_collection", unit=UNIT, comment="ปิดรับ")
+    story.do("analysis", {"summary": "วิเคราะห์"}, unit=UNIT)
+    story.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit=UNIT)
+    assert kinds(story.page(story.task("draft", UNIT)).text) == [], "there is nothing to answer"
+    story.do("draft", {"edition": story.upload(UNIT), "substance_changed": True}, unit=UNIT)
+    invited = [{"sector": "civil", "name": name} for name in ("นายมา ประชุม", "นางขาด ประชุม")]
+    meeting = {
+        "meeting_date": today + dt.timedelta(7),
+        "meeting_time": "09:30",
+        "place": "หอประชุม",
+        "channel": "hybrid",
+    }
+    story.do("plan_meeting", meeting | {"invitations": invited}, unit=UNIT)
+    returned = story.do("sign_invitation", {}, "return", unit=UNIT, comment="แก้ไข")
+    story.do("plan_meeting", meeting | {"invitations": invited}, unit=UNIT)
+    assert (kinds(story.page(returned).text), is_marked(letter("agenda"))) == ([], True)
+    story.do("sign_invitation", {"document_number": "ว ๘๑๒"}, "sign", unit=UNIT)
+    when = "วันจันทร์ที่ ๙ มีนาคม ๒๕๖๙ เวลา ๐๙.๓๐ น."
+    assert lacks(letter("invitation"), "ที่ ลป ๐๐๑๗.๒/ว ๘๑๒", f"{when} ณ หอประชุม และผ่านสื่อ", f"({governor})") == []
+    assert lacks(letter("agenda"), when, "ฉบับที่ ๑") + lacks(letter("invited"), "๒\nนางขาด ประชุม\nภาคประชาสังคม") == []
+    came = zip(story.task("hold_meeting", UNIT).variables["invited"], ("represented", "absent"), strict=True)
+    minutes = {"held_on": meeting["meeting_date"], "summary": "เห็นด้วย", "uninvited": [{"name": "นายจร"}]}
+    minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
+    minutes["opinions"] = [{"sector": "civil", "speaker": "นายมา ประชุม", "on_what": "น้ำ", "text": "ขอเพิ่มฝาย"}]
+    story.do("hold_meeting", minutes, unit=UNIT)
+    people = "ผู้มาประชุม\n๑. นายมา ประชุม (ผู้แทน)\nผู้ไม่มาประชุม\n๑. นางขาด ประชุม\nผู้เข้าร่วมประชุม\n๑. นายจร"
+    assert lacks(letter("minutes"), people, "เริ่มประชุมเวลา ๐๙.๓๐ น.", "นายมา ประชุม (น้ำ): ขอเพิ่มฝาย") == []
+    (opinion,) = story.task("answer", UNIT).variables["unanswered"]
+    story.do("answer", {"answers": [{"id": opinion["id"], "disposition": "declined", "reason": "มีแล้ว"}]}, unit=UNIT)
+    assert lacks(letter("opinions"), "ขอเพิ่มฝาย\nไม่รับ\nมีแล้ว") == []
+
+    resolved = story.do(
+        "committee_resolution", MEETING | {"observations": "เพิ่มแผนที่"}, "return", unit=UNIT, comment="ขาด"
+    )
+    assert lacks(letter("resolution"), "มติที่ประชุม ส่งกลับแก้ไข", "๑. เพิ่มแผนที่", "ฉบับที่ ๑") == []
+    with story.engine.unit_of_work(story.actor(resolved)) as uow:
+        said = MEETING | {"meeting_no": "2/2568", "outcome": "return", "comment": "ขาด", "observations": "เพิ่มแผนที่"}
+        correct(uow, resolved, recorded_in(uow.session, resolved.id)[0].standing.id, said, why="พิมพ์ผิด")
+    assert lacks(letter("resolution"), "ครั้งที่ ๒/๒๕๖๘", "เนื่องจาก พิมพ์ผิด") == []
+    assert lacks(letter("answers"), "เพิ่มแผนที่") == []
+    answers = [{"id": 1, "how": "answered", "proof": "หน้า 12"}]
+    story.do("amend", {"edition": story.upload(UNIT), "substance_changed": False, "remark_answers": answers}, unit=UNIT)
+    assert lacks(letter("answers"), "เรียน ประธานคณะกรรมการ", "ฉบับที่ ๒", "ชี้แจงแล้ว\nหน้า 12") == []
+    story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
+    for_all = ["agenda", "invitation", "data-request"]
+    assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
+    story.do("sign_submission", LETTER, "sign", unit=UNIT)
+    assert lacks(letter("submission"), "๒๐ มิถุนายน ๒๕๖๘", "ฉบับที่ ๒", "ครั้งที่ ๓/๒๕๖๘", "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙") == []
+    assert lacks(letter("committee-agenda", f"?task={resolved.id}"), "ครั้งที่ ๒/๒๕๖๘", "ฉบับที่ ๑") == []
+
+    while "screen" in story.open():
+        story.do("screen", {}, "approve")
+    for element, outcome in (
+        ("regional_review", "agree"),
+        ("policy_resolution", "agree"),
+        ("cabinet_resolution", "approve"),
+    ):
+        story.body(element, outcome)
+    story.do("circulate", LETTER)
+    story.do("announce", {"announced_on": today, "url": "https://lampang.example/2570", "notified": True}, unit=UNIT)
+    told = ("ประกาศจังหวัดลำปาง", "มีมติอนุมัติ เมื่อวันที่ ๒๐ มิถุนายน ๒๕๖๘", "example/2570", "ณ วันที่ ๒ มีนาคม พ.ศ. ๒๕๖๙")
+    assert lacks(letter("announcement"), *told) == []
+    assert set(kinds(story.browser("nesdc@TH").get(letters).text)) == set(LetterKind) - {LetterKind.UNCHANGED}
+    assert kinds(agency.get(letters).text) == ["announcement", *for_all]
+    unknown = ("minutes.pdf", "invited.pdf", "agenda.odt", "memo.pdf", "agenda.pdf?task=x")
+    assert {agency.get(f"{letters}/{one}").status_code for one in unknown} == {404}
+    assert "รายงานการประชุม.docx" in planner.get(f"/plans/{story.key(UNIT)}/files/readers").text
+
+
+def test_a_wording_is_previewed_on_a_real_plan_by_both_and_holds_for_its_cycles(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
+    admin, second = drafting.browser(drafting.holder("system_admin@TH").actor.id), drafting.browser(SECOND)
+    planner, letters = drafting.browser(drafting.holder(PLANNER).actor.id), f"/plans/{DRAFTED}/letters"
+    send(planner)
+    with drafting.engine.unit_of_work() as uow:
+        commands.add(uow, DRAFTED, Project(name="ฝายจริง"))
+    wording = shipped_letters().replace("จึงเรียนมาเพื่อโปรด", "จึงเรียนมาด้วยความเคารพ โปรด")
+    form = {"unit": "", "from_year": "2570", "to_year": "๒๕๗๑", "digits": "arabic", "money": "baht", "font": "Sarabun"}
+    form |= {"note": "ถ้อยคำใหม่", "source": shipped_source(), "layout": shipped_layout(), "letters": wording}
+    real = form | {"plan": DRAFTED}
+
+    for wrong, words in (
+        ({"sample": "docx"}, "ยังไม่ได้ส่งพิจารณาเนื้อหา"),
+        ({"sample": "letter-docx", "letter": "minutes"}, "ยังไม่มีหนังสือประเภทนี้"),
+        ({"to_year": "2569"}, "ตั้งแต่ 2570"),
+        ({"letters": "[ใบแจ้งมติ]\r\nข้อความ = {ผิด}"}, "บรรทัดที่ 2"),
+    ):
+        refused = admin.post("/forms", real | wrong)
+        assert (refused.status_code, words in refused.text, "ถ้อยคำใหม่" in refused.text) == (422, True, True)
+    drafting.act(DRAFTED, "draft", {"edition": 1})
+    for sample, words in (("docx", "ฝายจริง"), ("letter-docx", "ด้วยจังหวัดลำปาง")):
+        with admin.post("/forms", real | {"sample": sample}) as shown:
+            assert (lacks(shown.data, words), is_marked(shown.data)) == ([], True)
+    with drafting.engine.reading() as read:
+        assert len(read.session.scalars(select(FileRead)).all()) == 2
+
+    drafting.for_two()
+    waiting = admin.post("/forms", form).location
+    (preview,) = html.fromstring(second.get(waiting).text).xpath("//a[contains(@href, 'asked=')]/@href")
+    (asked,) = html.fromstring(second.get(preview).text).xpath("//form[@action='/forms']")
+    with second.post("/forms", dict(asked.form_values()) | {"plan": DRAFTED, "sample": "letter-docx"}) as shown:
+        assert lacks(shown.data, "ด้วยความเคารพ", "พ.ศ. 2571") == []
+    drafting.clock.advance(minutes=1)
+    assert "2570 ถึง 2571" in approve(drafting, second, "forms")
+    admin.post("/forms", form | {"to_year": "2570", "letters": shipped_letters()})
+    approve(drafting, second, "forms")
+
+    held = html.fromstring(admin.get("/forms").text).xpath("//*[@data-cycles]/text()")
+    assert ["ใช้กับรอบ" in one for one in held] == [False, True, False]
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(DRAFTED, "plan_meeting", meeting)
+    assert lacks(file_at(planner, f"{letters}/agenda.docx"), "จำนวน 1 โครงการ") == []
+    assert "ด้วยความเคารพ" in planner.get(f"/tasks/{drafting.task(DRAFTED, 'sign_invitation').id}").text
+    assert "ด้วยความเคารพ" not in said_in(file_at(planner, f"{letters}/data-request.docx")), (
+        "its task was finished before"
+    )

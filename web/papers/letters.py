@@ -1,0 +1,133 @@
+"""The letters and minutes of a plan: their page, their files, and printing one anew."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
+
+from flask import abort, flash, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.core.composition import Reading, composition, reading, transact
+from web.core.route_guards import signed_in
+from web.papers.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
+from web.papers.page import trouble_words
+from web.papers.views import ONE_AT_A_TIME, blueprint
+from web.plans.files import damaged
+from web.plans.page import may_draft, visible_document
+from web.plans.workspace import place_of
+from web.task_forms import FormSchemaError
+from web.tasks.drafts import find_draft
+from web.tasks.page import read_form
+from workflows.content.errors import SealBroken
+from workflows.papers.errors import NotPrinted
+from workflows.papers.letter_facts import Occasion
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.letters import SUFFIXES, bytes_kept, keep_letter, order_of, prints_of, standing
+from workflows.papers.models import KeptLetter
+from workflows.plans.cycles import plan_key
+from workflows.plans.models import Document, PlanFile
+
+_LETTERS: Final = "/plans/<cycle>/<unit>/letters"
+
+
+@blueprint.get(_LETTERS)
+@signed_in
+def letters(cycle: str, unit: str) -> str:
+    """List those that the person reads, with the hashes of those that are kept."""
+    with reading() as read:
+        return letters_page(read, visible_document(read, current_user, plan_key(cycle, unit)))
+
+
+@blueprint.get(f"{_LETTERS}/<kind>.<suffix>")
+@signed_in
+def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
+    """Answer the letter of a `task`, else the last of its kind; a `print` names one that has been replaced."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if suffix not in SUFFIXES:
+            abort(404)
+        prints = prints_of(read.session, document)
+    if "print" in request.args:
+        wanted = (request.args["print"], kind) if my_reader(document) in KNOWS_ALL else None
+        named = next((one for one in prints if (str(one.id), one.kind) == wanted), None) or abort(404)
+        return _answer_kept(document, named.id, suffix)
+    with reading() as read:
+        it = _asked(read, document, kind, request.args.get("task", ""))
+    try:
+        if it.is_draft:
+            return _answer_draft(it, suffix)
+        return _answer_kept(document, kept.id if (kept := standing(prints, it)) else _print(it), suffix)
+    except NotPrinted as error:
+        return _failed(document, error)
+
+
+@blueprint.post(_LETTERS)
+@signed_in
+def renew_letter(cycle: str, unit: str) -> Response:
+    """Print a letter from the same facts in today's letterhead and version; the print before it stays."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if not may_draft(current_user, document):
+            raise NotAuthorized
+        it = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+    if it.is_draft:
+        abort(404)
+    try:
+        _print(it, replaces=request.form.get("print", 0, type=int))
+    except NotPrinted as error:
+        return _failed(document, error)
+    flash(_("The letter is printed anew. The print before it is kept."), "done")
+    return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+
+
+def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasion:
+    found = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
+    return next((one for one in reversed(found) if task_id in {"", one.task.id}), None) or abort(404)
+
+
+def _answer_draft(it: Occasion, suffix: str) -> Response:
+    with reading() as read:
+        order = order_of(read, _as_typed(read, it))
+    with ONE_AT_A_TIME:
+        made = order.print(suffix)[0][suffix]
+    return answer_letter(it.document, it.kind, suffix, made, is_draft=True)
+
+
+def _as_typed(read: Reading, it: Occasion) -> Occasion:
+    """Return a draft with what its form holds for whoever does the task; others read no unfinished text."""
+    task, me = read.tasks.get(it.task.id), current_user
+    draft, given = find_draft(read.session, task.id), {}
+    with suppress(FormSchemaError):
+        if (form := read_form(read, task)) is not None:
+            typed = draft.typed if draft is not None and draft.person_id == me.person_id else None
+            given = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
+    does_it = task.is_offered_to(me.person_id, me.actor.groups)
+    return replace(it, task=task, given=given, by=me.actor if does_it else None)
+
+
+def _print(it: Occasion, *, replaces: int | None = None) -> int:
+    with reading() as read:
+        order = order_of(read, it, anew=replaces is not None)
+    with ONE_AT_A_TIME:
+        files, style = order.print(*SUFFIXES)
+    return transact(lambda uow: keep_letter(uow, it, files, (style.version, order.letterhead), replaces=replaces))
+
+
+def _answer_kept(document: Document, kept_id: int, suffix: str) -> Response:
+    with reading() as read:
+        kept = read.session.get_one(KeptLetter, kept_id)
+        try:
+            made = bytes_kept(kept, suffix)
+        except SealBroken:
+            return damaged(PlanFile(sha256=kept.hashes[suffix]))
+    return answer_letter(document, LetterKind(kept.kind), suffix, made, is_draft=False)
+
+
+def _failed(document: Document, error: NotPrinted) -> Response:
+    flash(trouble_words(error.trouble, error.said, error.line), "late")
+    return redirect(url_for("papers.letters", **place_of(document.plan_key)), code=303)

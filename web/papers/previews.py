@@ -1,0 +1,101 @@
+"""A paper in a version that is not in force yet: of invented content, or of a real plan and then marked as a draft."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading
+from web.papers.letter_page import NAMES, answer_letter, readable_letters
+from web.papers.page import FORMATS
+from web.papers.views import ONE_AT_A_TIME, answer_paper
+from web.plans.files import readable_file
+from web.plans.page import visible_document
+from workflows.papers import versions
+from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format, paper_name, printed_letter
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.letter_layout import sample_facts
+from workflows.papers.letters import order_of
+from workflows.papers.manuscripts import manuscript_of
+from workflows.papers.style import Style
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState, FileRole
+
+LETTERS: Final = {str(kind): name for kind, name in NAMES.items()}
+_OF_LETTER: Final = "letter-"
+SAMPLES: Final[Mapping[str, str | LazyString]] = {
+    **{form: FORMATS[form] for form in Format},
+    BookFormat.PDF: _l("Book as PDF"),
+    BookFormat.DOCX: _l("Book as Word"),
+    f"{_OF_LETTER}pdf": _l("Letter as PDF"),
+    f"{_OF_LETTER}docx": _l("Letter as Word"),
+}
+_MOST_PLANS: Final = 300  # of three cycles
+
+
+def plans_to_preview(read: Reading) -> dict[str, str]:
+    """Return the newest plans that have begun, by their keys."""
+    begun = select(Document.plan_key, Document.title).where(Document.opened_at.is_not(None))
+    found = read.session.execute(begun.order_by(Document.cycle_id.desc(), Document.unit).limit(_MOST_PLANS))
+    return {"": _("an invented plan"), **{key: title for key, title in found}}  # noqa: C416 (rows are no pairs to mypy)
+
+
+def preview(style: Style, sample: str, *, plan: str, kind: LetterKind, day: dt.date) -> Response | str:
+    """Answer a paper; where a plan has nothing for it, return why.
+
+    Raises:
+        NotPrinted: The version fails.
+    """
+    suffix = sample.rpartition("-")[2]
+    if sample.startswith(_OF_LETTER):
+        if plan:
+            return _of_letter(style, plan, kind, suffix)
+        with ONE_AT_A_TIME:
+            made = printed_letter(suffix, sample_facts(kind, day), style)
+    else:
+        form = Format(sample) if sample in set(Format) else BookFormat(sample)
+        if plan:
+            return _of_content(style, plan, form)
+        with ONE_AT_A_TIME:
+            made = versions.sample_of(style, day, sealed=True, form=form)
+    saved_as = {"Content-Disposition": f"attachment; filename=sample.{suffix}"}
+    return Response(made, mimetype=MEDIA_TYPES[suffix], headers=saved_as)
+
+
+def _of_letter(style: Style, plan: str, kind: LetterKind, suffix: str) -> Response | str:
+    with reading() as read:
+        document = visible_document(read, current_user, plan)
+        if not (found := readable_letters(read, document, kind)):
+            return _("This plan has no such letter yet. Choose another plan or letter.")
+        facts = replace(order_of(read, found[-1], anew=True).facts, is_draft=True)
+    with ONE_AT_A_TIME:
+        made = printed_letter(suffix, facts, style)
+    return answer_letter(document, kind, suffix, made, is_draft=True)
+
+
+def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response | str:
+    with reading() as read:
+        document = visible_document(read, current_user, plan)
+        sealed = select(PlanFile.id).join(Edition, Edition.id == PlanFile.edition_id).order_by(Edition.number.desc())
+        its = (PlanFile.document_id == document.id, PlanFile.role == FileRole.CONTENT)
+        last = read.session.scalar(sealed.where(*its, Edition.state != EditionState.DRAFT).limit(1))
+        if last is None:
+            return _("This plan has not sent on any content that was written here. Choose another plan.")
+        file = readable_file(read, plan, last)[1]
+        real = manuscript_of(read.session, file, site="", now=read.now)
+    tried = replace(real, styles=[style], imprint=replace(real.imprint, code="", address=""))
+    with ONE_AT_A_TIME:
+        if isinstance(form, Format):
+            name, made = paper_name(document.level, form), tried.print(form)[0]
+        else:
+            name, made = form.file_name, tried.print_book(lambda _version, _error: None)[0][form]
+    return answer_paper(file, f"ตัวอย่าง {name}", form.suffix, made)

@@ -1,0 +1,76 @@
+"""What a unit's letters say of it: address, the start of their numbers, who signs, its emblem."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.content.working_copy import POLICY
+from workflows.files.images import size_of
+from workflows.organization.models import Unit
+from workflows.organization.titles import position_title
+from workflows.papers.errors import EmblemRefused, NotPrinted
+from workflows.papers.letter_kinds import LetterKind
+from workflows.papers.letter_layout import letter_of, sample_facts
+from workflows.papers.models import Letterhead
+from workflows.papers.pdf import as_pdf_letter
+from workflows.papers.style import Style
+from workflows.plans.documents import drafters_of
+from workflows.plans.models import Document
+from workflows.plans.states import Level
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+TEXTS: Final = ("address", "prefix", "owner", "contact", "signer", "post")
+LARGEST_EMBLEM: Final = 500 * 1024
+_PIXELS: Final = range(1, 4_001)
+
+
+def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Letterhead:
+    """Return that of a plan's unit at a moment; before it had one its first, and without any the usual one."""
+    own = select(Letterhead).where(Letterhead.unit == document.unit).limit(1)
+    then = session.scalar(own.where(Letterhead.at <= at).order_by(Letterhead.id.desc()))
+    if found := then or session.scalar(own.order_by(Letterhead.id)):
+        return found
+    name = session.get_one(Unit, document.unit).name_th
+    usual = {
+        "address": f"ศาลากลาง{name}" if document.level == Level.PROVINCE else name,
+        "owner": position_title(session, drafters_of(document)),
+    }
+    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | usual)
+
+
+def check_emblem(picture: bytes, day: dt.date) -> None:
+    """Try a picture on a letter.
+
+    Raises:
+        EmblemRefused: It is no PNG or JPEG that can be printed, or too large.
+    """
+    pixels = size_of(picture)
+    if len(picture) > LARGEST_EMBLEM or pixels is None or any(one not in _PIXELS for one in pixels):
+        raise EmblemRefused
+    facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
+    try:
+        as_pdf_letter(letter_of(facts, Style()), Style())
+    except NotPrinted as error:
+        raise EmblemRefused from error
+
+
+def change_letterhead(uow: UnitOfWork, document: Document, texts: Mapping[str, str], emblem: bytes | None) -> None:
+    """Keep another one for all plans of a unit; without an `emblem` that stays as it is.
+
+    Raises:
+        NotAuthorized: The actor does not write its plans.
+    """
+    POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=drafters_of(document))
+    before = letterhead_of(uow.session, document, uow.now)
+    values = {**texts, "emblem": before.emblem if emblem is None else emblem}
+    if any(getattr(before, name) != value for name, value in values.items()):
+        by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+        uow.session.add(Letterhead(unit=document.unit, **values, **by))

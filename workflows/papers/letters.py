@@ -1,0 +1,185 @@
+"""The letters of a plan's tasks: printed when somebody first asks for one, and then kept with their hashes.
+
+Finishing a task does nothing for them: the audit trail has what it was finished with.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor, HistoryEntry, Task, TaskState
+from workflows.content.errors import SealBroken
+from workflows.files.intact import Damage
+from workflows.papers.forms import printed_letter
+from workflows.papers.letter_facts import Occasion, facts_of
+from workflows.papers.letter_kinds import SORTS, STEPS, Audience, LetterKind, Said, kinds_at
+from workflows.papers.letter_layout import Block, Facts, letter_of
+from workflows.papers.letterheads import letterhead_of
+from workflows.papers.manuscripts import in_first_of
+from workflows.papers.models import KeptLetter
+from workflows.papers.style import Digits, Style
+from workflows.papers.versions import styles_for
+from workflows.plans.answering import remarks_to_answer
+from workflows.plans.enclosures import INVITING, MEETING, SIGNING
+from workflows.plans.models import Decision, Document, Step
+from workflows.plans.reach import Reader
+from workflows.plans.states import Outcome, StepState
+from workflows.plans.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.values import mapping, rows, text
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+SUFFIXES: Final = ("pdf", "docx")
+_MOST: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class LetterOrder:
+    """What a printer needs of a letter, read once, so that no transaction is open while it prints."""
+
+    facts: Facts
+    styles: Sequence[Style]
+    letterhead: int
+
+    def print(self, *suffixes: str) -> tuple[dict[str, bytes], Style]:
+        """Return its files in the first version that does not fail, and that version.
+
+        Raises:
+            NotPrinted: All fail.
+        """
+        return in_first_of(self.styles, lambda style: {one: printed_letter(one, self.facts, style) for one in suffixes})
+
+
+def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
+    """Return the letters of a plan, or those of a kind, the oldest first; its open tasks have drafts."""
+    steps = STEPS if kind is None else SORTS[kind].steps
+    wanted = select(Step.task_id).where(
+        Step.document_id == document.id, Step.element_id.in_(steps), Step.state != StepState.CANCELLED
+    )
+    ids = read.session.scalars(wanted.order_by(Step.id).limit(_MOST)).all()
+    tasks, known = read.tasks.named(ids), dict[str, Sequence[HistoryEntry]]()
+    found = (one for task in ids if task in tasks for one in letters_of_task(read, document, tasks[task], known))
+    return [one for one in found if kind in {None, one.kind}]
+
+
+def letters_of_task(
+    read: UnitOfWork, document: Document, task: Task, known: dict[str, Sequence[HistoryEntry]] | None = None
+) -> Iterator[Occasion]:
+    """Yield those in which a task has ended, or will; `known` keeps the completions of each run."""
+    kinds = kinds_at(task.process_id, task.element_id)
+    if task.ended_at is None:
+        if kinds != [LetterKind.ANSWERS] or _is_to_answer(read.session, document, task):
+            yield from (
+                Occasion(kind=one, document=document, task=task, given={}, by=None, at=read.now) for one in kinds
+            )
+        return
+    if not kinds or task.state is not TaskState.COMPLETED or task.element_id == MEETING.element_id:
+        return
+    known = {} if known is None else known
+    if task.instance_id not in known:
+        known[task.instance_id] = read.history.latest(task.instance_id, limit=_MOST, kinds=("task_completed",))
+    line = next((one for one in known[task.instance_id] if one.details.get("task") == task.id), None)
+    if line is None or not _ends_in_letter(task, kinds[0], line.details):
+        return
+    given, by = mapping(line.details.get("variables")), Actor(line.actor, line.capacity)
+    done = Occasion(kind=kinds[0], document=document, task=task, given=given, by=by, at=line.at, mark=str(line.seq))
+    if LetterKind.RESOLUTION in kinds:
+        last = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
+        if (one := read.session.scalar(last)) is not None:
+            if one.outcome == Outcome.RECALLED:
+                return
+            done = replace(
+                done, decision=one, by=Actor(one.actor, one.capacity), at=one.at, mark=f"{line.seq}.{one.id}"
+            )
+    yield from (replace(done, kind=kind) for kind in kinds)
+
+
+def _is_to_answer(session: Session, document: Document, task: Task) -> bool:
+    return task.element_id == ANSWERS_POSTPONEMENT or bool(remarks_to_answer(session, document.plan_key))
+
+
+def _ends_in_letter(task: Task, kind: LetterKind, details: Mapping[str, object]) -> bool:
+    given = mapping(details.get("variables"))
+    if task.element_id in {INVITING, SIGNING}:
+        return Outcome.RETURN not in {details.get("outcome"), given.get("outcome")}
+    is_answered = any(text(row, "how") for row in rows(given.get("remark_answers")))
+    return kind is not LetterKind.ANSWERS or is_answered or task.element_id == ANSWERS_POSTPONEMENT
+
+
+def reads_letter(reader: Reader, it: Occasion) -> bool:
+    """Tell whether somebody who sees a plan reads one of its letters; drafts are its unit's own."""
+    if reader is Reader.OWN or it.is_draft:
+        return reader is Reader.OWN
+    audience, handed_in = SORTS[it.kind].audience, it.document.submitted_at
+    if reader is Reader.WATCHER or audience is Audience.ALL:
+        return True
+    has_gone_up = audience is Audience.ABOVE or it.task.element_id == ANSWERS_POSTPONEMENT
+    return reader is Reader.REVIEWER and (has_gone_up or (handed_in is not None and it.at <= handed_in))
+
+
+def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False) -> LetterOrder:
+    """Return what a letter is printed from: in the version and letterhead of its day, or `anew` of today."""
+    at = read.now if anew else it.at
+    head = letterhead_of(read.session, it.document, at)
+    return LetterOrder(facts_of(read, it, head), styles_for(read.session, it.document, at=at), head.id)
+
+
+def wording_of(read: UnitOfWork, it: Occasion) -> tuple[Said, list[Block]]:
+    """Return the facts of a letter and its lines as a page shows them, in Arabic digits."""
+    order = order_of(read, it)
+    letter, _style = in_first_of(order.styles, lambda one: letter_of(order.facts, replace(one, digits=Digits.ARABIC)))
+    return order.facts.said, [one for one in letter.blocks if isinstance(one, Block)]
+
+
+def prints_of(session: Session, document: Document) -> Sequence[KeptLetter]:
+    """Return all that was kept of a plan's letters, the newest first."""
+    kept = select(KeptLetter).where(KeptLetter.document_id == document.id)
+    return session.scalars(kept.order_by(KeptLetter.id.desc()).limit(_MOST)).all()
+
+
+def standing(prints: Sequence[KeptLetter], it: Occasion) -> KeptLetter | None:
+    """Return which of them is the letter; None until somebody has asked for it."""
+    return next((one for one in prints if (one.task_id, one.kind, one.mark) == (it.task.id, it.kind, it.mark)), None)
+
+
+def keep_letter(
+    uow: UnitOfWork, it: Occasion, files: Mapping[str, bytes], made_of: tuple[str, int], *, replaces: int | None
+) -> int:
+    """Keep a print with the version and letterhead that it is `made_of`, and return its id, or that of a faster one."""
+    session = uow.session
+    document = session.get_one(Document, it.document.id, with_for_update=True)
+    if (there := standing(prints_of(session, document), it)) is not None and there.id != replaces:
+        return there.id
+    kept = KeptLetter(
+        document_id=document.id, task_id=it.task.id, kind=it.kind, mark=it.mark, version=made_of[0],
+        letterhead=made_of[1], actor=uow.actor.id, capacity=uow.actor.capacity, at=uow.now, **files,
+        **{f"{suffix}_sha256": hashlib.sha256(body).hexdigest() for suffix, body in files.items()},
+    )  # fmt: skip
+    session.add(kept)
+    session.flush()
+    return kept.id
+
+
+def bytes_kept(kept: KeptLetter, suffix: str) -> bytes:
+    """Return a file of a print.
+
+    Raises:
+        SealBroken: It is not what its hash names.
+    """
+    body = kept.pdf if suffix == "pdf" else kept.docx
+    if hashlib.sha256(body).hexdigest() != kept.hashes[suffix]:
+        raise SealBroken(sha256=kept.hashes[suffix], damage=Damage.ALTERED)
+    return body
+
+
+def made_of_today(session: Session, document: Document, now: dt.datetime) -> tuple[str, int]:
+    """Return the version and the letterhead in which a letter would be printed anew."""
+    return styles_for(session, document)[0].version, letterhead_of(session, document, now).id
