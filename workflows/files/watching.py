@@ -62,6 +62,7 @@ class XmlWatcher:
         self._parser = expat.ParserCreate(namespace_separator=" ")
         self._parser.buffer_text = True
         self._parser.StartDoctypeDeclHandler = _no_doctype
+        self._parser.XmlDeclHandler = _known_encoding
         if element is not None:
             self._parser.StartElementHandler = element
         if end is not None:
@@ -157,6 +158,14 @@ def watcher_of(name: str, start: bytes, limits: Limits, check: Callable[[io.Byte
 
 def _no_doctype(*_told: object) -> None:
     raise FileRefused("Expected XML without a document type, but a part defines one.", reason="xml")
+
+
+def _known_encoding(_version: str, encoding: str | None, _standalone: int) -> None:
+    """Try it apart: the parser raises for it what cannot be told from a fault of a handler."""
+    try:
+        expat.ParserCreate(encoding).Parse(b"<")
+    except (LookupError, ValueError, expat.ExpatError) as error:
+        raise broken("an XML part of it names an unknown encoding") from error
 
 
 def _relationship(name: str, attributes: Attributes) -> None:
