@@ -23,7 +23,7 @@ if TYPE_CHECKING:
 
 @click.group("read")
 def command() -> None:
-    """Show what is read from a list, without storing anything or asking a database.
+    """Show what is read from a list or a document, without storing anything or asking a database.
 
     The exit status is 1 when the file cannot be read; what is odd about its lines is told with them.
     """
@@ -76,6 +76,32 @@ def indicators(*, file: Path, province: str, **how: Any) -> None:
     _tell("indicators", file, province, read=read, fields=_indicator, show=_show_indicators, **how)
 
 
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="Whose text it is: TH-52. Nothing depends on it.")
+@click.option("--json", "as_json", is_flag=True, help="For machines.")
+@language_option
+def documents(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
+    """Read a document of Word: its headings, paragraphs, lists and tables."""
+    from web.cli.read_documents import as_compared, show_text
+    from web.text.documents import refusal_words
+    from workflows.lists.documents.reading import read_text
+    from workflows.lists.errors import FileUnreadable
+    from workflows.lists.sheets import LARGEST
+
+    about = {"kind": "documents", "province": province}
+    with speaking(language), file.open("rb") as given:
+        try:
+            text = read_text(given.read(LARGEST + 1))
+        except FileUnreadable as error:
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            click.get_current_context().exit(1)
+        if as_json:
+            say_json({**about, "outcome": "read", **as_compared(text)})
+        else:
+            show_text(text)
+
+
 def _tell(
     kind: str,
     file: Path,
@@ -87,6 +113,7 @@ def _tell(
     as_json: bool,
     language: str | None,
 ) -> None:
+    from web.text.lists import refusal_words
     from workflows.lists.errors import FileUnreadable
     from workflows.organization.geography import areas_of_code
 
@@ -96,7 +123,7 @@ def _tell(
         try:
             found = read()
         except FileUnreadable as error:
-            _refuse(error, file.name, about, as_json=as_json)
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
             click.get_current_context().exit(1)
         if as_json:
             rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
@@ -106,10 +133,7 @@ def _tell(
             show_findings(len(found.lines), found.findings)
 
 
-def _refuse(error: FileUnreadable, name: str, about: Mapping[str, str], *, as_json: bool) -> None:
-    from web.text.lists import refusal_words
-
-    says = refusal_words(error, name)
+def _refuse(error: FileUnreadable, says: Sequence[str], about: Mapping[str, object], *, as_json: bool) -> None:
     if as_json:
         refusal = {"reason": str(error.reason), "says": says}
         say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], "findings": []})

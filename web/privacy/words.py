@@ -31,7 +31,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "web_one_time_link": _l("Invitations and links for a new password"),
     "web_throttle": _l("Failed attempts to sign in"),
     "web_task_draft": _l("Drafts that were not sent"),
-    "web_content_list": _l("Lists of projects and indicators that were sent"),
+    "web_content_list": _l("Lists and documents that were sent for a plan"),
     "web_staff_list": _l("Lists of staff that were sent"),
     "web_account_act": _l("What was done with accounts"),
     "web_audit_run": _l("Verifications and exports of the history"),

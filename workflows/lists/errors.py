@@ -16,6 +16,7 @@ class Reason(StrEnum):
     OLD_FORMAT = "old_format"  # a spreadsheet or document of a kind that is no longer read, such as .xls
     ENCRYPTED = "encrypted"
     NOT_A_LIST = "not_a_list"  # a PDF, a letter, a picture: `kind` among the facts says which
+    NOT_A_DOCUMENT = "not_a_document"  # the same where a text was asked for
     BROKEN = "broken"
     GARBLED = "garbled"  # its Thai letters were lost when it was saved
     TOO_LARGE = "too_large"

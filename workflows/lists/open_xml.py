@@ -22,7 +22,7 @@ def read_workbook(package: Package) -> Opened:
     Raises:
         FileUnreadable: It is broken or too large.
     """
-    main = next((target for kind, target in _related(package, "").values() if kind == "officeDocument"), None)
+    main = next((target for kind, target in related_parts(package, "").values() if kind == "officeDocument"), None)
     if main is None:
         raise broken("it names no main part")
     if (kind := _OTHERS.get(main.partition("/")[0])) is not None:
@@ -30,7 +30,7 @@ def read_workbook(package: Package) -> Opened:
     if not main.endswith(".xml"):
         raise old_format("spreadsheet")  # .xlsb, which only Excel itself reads well
     book, named = Book(), _sheets(package, main)
-    related = _related(package, main)
+    related = related_parts(package, main)
     for kind, target in related.values():
         if kind == "sharedStrings" and target in package:
             book.texts = _texts(package, target)
@@ -97,7 +97,7 @@ def _sheets(package: Package, main: str) -> _Named:
     return found
 
 
-def _related(package: Package, part: str) -> dict[str, tuple[str, str]]:
+def related_parts(package: Package, part: str) -> dict[str, tuple[str, str]]:
     """Return the parts that a part refers to, by id: the last word of their kind, and their name."""
     folder, file = posixpath.split(part)
     names, found = LocalNames(), dict[str, tuple[str, str]]()

@@ -91,7 +91,7 @@ TABLES: Final = (
         "web_content_list",
         Way.DELETED,
         "person:person_id text:name data:content,outcome",
-        ("a list of projects or indicators for a plan", OFFICE, "who writes the plan", "30 days unchanged"),
+        ("a list or a document for a plan", OFFICE, "who writes the plan", "30 days unchanged"),
     ),
     table("web_list_column", Way.NONE, "plain:office,kind,heading,field", NOTHING),
     table(

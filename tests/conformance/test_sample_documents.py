@@ -1,0 +1,26 @@
+"""The sample documents beside the project (`shared/samples/documents`) are read as their right answers say."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+from click.testing import CliRunner
+
+from web.cli import cli
+
+SAMPLES = Path(__file__).resolve().parents[3] / "shared" / "samples" / "documents"
+
+
+def test_each_sample_gives_its_right_answer() -> None:
+    if not SAMPLES.is_dir():
+        pytest.skip(f"NO CONFORMANCE TEST: the samples are not in {SAMPLES}")
+    for file in SAMPLES.glob("*.docx"):
+        right = json.loads(file.with_suffix(".expected.json").read_text(encoding="utf-8"))
+
+        read = json.loads(CliRunner().invoke(cli, ["read", "documents", str(file), "--json"]).stdout)
+
+        assert read["rows"] == right["rows"], file.name
+        found, wanted = ([(x["code"], x["at"], x.get("difference")) for x in one["findings"]] for one in (read, right))
+        assert found == wanted, file.name

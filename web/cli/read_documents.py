@@ -1,0 +1,40 @@
+"""What `saanphaen read documents` tells of a text, to people and to machines."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from web.cli.output import say
+from web.text.documents import note_words, notices_of
+from workflows.lists.documents.passages import Note, Passage, Shape, Text
+from workflows.thai import canonical
+
+
+def show_text(text: Text) -> None:
+    """Tell a passage a line, a heading after as many `#` as its level, and then the notes."""
+    for one in text.passages:
+        mark = "#" * one.level or one.label or "-" * (one.shape is Shape.ITEM)
+        for line in one.lines or [" ".join(f"{mark} {one.text}".split())]:
+            say(line)
+    for words in notices_of(text):
+        say(f"! {words}")
+
+
+def as_compared(text: Text) -> Mapping[str, object]:
+    """Return a text in the form in which what was read is compared: one blank for each gap, digits 0 to 9."""
+    return {"rows": list(map(_row, text.passages)), "findings": list(map(note_as_json, text.notes))}
+
+
+def note_as_json(note: Note) -> Mapping[str, object]:
+    """Return what is odd about a document, for machines."""
+    at = {"block": note.block} if note.table is None else {"table": note.table, "row": note.row}
+    told = {"text": note.text, "difference": note.difference}
+    return {"code": note.code, "at": at, **{key: one for key, one in told.items() if one}, "what": note_words(note)}
+
+
+def _row(one: Passage) -> Mapping[str, object]:
+    if one.shape is Shape.TABLE:
+        cells = [list(map(canonical, row)) for row in one.cells]
+        return {"kind": one.shape, "header_rows": one.header_rows, "cells": cells}
+    told = {"level": one.level, "label": canonical(one.label)}
+    return {"kind": one.shape, **{key: value for key, value in told.items() if value}, "text": canonical(one.text)}

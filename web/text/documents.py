@@ -1,0 +1,86 @@
+"""Documents of Word in words: why a file cannot be read, and what is odd about its text or was left out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from workflows.lists.documents.passages import MOST_CELLS, MOST_HEADINGS, MOST_PARAGRAPHS, Note, Odd, Text
+from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.sheets import LARGEST
+from workflows.thai import shortened
+
+_LONGEST_PLACE: Final = 60
+_SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
+_ORIGINAL: Final = _l("Send the document of Word (.docx) in which the text was typed.")
+_REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
+    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Look whether it was saved to the end, and send it again.")),
+    Reason.OLD_FORMAT: (_l("“%(file)s” is a document of an old kind (.doc or .rtf), which cannot be read."), _SAVE),
+    Reason.ENCRYPTED: (
+        _l("“%(file)s” is locked with a password."),
+        _l("Open it in Word, save a copy without a password, and send that file."),
+    ),
+    Reason.NOT_A_DOCUMENT: (_l("“%(file)s” is no document of Word."), _ORIGINAL),
+    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read to its end."), _SAVE),
+    Reason.TOO_LARGE: (
+        _l(
+            "“%(file)s” is larger than a document may be: %(paragraphs)s paragraphs and rows of tables, "
+            "%(cells)s cells, %(headings)s headings and %(megabytes)s MB."
+        ),
+        _l("Save its chapters as files of their own, without pictures, and send those."),
+    ),
+    "pdf": (_l("“%(file)s” is a PDF, whose text cannot be read reliably."), _ORIGINAL),
+    "scan": (_l("“%(file)s” holds only pictures, and no text."), _ORIGINAL),
+    "spreadsheet": (
+        _l("“%(file)s” is a workbook, not a document."),
+        _l("Take it in as a list of projects or indicators."),
+    ),
+    "open_document": (_l("“%(file)s” is a file of LibreOffice, not of Word."), _SAVE),
+    "text": (_l("“%(file)s” is plain text or a web page, not a document of Word."), _SAVE),
+}
+"""By the kind of the file, else by the reason."""
+_NOTES: Final[Mapping[Odd, LazyString]] = {
+    Odd.COMMENT: _l("A comment in the margin was left out: %(text)s"),
+    Odd.CONTENTS: _l("The table of contents was left out, up to “%(text)s”."),
+    Odd.EMBEDDED: _l("A file that is embedded here was left out; save the document anew in Word to have its text."),
+    Odd.FOOTNOTE: _l("A footnote was left out: %(text)s"),
+    Odd.FORMULA: _l("An equation was left out: %(text)s"),
+    Odd.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
+    Odd.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
+    Odd.PERSONAL_DATA: _l("A telephone or ID number stands here, and plans are published: %(text)s"),
+    Odd.PICTURE: _l("A picture, chart or shape was left out."),
+    Odd.PRINTED: _l("Not read, because it is printed from the plan's data; change it on the plan's pages: %(text)s"),
+    Odd.STRUCK: _l("Text that is struck through was left out: %(text)s"),
+    Odd.SYMBOL: _l("A special sign could not be read, and was left out."),
+    Odd.TEXT_BOX: _l("The text of a box was read as ordinary text; check its place."),
+    Odd.TOTAL_MISMATCH: _l("The total in row %(row)s of table %(table)s differs from the sum of its rows by %(text)s."),
+    Odd.TRACKED: _l("The document has tracked changes; it was read as if all were accepted."),
+}
+
+
+def refusal_words(error: FileUnreadable, file: str) -> list[str]:
+    """Return why a document cannot be read, what to do, and that nothing has changed, a sentence each."""
+    wrong, remedy = _REFUSALS.get(error.facts.get("kind")) or _REFUSALS[error.reason]
+    limits = {"paragraphs": MOST_PARAGRAPHS, "cells": MOST_CELLS, "headings": MOST_HEADINGS}
+    facts = {name: f"{most:,}" for name, most in limits.items()} | {"megabytes": f"{LARGEST // 1_000_000}"}
+    return [str(wrong) % {"file": file, **facts}, str(remedy), _("Nothing has been changed.")]
+
+
+def note_words(note: Note) -> str:
+    """Return what was found in one sentence, without its place."""
+    return str(_NOTES[note.code]) % {"text": note.text, "table": note.table, "row": note.row}
+
+
+def notices_of(text: Text) -> list[str]:
+    """Return all notes, each after the words by which a person finds its place in the document."""
+    printed = " · ".join(one.text for one in text.notes if one.code is Odd.PRINTED)
+    found = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
+    for note in (one for one in text.notes if one.code is not Odd.PRINTED):
+        near = text.passages[min(note.block, len(text.passages)) - 1]
+        words = shortened(near.text or near.lines[0], _LONGEST_PLACE)
+        found.append(note_words(note) if note.code is Odd.CONTENTS else f"“{words}”: {note_words(note)}")
+    return found

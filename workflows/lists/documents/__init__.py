@@ -1,0 +1,1 @@
+"""Reads the text of a document of Word as offices have it: headings, paragraphs, lists and tables."""

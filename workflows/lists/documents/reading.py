@@ -1,0 +1,151 @@
+"""Reads a file as a document of Word, by its content, whatever its name says."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import groupby, islice
+from typing import Final
+
+from workflows.lists.documents.body import Body
+from workflows.lists.documents.contents import with_typed_contents
+from workflows.lists.documents.elements import tree_of
+from workflows.lists.documents.headings import with_headings, with_styled_headings
+from workflows.lists.documents.numbering import Numbering
+from workflows.lists.documents.own_book import with_lists, without_printed
+from workflows.lists.documents.passages import MOST_HEADINGS, Note, Odd, Seen, Shape, Text, too_long
+from workflows.lists.documents.styles import Styles
+from workflows.lists.documents.totals import wrong_totals
+from workflows.lists.errors import FileUnreadable, Reason
+from workflows.lists.open_xml import related_parts
+from workflows.lists.opening import text_of
+from workflows.lists.packages import Package, broken
+from workflows.lists.personal_numbers import find_number
+from workflows.lists.sheets import LARGEST
+from workflows.thai import shortened, tidy
+
+_ASIDES: Final = ("footnote", "endnote", "comment")
+_OTHERS: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
+_IN_PIECES: Final = (Odd.HIDDEN_TEXT, Odd.STRUCK)
+_LONGEST_QUOTE: Final = 300
+
+
+def read_text(content: bytes) -> Text:
+    """Return the passages of a document, and what is odd about it or was left out.
+
+    Raises:
+        FileUnreadable: It is none that can be read; `reason` says why, `kind` among the facts what it is.
+    """
+    package = _opened(content)
+    main = _main_part(package)
+    parts = dict(related_parts(package, main).values())
+    if package.size_of(main) > LARGEST:
+        raise too_long()
+    body = tree_of(package, main)["body"]
+    if not body:
+        raise broken("its text is missing")
+    styles = Styles(tree_of(package, parts.get("styles")))
+    numbering = Numbering(tree_of(package, parts.get("numbering")), styles)
+    seen = Body(styles, numbering, dict(_asides(package, parts))).read(body)
+    kept, last = _with_text(without_printed(with_typed_contents(seen)))
+    if not kept:
+        is_scan = any(code is Odd.PICTURE for code, _text in last)
+        raise FileUnreadable("Expected a text, but there is none.", reason=Reason.EMPTY, kind="scan" * is_scan)
+    is_book = any(one.passage.mark for one in kept)
+    kept = with_styled_headings(list(with_lists(kept))) if is_book else with_headings(kept)
+    if sum(one.passage.shape is Shape.HEADING for one in kept) > MOST_HEADINGS:
+        raise too_long()
+    notes = [*_left_out([*(one.odd for one in kept), last]), *_checked(kept, is_book=is_book)]
+    return Text([one.passage for one in kept], sorted(notes, key=lambda one: one.block))
+
+
+def is_document(content: bytes, name: str) -> bool:
+    """Tell whether a file is meant as a text: by its content, and where that cannot be opened by its name."""
+    try:
+        return bool(_main_part(_opened(content)))
+    except FileUnreadable as error:
+        is_named = name.lower().endswith((".docx", ".docm", ".doc", ".odt", ".rtf"))
+        return error.facts.get("kind") == "document" or (is_named and error.facts.get("kind") != "spreadsheet")
+
+
+def _opened(content: bytes) -> Package:
+    try:
+        if text_of(content) is None:
+            return Package(content)
+    except FileUnreadable as error:
+        kind = str(error.facts.get("kind", "text"))
+        if kind == "document":  # .doc and .rtf
+            raise _another(kind, Reason.OLD_FORMAT) from error
+        if error.reason in {Reason.NOT_A_LIST, Reason.OLD_FORMAT, Reason.GARBLED}:
+            raise _another("text" if b"MIME-Version:" in content[:100] else kind) from error
+        raise too_long() if error.reason is Reason.TOO_LARGE else error from None
+    raise _another("text")
+
+
+def _main_part(package: Package) -> str:
+    if "content.xml" in package:
+        raise _another("open_document")
+    main = dict(related_parts(package, "").values()).get("officeDocument") if "_rels/.rels" in package else None
+    if main is None:
+        raise _another("archive")
+    if kind := _OTHERS.get(main.partition("/")[0]):
+        raise _another(kind)
+    return main
+
+
+def _another(kind: str, reason: Reason = Reason.NOT_A_DOCUMENT) -> FileUnreadable:
+    return FileUnreadable(f"Expected a document as .docx, but got another kind: {kind}.", reason=reason, kind=kind)
+
+
+def _asides(package: Package, parts: Mapping[str, str]) -> Iterator[tuple[tuple[str, str], str]]:
+    for name in _ASIDES:
+        for one in tree_of(package, parts.get(f"{name}s")).parts:
+            text = " ".join(paragraph.words() for paragraph in one.within(("p",)))
+            yield (f"{name}Reference", one.said("id")), shortened(text, _LONGEST_QUOTE)
+
+
+def _with_text(seen: Iterable[Seen]) -> tuple[list[Seen], list[tuple[Odd, str]]]:
+    """Return the passages that say something, each with the notes since the one before, and those after the last."""
+    kept: list[Seen] = []
+    odd: list[tuple[Odd, str]] = []
+    for one in seen:
+        odd += [note for note in one.odd if not one.is_contents or note[0] is not Odd.HIDDEN_TEXT]
+        is_chapter = one.passage.level and one.passage.label  # Word writes บทที่ 1, and the title follows
+        if not (one.passage.pieces or one.passage.cells or is_chapter):
+            continue
+        if one.is_contents:
+            odd.append((Odd.CONTENTS, one.passage.lines[-1] if one.passage.lines else one.passage.text))
+        else:
+            kept.append(replace(one, odd=odd))
+            odd = []
+    return kept, odd
+
+
+def _left_out(places: Sequence[Sequence[tuple[Odd, str]]]) -> Iterator[Note]:
+    told: set[Odd] = set()
+    for block, odd in enumerate(places, 1):
+        found: list[tuple[Odd, str]] = []
+        for code, same in groupby(odd, lambda one: one[0]):
+            texts = [text for _code, text in same]
+            texts = ["".join(texts)] if code in _IN_PIECES else texts[-1:] if code is Odd.CONTENTS else texts
+            found += [(code, text) for text in texts]
+        for code, text in dict.fromkeys(found):
+            if code is not Odd.TRACKED or code not in told:
+                told.add(code)
+                yield Note(code=code, block=block, text=shortened(tidy(text), _LONGEST_QUOTE))
+
+
+def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
+    """The book gives all headings within a chapter its last level."""
+    level, tables, before = 0, 0, ""
+    for block, passage in enumerate((one.passage for one in passages), 1):
+        numbers = filter(None, map(find_number, passage.lines or [passage.text]))
+        yield from (Note(code=Odd.PERSONAL_DATA, block=block, text=found[1]) for found in islice(numbers, 1))
+        if 0 < level < passage.level - 1 and not is_book:
+            yield Note(code=Odd.LEVEL_SKIPPED, block=block, text=passage.text)
+        if passage.shape is Shape.TABLE:
+            tables += 1
+            for row, difference, satang in wrong_totals(passage, before):
+                text = f"{difference.normalize():,f}"
+                yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
+        level, before = passage.level or level, passage.text

@@ -1,0 +1,77 @@
+"""Whether the totals of a table in a text are the sums of their rows."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from workflows.lists.amounts import SATANG, named_scale, read_number, says_nothing
+from workflows.lists.documents.passages import Passage
+from workflows.lists.other_rows import TOTAL
+from workflows.thai import canonical
+
+_NOT_ADDED: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
+_FEWEST_ROWS: Final = 2
+
+
+@dataclass(slots=True)
+class _Sum:
+    """Of a column, since some row."""
+
+    value: Decimal = Decimal(0)
+    rows: int = 0
+    is_known: bool = True
+
+    def add(self, text: str) -> None:
+        number = read_number(text)
+        self.value, self.rows = self.value + (number or 0), self.rows + (number is not None)
+        self.is_known &= number is not None or says_nothing(text)
+
+    def is_near(self, written: Decimal) -> bool:
+        """Figures with decimals were rounded, each by up to half of its last place."""
+        places = int(written.as_tuple().exponent)
+        slack = Decimal(self.rows + 1).scaleb(places) / 2 if written % 1 or self.value % 1 else 0
+        return abs(written - self.value) <= slack
+
+
+def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, int]]:
+    """Yield each wrong total: its row from 1, and written less computed in its last such column, also as satang."""
+    heads = table.cells[: table.header_rows]
+    columns = [" ".join(row[at] for row in heads) for at in range(len(table.cells[0]))]
+    added = [at for at, heading in enumerate(columns) if at and not _NOT_ADDED.search(heading)]
+    since, every, totals = ({at: _Sum() for at in added} for _kind in range(3))
+    for number, row in enumerate(table.cells[table.header_rows :], table.header_rows + 1):
+        if heads and row[0] and row[0] == heads[0][0]:  # the headings go on, or stand there again
+            continue
+        if not _is_total(row):
+            for at in added:
+                since[at].add(row[at])
+                every[at].add(row[at])
+            continue
+        found = [(at, _difference(row[at], since[at], every[at], totals[at])) for at in reversed(added)]
+        for at, difference in [one for one in found if one[1]][:1]:
+            yield (
+                number,
+                difference,
+                round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG),
+            )
+        for at in added:
+            totals[at].add(row[at])
+            since[at] = _Sum()
+
+
+def _is_total(row: Sequence[str]) -> bool:
+    return TOTAL.fullmatch(canonical(next(filter(None, row), ""))) is not None
+
+
+def _difference(text: str, *sums: _Sum) -> Decimal:
+    """A total may mean the rows since the last one, all rows, or the totals above it."""
+    written, meant = read_number(text), [one for one in sums if one.rows]
+    if written is None or "%" in text or not all(one.is_known for one in sums):
+        return Decimal(0)
+    if all(one.rows < _FEWEST_ROWS for one in meant) or any(one.is_near(written) for one in meant):
+        return Decimal(0)
+    return min((written - one.value for one in meant), key=abs)
