@@ -92,8 +92,8 @@ soak: setup system ## the reliability plans R1 to R18 in full, then the suite un
 	$(if $(R),,$(MAKE) zones)
 
 .PHONY: fuzz
-fuzz: setup ## 20,000 damaged diagrams through reader, gate and layout, and as many lists, pastes and oversized forms: for the night (FUZZ_SEED=7 takes others)
-	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/validation/test_fuzz.py tests/unit/workflows/test_list_fuzz.py tests/web/test_form_fuzz.py -n 2 -q --timeout=0
+fuzz: setup ## 20,000 damaged diagrams through reader, gate and layout, and as many lists, documents, pastes and oversized forms: for the night (FUZZ_SEED=7 takes others)
+	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/validation/test_fuzz.py tests/unit/workflows/test_list_fuzz.py tests/unit/workflows/test_document_fuzz.py tests/web/test_form_fuzz.py -n 2 -q --timeout=0
 
 .PHONY: zones
 zones: setup system ## the whole suite, with all cases and rounds of its short forms, under three time zones

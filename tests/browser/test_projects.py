@@ -11,6 +11,7 @@ from tests.browser.test_plan_page import PLANNER, prepared, product, site  # noq
 from tests.support.browser import Complaints, flaws, sign_in
 from tests.support.drafting import LAMPANG
 from tests.support.list_files import workbook
+from tests.support.word_files import PICTURE, document, p
 
 pytestmark = pytest.mark.browser
 
@@ -43,3 +44,22 @@ def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tm
     phone.locator("#new-name").fill("โครงการสร้างฝายน้ำ")
     expect(phone.locator("[data-similar] a")).to_have_text("สร้างฝาย")
     assert (flaws(phone), complaints.serious()) == ([], [])
+
+
+def test_text_from_word_goes_into_the_chapter_that_is_chosen(site: str, phone: Page, tmp_path: Path) -> None:  # noqa: F811
+    file = tmp_path / "plan.docx"
+    file.write_bytes(document(p("ฝนดี"), p(PICTURE)))
+    sign_in(phone, site, PLANNER)
+    phone.goto(f"{site}/plans/{LAMPANG}/content")
+    phone.locator("[value=template]").click()
+    phone.goto(f"{site}/plans/{LAMPANG}/import/text")
+    phone.locator("#file").set_input_files(file)
+    phone.locator("main .btn-primary").click()
+    phone.locator("#into").select_option(index=2)
+    phone.locator("#take [value=show]").click()
+    expect(phone.locator("[data-chapter=changed]")).to_have_count(1)
+    assert flaws(phone) == []
+    phone.locator("#take .btn-primary").click()
+    expect(phone.locator("#take")).to_have_count(0)
+    phone.locator("[data-chapter] a").click()
+    expect(phone.locator(".ProseMirror")).to_have_text("ฝนดี")

@@ -14,6 +14,7 @@ from tests.support.identities import Identity, identities
 from tests.support.turns import in_turn
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import LAMPANG, Walls
+from tests.support.word_files import document, p
 from web.core.access_terms import Answer, Route, Thing
 from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
@@ -47,6 +48,7 @@ NOT_IN_THE_WALLS: Final = {
     "projects.list_show",
     "projects.list_returned",
     "projects.list_columns",
+    "projects.text_show",
 }
 """The access table asks them for what is not there; a test of their own reads a project and a list that are."""
 NOTHING_TO_SHOW: Final = {"findings.pins"}
@@ -158,9 +160,10 @@ def test_reading_a_project_or_a_list_leaves_the_database_as_it_was(walls: Walls)
     sent = walls.ask(who, "POST", f"{plan}/import", {"file": (file, "a.xlsx")}).location
     listed = io.BytesIO("ชื่อโครงการ,งบประมาณ 2571\nสระ,500000\n".encode())
     theirs = walls.ask(who, "POST", f"{plan}/import", {"file": (listed, "b.csv")}).location
+    text = walls.ask(who, "POST", f"{plan}/import/text", {"file": (io.BytesIO(document(p("ก"))), "c.docx")}).location
     before = walls.dump()
 
-    for address in (project, f"{project}/remove", sent, f"{sent}/returned"):
+    for address in (project, f"{project}/remove", text, sent, f"{sent}/returned"):
         assert walls.ask(who, "GET", address).status_code == 200, address
     assert walls.ask(who, "GET", f"{theirs}/columns").status_code == 200
     assert set(differences(walls, before)) <= LEFT_BY_READING

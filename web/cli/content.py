@@ -1,4 +1,4 @@
-"""`saanphaen content`: what stands inside a plan: take lists in, show it, write it out."""
+"""`saanphaen content`: what stands inside a plan: take lists and text in, show it, write it out."""
 
 from __future__ import annotations
 
@@ -10,6 +10,7 @@ import click
 from web.cli.language import language_option, speaking
 
 if TYPE_CHECKING:
+    from workflows.content.imports.chapters import TextProposal
     from workflows.content.imports.proposal import Proposal
     from workflows.content.queries import EditionContent
     from workflows.papers.errors import NotPrinted
@@ -34,21 +35,31 @@ def command() -> None:
 @command.command("import")
 @click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
 @click.option("--plan", required=True, metavar="KEY", callback=_plan_key, help="Into whose working copy.")
-@click.option("--kind", type=click.Choice(["projects", "indicators"]), help="Default: what the file looks like.")
+@click.option(
+    "--kind", type=click.Choice(["projects", "indicators", "text"]), help="Default: what the file looks like."
+)
 @click.option("--dry-run", is_flag=True, help="Only tell what would be done.")
 @_json
 @language_option
 def import_(*, file: Path, plan: str, kind: str | None, dry_run: bool, as_json: bool, language: str | None) -> None:
-    """Take a list of projects or indicators, or an exported workbook, into a plan.
+    """Take a list of projects or indicators, an exported workbook, or the text of a document of Word into a plan.
 
-    What the plan has already is found again, and what the list does not name stays. The exit status is 1 when lines or
-    cells were not taken; the others are.
+    What the plan has already is found again; what the file does not name stays, and so does what people have typed.
+    The exit status is 1 when some of the file was not taken; the rest is.
     """
-    from web.cli.content_reports import tell_import
+    from web.cli.content_reports import tell_import, tell_text
+    from workflows.lists.documents.reading import is_document
+    from workflows.lists.sheets import LARGEST
 
-    with speaking(language):
-        proposal = _import(file, plan, kind, dry_run=dry_run)
-        tell_import(proposal, done=not dry_run, as_json=as_json)
+    with speaking(language), file.open("rb") as given:
+        content = given.read(LARGEST + 1)
+        proposal: Proposal | TextProposal
+        if kind == "text" or (kind is None and is_document(content, file.name)):
+            proposal = _import_text(content, file.name, plan, dry_run=dry_run)
+            tell_text(plan, proposal, done=not dry_run, as_json=as_json)
+        else:
+            proposal = _import(content, file.name, plan, kind, dry_run=dry_run)
+            tell_import(proposal, done=not dry_run, as_json=as_json)
     click.get_current_context().exit(0 if proposal.is_whole else 1)
 
 
@@ -177,7 +188,23 @@ def _tell_failed(version: str, error: NotPrinted) -> None:
     click.echo(f"{version}: {error.message}", err=True)
 
 
-def _import(file: Path, plan: str, kind: str | None, *, dry_run: bool) -> Proposal:
+def _import_text(content: bytes, name: str, plan: str, *, dry_run: bool) -> TextProposal:
+    from web.cli.context import opened
+    from web.text.documents import refusal_words
+    from workflows.content.imports.chapters import Choices
+    from workflows.content.imports.taking import preview_text, take_text
+    from workflows.lists.documents.reading import read_text
+    from workflows.lists.errors import FileUnreadable
+
+    try:
+        text = read_text(content)
+    except FileUnreadable as error:
+        raise click.ClickException(" ".join(refusal_words(error, name))) from error
+    with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as unit:
+        return (preview_text if dry_run else take_text)(unit, plan, text, Choices())
+
+
+def _import(content: bytes, name: str, plan: str, kind: str | None, *, dry_run: bool) -> Proposal:
     from web.cli.context import opened
     from web.projects.import_store import remembered
     from web.text.lists import refusal_words
@@ -185,16 +212,14 @@ def _import(file: Path, plan: str, kind: str | None, *, dry_run: bool) -> Propos
     from workflows.content.imports.reading import read_list
     from workflows.content.imports.taking import frame_for_list, preview, take
     from workflows.lists.errors import FileUnreadable
-    from workflows.lists.sheets import LARGEST
 
     with opened() as engine:
         with engine.reading() as read:
             frame = frame_for_list(read, plan)
             said = remembered(read.session, frame.unit)
         try:
-            with file.open("rb") as given:
-                listed = read_list(given.read(LARGEST + 1), frame, ListKind(kind) if kind else None, said)
+            listed = read_list(content, frame, ListKind(kind) if kind else None, said)
         except FileUnreadable as error:
-            raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+            raise click.ClickException(" ".join(refusal_words(error, name))) from error
         with engine.reading() if dry_run else engine.unit_of_work() as unit:
             return (preview if dry_run else take)(unit, plan, listed)

@@ -13,10 +13,13 @@ from flask_babel import ngettext
 
 from web.cli.output import say, say_json, table
 from web.cli.read import finding_as_json, show_findings
+from web.cli.read_documents import note_as_json
+from web.projects.text_page import CHAPTER_STATES, chapter_words, opening_words, told_of
 from web.text.content import GAPS, KINDS, STATES, cell_words, gap_words, lacking_words
 from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
 from workflows.content.codec import plain
 from workflows.content.findings import Finding, Gap, findings_of
+from workflows.content.imports.chapters import TextProposal
 from workflows.content.imports.lines import State
 from workflows.content.imports.proposal import Proposal, ProposedLine
 from workflows.content.queries import EditionContent
@@ -68,6 +71,25 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
             )
         )
     )
+
+
+def tell_text(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
+    """Tell which heading becomes which chapter, what becomes of that chapter's text, and what is left out."""
+    told = told_of(proposal)
+    if as_json:
+        counts = Counter(one.state for one in proposal.chapters)
+        about = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
+        chapters = [one | {"uid": None} if one["state"] is State.NEW and not done else one for one in told["chapters"]]
+        notes = list(map(note_as_json, proposal.text.notes))
+        say_json({**about, "chapters": chapters, "opening": told["opening"], "text_findings": notes})
+        return
+    for one in told["chapters"]:
+        chapter = f" → {one['number']} {one['name']}" if one["number"] else ""
+        say(" · ".join((f"{one['heading']}{chapter}: {CHAPTER_STATES[one['state']]}", *chapter_words(one))))
+    for words in (*opening_words(told["opening"]), *told["notices"]):
+        say(words)
+    if not done or not proposal.changes:
+        say(_("Nothing has been changed."))
 
 
 def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json: bool) -> None:

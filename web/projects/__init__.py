@@ -10,6 +10,7 @@ from web.projects import (  # noqa: F401  # each adds its pages
     saving,
     search,
     similar,
+    text,
     views,
 )
 from web.projects.blueprint import blueprint, sealed

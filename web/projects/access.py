@@ -72,4 +72,8 @@ ROUTES: Final = under(
     Route("GET", "projects.list_columns", _l("Say which column is what"), _lines(Answer.UNKNOWN)),
     Route("POST", "projects.list_map", _l("Say which column is what"), _lines(Answer.UNKNOWN)),
     Route("GET", "projects.list_returned", _l("Lines to mend, with reasons (Excel)"), _lines(Answer.UNKNOWN)),
+    Route("GET", "projects.text_form", _l("Take in text from Word"), _lines(Answer.YES)),
+    Route("POST", "projects.text_submit", _l("Show it chapter by chapter"), _lines(Answer.CHECKED)),
+    Route("GET", "projects.text_show", _l("What a document would do to a plan"), _lines(Answer.UNKNOWN)),
+    Route("POST", "projects.text_take", _l("Take the text into the plan"), _lines(Answer.UNKNOWN)),
 )

@@ -1,4 +1,4 @@
-"""Keeps a list between its file and the plan, and what an office has said of its columns."""
+"""Keeps a list or a document between its file and the plan, and what an office has said of its columns."""
 
 from __future__ import annotations
 
@@ -9,9 +9,10 @@ from dataclasses import asdict, dataclass, replace
 from decimal import Decimal
 from typing import Any, Final
 
-from flask import abort
+import orjson
+from flask import abort, request
 from flask_login import current_user
-from sqlalchemy import delete, select
+from sqlalchemy import delete, func, select
 from sqlalchemy.orm import Session, defer
 
 from engine import UnitOfWork
@@ -19,15 +20,20 @@ from web.core.composition import Reading
 from web.projects.models import ListColumn, SentList
 from web.projects.space import plan_for_lists
 from web.staffing.import_store import finding_of
+from workflows.content.codec import clean
 from workflows.content.imports.lines import Line, Listed, ListKind
 from workflows.content.imports.proposal import NAMES
 from workflows.content.shares import Share
 from workflows.lists.columns import UNHEADED, Said
+from workflows.lists.documents.passages import Note, Odd, Passage, Piece, Shape, Text
 from workflows.lists.findings import Place
-from workflows.lists.sheets import Area, Opened, Row, Sheet
+from workflows.lists.sheets import LARGEST, Area, Opened, Row, Sheet
 from workflows.organization.roles import split_group
 from workflows.plans.models import Document
 
+LONGEST_NAME: Final = 200
+_TEXT: Final = '{"text":'
+"""How a kept document begins, and no list."""
 _LATEST: Final = 10
 _MOST_REMEMBERED: Final = 1_000
 _FIGURE, _DAY = "decimal", "day"
@@ -68,14 +74,47 @@ def source_of(sent: SentList) -> Source | None:
 
 
 def sent_list(
-    read: Reading, cycle: str, unit: str, sent_id: int, *, holds: bool = False
+    read: Reading, cycle: str, unit: str, sent_id: int, *, holds: bool = False, is_text: bool = False
 ) -> tuple[Document, Share | None, SentList]:
-    """Return a list with its plan; people of an office find only those that they have sent."""
+    """Return a list, or a document, with its plan; people of an office find only those that they have sent."""
     document, share = plan_for_lists(read, cycle, unit, holds=holds)
     sent = read.session.get(SentList, sent_id)
     if sent is None or sent.document_id != document.id or (share and sent.person_id != current_user.actor.id):
         abort(404)
+    if sent.content.startswith(_TEXT) != is_text:
+        abort(404)
     return document, share, sent
+
+
+def sent_file() -> tuple[str, bytes | None]:
+    """Return the name of the file of a request, and as much of it as can be read; None where it brings none."""
+    file = request.files.get("file")
+    name = clean(file.filename or "")[:LONGEST_NAME] if file is not None else ""
+    return name, file.stream.read(LARGEST + 1) if file is not None and name else None
+
+
+def keep(uow: UnitOfWork, cycle: str, unit: str, name: str, content: str) -> int:
+    """Keep what was read from a file until it is taken; returns its id."""
+    plan = plan_for_lists(uow, cycle, unit)[0].id
+    sent = SentList(document_id=plan, person_id=uow.actor.id, name=name, content=content, changed_at=uow.now)
+    uow.session.add(sent)
+    uow.session.flush()
+    return sent.id
+
+
+def written_text(text: Text) -> str:
+    """Return a document as it is kept."""
+    return f"{_TEXT}{orjson.dumps(text, default=list).decode()}}}"
+
+
+def text_in(sent: SentList) -> Text:
+    """Return what was read from a document."""
+    said = orjson.loads(sent.content)["text"]
+    passages = [
+        Passage(**one | {"shape": Shape(one["shape"]), "pieces": [Piece(*each) for each in one["pieces"]]})
+        for one in said["passages"]
+    ]
+    return Text(passages, [Note(**one | {"code": Odd(one["code"])}) for one in said["notes"]])
 
 
 def own_office() -> str:
@@ -103,9 +142,13 @@ def remember(uow: UnitOfWork, office: str, kind: ListKind, said: Mapping[str, st
     )
 
 
-def latest_of(session: Session, document_id: int, *, by: str | None = None) -> Sequence[SentList]:
-    """Return the lists that came last for a plan, from anybody or from one person."""
+def latest_of(
+    session: Session, document_id: int, *, by: str | None = None, is_text: bool = False
+) -> Sequence[SentList]:
+    """Return the lists, or the documents, that came last for a plan, from anybody or from one person."""
     wanted = select(SentList).filter_by(document_id=document_id).options(defer(SentList.content))
+    begins = func.substr(SentList.content, 1, len(_TEXT))
+    wanted = wanted.where(begins == _TEXT if is_text else begins != _TEXT)
     wanted = wanted.filter_by(person_id=by) if by else wanted
     return session.scalars(wanted.order_by(SentList.id.desc()).limit(_LATEST)).all()
 

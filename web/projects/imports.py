@@ -5,7 +5,6 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from typing import Final
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -22,16 +21,18 @@ from web.projects.blueprint import blueprint
 from web.projects.exports import as_sheets
 from web.projects.import_page import EDITED, SHOWN, Review, lacking
 from web.projects.import_store import (
+    LONGEST_NAME,
     Source,
     content_of,
+    keep,
     latest_of,
     own_office,
     remembered,
+    sent_file,
     sent_list,
     source_of,
     written,
 )
-from web.projects.models import SentList
 from web.projects.space import plan_for_lists, project_space
 from web.staffing.import_store import KEPT_FOR
 from web.staffing.imports import MOST_LINES, too_long
@@ -39,7 +40,6 @@ from web.staffing.paging import AT_ONCE, part_of
 from web.text.content import STATES, lacking_words
 from web.text.lists import place_words, refusal_words
 from web.writing.offices import office_names
-from workflows.content.codec import clean
 from workflows.content.imports.columns import columns_of, to_keep
 from workflows.content.imports.lines import Line, Listed, ListKind, State
 from workflows.content.imports.reading import read_list
@@ -53,8 +53,6 @@ from workflows.lists.columns import Said
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.opening import open_file
 from workflows.lists.sheets import LARGEST
-
-_LONGEST_NAME: Final = 200
 
 
 @blueprint.get("/import")
@@ -74,11 +72,10 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
         frame = frame_of(read.session, plan_for_lists(read, cycle, unit)[0])
         said = remembered(read.session, own_office())
         attached = attached_list(read, cycle, unit)
-    file, kind = request.files.get("file"), next((one for one in ListKind if one == request.form.get("kind")), None)
-    name = clean(file.filename or "")[:_LONGEST_NAME] if file is not None else ""
-    cells = file.stream.read(LARGEST + 1) if file is not None and name else None
+    kind = next((one for one in ListKind if one == request.form.get("kind")), None)
+    name, cells = sent_file()
     if cells is None and attached is not None:
-        name, cells = attached.name[:_LONGEST_NAME], bytes_of(attached, LARGEST + 1)
+        name, cells = attached.name[:LONGEST_NAME], bytes_of(attached, LARGEST + 1)
     listed, source, wrong = Listed(()), None, [_("Choose a file first.")]
     if cells is not None:
         try:
@@ -90,17 +87,8 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
     if wrong:
         with reading() as read:
             return _form(read, cycle, unit, wrong), 422
-
-    def keep(uow: UnitOfWork) -> int:
-        sent = SentList(
-            document_id=plan_for_lists(uow, cycle, unit)[0].id, person_id=uow.actor.id, name=name,
-            content=written(listed, source), changed_at=uow.now,
-        )  # fmt: skip
-        uow.session.add(sent)
-        uow.session.flush()
-        return sent.id
-
-    return redirect(url_for("projects.list_show", cycle=cycle, unit=unit, sent_id=transact(keep)), code=303)
+    sent_id = transact(lambda uow: keep(uow, cycle, unit, name, written(listed, source)))
+    return redirect(url_for("projects.list_show", cycle=cycle, unit=unit, sent_id=sent_id), code=303)
 
 
 @blueprint.get("/import/<int:sent_id>")

@@ -10,7 +10,7 @@ from workflows.columns import Key, Moment, Ref, Txt
 
 
 class SentList(Base):
-    """A list from the moment at which its file came; once it is taken only the lines that came back are left."""
+    """A list or a document from the moment at which its file came; once it is taken only what came back is left."""
 
     __tablename__ = "web_content_list"
     __table_args__ = (Index("ix_web_content_list_document_id", "document_id", "id"),)  # the newest of a plan

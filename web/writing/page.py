@@ -91,6 +91,11 @@ class Desk:
         """Return the chapters in their order, each with its number."""
         return numbered(self.content)
 
+    @property
+    def writes_chapters(self) -> bool:
+        """Whether the person may change the text of any chapter, or begin one."""
+        return self.space.may_write or any(map(self.may_change, self.content.every(Section)))
+
     def serving(self, item: Item[Body]) -> list[Item[Body]]:
         """Return the objects that name another as what they serve."""
         return [one for one in self.content.items.values() if any(link.uid == item.uid for link in one.body.links)]

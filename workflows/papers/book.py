@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Final
 
+from workflows.content.imports.returned_book import printed
 from workflows.content.kinds import Body, Indicator, Issue, Need, ProjectSet, Section, Target
 from workflows.content.tree import Item
 from workflows.content.values import Run
+from workflows.lists.documents import marks
 from workflows.papers import layout as keys
 from workflows.papers.fields import Subject, told, worded
 from workflows.papers.layout import Layout
@@ -29,6 +31,7 @@ class _Chapter:
     passages: list[Passage]
     parts: list[_Chapter] = field(default_factory=list)
     has_number: bool = True  # else its name counts it, as that of an issue
+    written: Item[Section] | None = None
 
 
 def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
@@ -63,7 +66,7 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
 
 def _written(words: Wording, parent: str | None) -> list[_Chapter]:
     return [
-        _Chapter(one.body.name, passages_of(one.body.blocks, words.style), _written(words, one.uid))
+        _Chapter(one.body.name, passages_of(one.body.blocks, words.style), _written(words, one.uid), written=one)
         for one in words.content.parts(parent, Section)
     ]
 
@@ -80,11 +83,13 @@ def _passages(
     for place, one in enumerate(chapters, 1):
         path = (*above, place)
         it = Subject(plan.words, one.name, plan.words.style.number(".".join(map(str, path))) * one.has_number)
-        yield heading(f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it), len(path))
+        title = f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it)
+        yield replace(heading(title, len(path)), mark=printed(one.written, title).mark if one.written else marks.PART)
         yield from one.passages
         yield from _passages(one.parts, page, plan, path)
         if not one.passages and not one.parts:
-            yield from _plain(worded(text, plan) for (text,) in page[keys.EMPTY])
+            notes = (worded(text, plan) for (text,) in page[keys.EMPTY])
+            yield from (Paragraph([Run(text=note)], mark=marks.of_line(note)) for note in notes if note.strip())
 
 
 def _plain(texts: Iterable[str]) -> list[Passage]:

@@ -9,10 +9,11 @@ from itertools import groupby
 from typing import Final
 
 from workflows.content.values import Block, BlockKind, Run
+from workflows.lists.documents.marks import DEEPEST_CHAPTER
 from workflows.papers.sheets import DIGIT, INSETS, ROOM, SMALL, Cell, Forms, Sheet, Table
 from workflows.papers.style import Style
 
-LISTED: Final = 3
+LISTED: Final = DEEPEST_CHAPTER
 """The depth down to which headings stand in the contents; all other headings have the next one."""
 _BETWEEN: Final = " | "  # the cells of a table that was pasted
 _FIGURE: Final = re.compile(r"[-+(]?[\d,.]{1,20}[%)]?|-")
@@ -29,6 +30,7 @@ class Paragraph:
     level: int = 0
     marker: str = ""
     stays: bool = False  # on the page of what follows
+    mark: str = ""  # by which it is known when the Word file comes back
 
 
 Passage = Paragraph | Table

@@ -6,6 +6,8 @@ from collections.abc import Iterator, Sequence
 from itertools import count
 from typing import Final
 
+from workflows.content.values import Run
+from workflows.lists.documents.marks import PART, bookmark_name, of_line
 from workflows.papers import word
 from workflows.papers.passages import LISTED, Book, Paragraph
 from workflows.papers.sheets import Table
@@ -27,23 +29,25 @@ def as_word_book(book: Book, style: Style, pages: Sequence[int]) -> bytes:
 
 def _body(book: Book, style: Style, pages: Sequence[int], size: int) -> Iterator[str]:
     tall = f'<w:spacing w:before="3600" w:after="600" w:line="{2 * LINE}" w:lineRule="exact"/>'
-    yield paragraph(run(book.title, round(size * 1.75), bold=True), tall + ALIGNED["center"])
+    marks = _Bookmarks(len(book.entries))
+    title = marks.own(run(book.title, round(size * 1.75), bold=True), of_line(book.title))
+    yield paragraph(title, tall + ALIGNED["center"])
     for line in book.cover:
-        yield paragraph(run(line, round(size * 1.125)), spacing(1.5) + ALIGNED["center"])
+        yield paragraph(marks.own(run(line, round(size * 1.125)), of_line(line)), spacing(1.5) + ALIGNED["center"])
     yield paragraph(run(book.contents, 0), '<w:pStyle w:val="TOCHeading"/>')
     yield from _contents(book.entries, [style.number(page) for page in pages])
-    marks = count()
     for one in book.passages:
         if isinstance(one, Table):
             yield paragraph("", "<w:keepNext/>" + spacing(0.3))
             yield from word.tabled(one, word.room_of(wide=False), int(size * one.scale))
             yield paragraph("", spacing(0.3))
         else:
-            yield _heading(one.runs[0].text, one.level, marks) if one.level else _text(one)
+            yield _heading(one, marks) if one.level else _text(one, marks)
     wide, is_first = False, True
     for appendix in book.appendices:
         yield word.section_end(style, wide=wide, has_cover=is_first)
-        yield _heading(appendix.title, 1, marks, '<w:pageBreakBefore w:val="0"/><w:spacing w:before="5000"/>')
+        named = Paragraph([Run(text=appendix.title)], level=1, mark=PART)
+        yield _heading(named, marks, '<w:pageBreakBefore w:val="0"/><w:spacing w:before="5000"/>')
         yield word.section_end(style, wide=False)
         yield from word.sheets(appendix.sheets, style)
         wide, is_first = appendix.sheets[-1].wide, False
@@ -68,16 +72,33 @@ def _name(mark: int) -> str:
     return f"_Toc{mark + 1:09}"
 
 
-def _heading(text: str, level: int, marks: Iterator[int], looks: str = "") -> str:
-    said = run(text, 0)
-    if level <= LISTED:
-        mark = next(marks)
-        said = f'<w:bookmarkStart w:id="{mark}" w:name="{_name(mark)}"/>{said}<w:bookmarkEnd w:id="{mark}"/>'
-    return paragraph(said, f'<w:pStyle w:val="Heading{level}"/>{looks}')
+class _Bookmarks:
+    """Those of the contents have the first ids."""
+
+    def __init__(self, entries: int) -> None:
+        self._listed, self._own = count(), count(entries)
+
+    def listed(self, runs: str) -> str:
+        number = next(self._listed)
+        return self._around(runs, number, _name(number))
+
+    def own(self, runs: str, mark: str) -> str:
+        number = next(self._own) if mark else 0
+        return self._around(runs, number, bookmark_name(mark, number)) if mark else runs
+
+    @staticmethod
+    def _around(runs: str, number: int, name: str) -> str:
+        return f'<w:bookmarkStart w:id="{number}" w:name="{name}"/>{runs}<w:bookmarkEnd w:id="{number}"/>'
 
 
-def _text(one: Paragraph) -> str:
-    runs = "".join(run(part.text, 0, bold=part.bold, italic=part.italic) for part in one.runs)
+def _heading(one: Paragraph, marks: _Bookmarks, looks: str = "") -> str:
+    said = marks.own(run(one.runs[0].text, 0), one.mark)
+    said = marks.listed(said) if one.level <= LISTED else said
+    return paragraph(said, f'<w:pStyle w:val="Heading{one.level}"/>{looks}')
+
+
+def _text(one: Paragraph, marks: _Bookmarks) -> str:
+    runs = marks.own("".join(run(part.text, 0, bold=part.bold, italic=part.italic) for part in one.runs), one.mark)
     looks = f'<w:pStyle w:val="{"List" if one.marker else "BodyText"}"/>{"<w:keepNext/>" * one.stays}'
     return paragraph(run(one.marker, 0) + _TAB + runs if one.marker else runs, looks)
 

@@ -1,18 +1,22 @@
-"""Previews a list for a plan, and takes it in: in one unit of work, for those who write the plan or a part."""
+"""Previews a list or a document for a plan, and takes it in: in one unit of work, for those who write it or a part."""
 
 from __future__ import annotations
 
 from collections.abc import Collection
+from functools import partial
 from typing import TYPE_CHECKING
 
 from workflows.content.at_hand import content_of
+from workflows.content.imports.chapters import Choices, TextProposal, propose_text
 from workflows.content.imports.edits import Edits
 from workflows.content.imports.lines import Listed
 from workflows.content.imports.proposal import Proposal, propose
+from workflows.content.imports.returned_book import text_as_printed
 from workflows.content.matching import Surroundings
 from workflows.content.rows import frame_of
 from workflows.content.tree import Frame
 from workflows.content.working_copy import writable, writable_share, writing_parts
+from workflows.lists.documents.passages import Text
 from workflows.lists.findings import Place
 
 if TYPE_CHECKING:
@@ -64,4 +68,27 @@ def take(
                 copy.move(item.uid, item.parent)
         for uid in filter(copy.find, proposal.removed):
             copy.remove(uid)
+    return proposal
+
+
+def preview_text(
+    read: UnitOfWork, plan_key: str, text: Text, choices: Choices, *, actor: Actor | None = None
+) -> TextProposal:
+    """Return what a document of the actor, or of another, would do; raises what `writable` raises."""
+    document, share = writable_share(read, plan_key, actor=actor)
+    as_printed = partial(text_as_printed, read.session, document.id)
+    return propose_text(content_of(read.session, document), text, choices, share=share, as_printed=as_printed)
+
+
+def take_text(uow: UnitOfWork, plan_key: str, text: Text, choices: Choices) -> TextProposal:
+    """Take a document in, and return what it did; raises what `take` raises."""
+    with writing_parts(uow, plan_key) as copy:
+        as_printed = partial(text_as_printed, uow.session, copy.document.id)
+        proposal = propose_text(copy.content(), text, choices, share=copy.share, as_printed=as_printed)
+        for one in proposal.changes:
+            assert one.item is not None
+            if one.item.revision:
+                copy.change(one.item.uid, one.item.body)
+            else:
+                copy.add(one.item, before=one.before)
     return proposal

@@ -1,0 +1,94 @@
+"""The plan book comes back from Word: what was changed there joins the chapters, and nothing else does."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from tests.support.list_files import rewritten
+from tests.support.word_files import p
+from tests.unit.content.plans import FRAME, plan
+from tests.unit.papers.test_book import blocks
+from tests.unit.papers.test_forms import ODD, SEALED, as_file
+from workflows.content.imports.chapters import Choices, TextProposal, propose_text
+from workflows.content.imports.paragraphs import text_of
+from workflows.content.kinds import Section
+from workflows.content.tree import Content, Item
+from workflows.content.values import Block, Run
+from workflows.lists.documents.reading import read_text
+from workflows.papers.forms import laid_out
+from workflows.papers.style import Style
+from workflows.papers.word_book import as_word_book
+
+WIDE = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
+TEXT = ("#หัวข้อ", "ฝนดี", "+หนึ่ง", "+สอง", "+สาม", "-ข้าว", "1. พิมพ์เลขเอง", " ", *WIDE, "ที่มา", "ก | ข", "งาว | ")
+BOLD = Block(id="bold", runs=(Run(text="1.1 ", bold=True), Run(text="หนา ", bold=True), Run(text="เอน", italic=True)))
+
+
+def chapter(uid: str, parent: str | None, name: str, *text: Block) -> Item[Section]:
+    return Item(uid=uid, parent=parent, revision=1, body=Section(name=name, blocks=text))
+
+
+CHAPTERS = (
+    chapter("data", None, "ข้อมูล", *blocks(*TEXT)),
+    chapter("empty", "data", "ว่าง"),
+    chapter("third", "empty", "ชั้นสาม"),
+    chapter("fourth", "third", ODD, BOLD, *blocks("#ในชั้นสี่", "ลึก")),
+    chapter("issues", None, "ประเด็นการพัฒนา", *blocks("เกริ่น")),
+)
+LAID_OUT = laid_out(as_file(plan(*CHAPTERS, without="chapter")), SEALED, Style())
+BOOK = as_word_book(LAID_OUT, Style(), [1] * len(LAID_OUT.entries))
+
+
+def back(*edits: tuple[str, str], into=CHAPTERS, **choices) -> TextProposal:
+    text = read_text(rewritten(BOOK, *((old.encode(), new.encode()) for old, new in edits)))
+    was = {one.uid: one.body.blocks for one in CHAPTERS}
+    return propose_text(
+        Content(FRAME, into), text, Choices(**choices), share=None, as_printed=lambda one, _noted: was[one.uid]
+    )
+
+
+def texts(proposal: TextProposal) -> dict[str, list[str]]:
+    return {f"{one.number} {one.item.body.name}": list(map(text_of, one.text.blocks)) for one in proposal.changes}
+
+
+def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapters() -> None:
+    same, anew = back(), back(into=())
+
+    assert ([one.item for one in same.chapters], same.changes, same.is_whole) == (list(CHAPTERS), [], True)
+    assert [one.text for one in same.text.notes if one.code != "contents"] == [
+        "๒.๑ เป้าหมายการพัฒนาจังหวัด", "๒.๒ ประเด็นและแนวทางการพัฒนา", "บทที่ ๓ สรุปปัญหาและความต้องการ",
+        "บทที่ ๔ ชุดโครงการสำคัญ", *(one.title for one in LAID_OUT.appendices),
+    ]  # fmt: skip
+    assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
+    wanted = blocks(*(one for one in TEXT[:-1] if one.strip()), "งาว | -")
+    assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks] == [(one.kind, one.runs) for one in wanted]
+
+
+def test_changed_paragraphs_cells_and_names_replace_the_printed_ones() -> None:
+    edited = back(
+        (">ฝนดี<", ">ฝนแล้ง<"), (">สอง<", "><"), (">๒.<", "><"), (">เถิน<", ">แม่พริก<"), (">๑.๑ ว่าง<", ">๑.๑ น้ำ<"), (">เกริ่น<", "><"),
+        (">ลึก</w:t></w:r></w:p>", f">ลึก</w:t></w:r></w:p>{p('ป่า', style='Heading2')}{p('มีมาก')}"),
+    )  # fmt: skip
+
+    wide = WIDE[1].replace("เถิน", "แม่พริก")
+    assert texts(edited) == {
+        "1 ข้อมูล": ["หัวข้อ", "ฝนแล้ง", "หนึ่ง", "สาม", "ข้าว", TEXT[6], WIDE[0], wide, *TEXT[-3:]],
+        "1.1 น้ำ": [], "1.2 ป่า": ["มีมาก"], "2 ประเด็นการพัฒนา": [],
+    }  # fmt: skip
+    assert [(one.id, one.kind) for one in edited.chapters[0].text.blocks[1:4]] == [
+        ("1", "paragraph"), ("2", "numbered"), ("4", "numbered")
+    ]  # fmt: skip
+    assert edited.chapters[1].old_name == "ว่าง"
+
+
+def test_what_the_plan_has_got_since_stays_and_of_one_paragraph_both_versions() -> None:
+    own = (*blocks("#หัวใหม่", "ฝนมาก", "+หนึ่ง", "+สอง", "+สาม"), Block(id="new", runs=(Run(text="เพิ่ม"),)))
+    since = (chapter("data", None, "ข้อมูลใหม่", *own), *CHAPTERS[1:])
+    edits = ((">ฝนดี<", ">ฝนแล้ง<"), (">สอง<", ">๒<"), (">ที่มา<", ">แหล่ง<"))
+
+    joined = back(*edits, into=since)
+
+    assert not back(into=since).changes
+    assert texts(joined) == {"1 ข้อมูลใหม่": ["หัวใหม่", "ฝนมาก", "ฝนแล้ง", "หนึ่ง", "๒", "สาม", "แหล่ง", "เพิ่ม"]}
+    assert not back(*edits, into=(replace(joined.chapters[0].item, revision=2), *CHAPTERS[1:])).changes
+    assert texts(back(*edits, into=since, overriding=[1]))["1 ข้อมูลใหม่"][:2] == ["หัวข้อ", "ฝนแล้ง"]

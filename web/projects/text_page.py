@@ -1,0 +1,95 @@
+"""What is told of a document and a plan, before and after it is taken: as values that can be kept, and in words."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.text.content import STATES
+from web.text.documents import notices_of
+from workflows.content.imports.chapters import Chapter, TextProposal
+from workflows.content.imports.lines import State
+from workflows.content.imports.paragraphs import text_of
+from workflows.thai import shortened
+
+CHAPTER_STATES: Final[Mapping[State, LazyString]] = {
+    State.NEW: STATES[State.NEW],
+    State.CHANGED: _l("text changed"),
+    State.UNCHANGED: STATES[State.UNCHANGED],
+    State.LEFT: STATES[State.LEFT],
+}
+_LONGEST_QUOTE: Final = 80
+_MOST_UNFOLDED: Final = 5
+
+
+def told_of(proposal: TextProposal) -> dict[str, Any]:
+    """Return the chapters, the text before the first, and the notes on the file."""
+    return {
+        "chapters": list(map(_chapter, proposal.chapters)),
+        "opening": [line for one in proposal.opening for line in one.lines or [one.text]],
+        "notices": notices_of(proposal.text),
+    }
+
+
+def shown_and_folded(chapters: Sequence[Mapping[str, Any]]) -> tuple[Sequence[object], Sequence[object]]:
+    """Return the chapters that are to be seen at once, and those of which nothing is to be said, if they are many."""
+    same = {one["at"]: one for one in chapters if one["state"] == State.UNCHANGED and not one["spared"]}
+    if len(same) <= _MOST_UNFOLDED:
+        return chapters, ()
+    return [one for one in chapters if one["at"] not in same], list(same.values())
+
+
+def chapter_words(told: Mapping[str, Any]) -> Iterator[str]:
+    """Yield what becomes of a chapter's text, a sentence each."""
+    if told["is_of_others"]:
+        yield _("This is no chapter that was given to your office.")
+    if told["old_name"] is not None:
+        yield _("Its name was “%(name)s”", name=told["old_name"])
+    if told["is_too_long"]:
+        yield _("Its text is too long for one chapter; divide it by headings, and send it again.")
+    for count, words in (
+        (len(told["added"]), _("Paragraphs from the document: %(count)s", count=len(told["added"]))),
+        (len(told["replaced"]), _("Paragraphs that it replaces: %(count)s", count=len(told["replaced"]))),
+        (len(told["spared"]), _("Paragraphs typed in the plan, which stay: %(count)s", count=len(told["spared"]))),
+    ):
+        if count:
+            yield words
+    if told["tables"] and told["added"]:
+        yield _("Tables become lines of text")
+
+
+def opening_words(opening: Sequence[str]) -> list[str]:
+    """Return that the text before the first heading is left out, and the remedy; nothing where there is none."""
+    if not opening:
+        return []
+    return [
+        _(
+            "Text that stands under no heading is left out (paragraphs: %(count)s): “%(text)s”",
+            count=len(opening),
+            text=shortened(" ".join(opening[:_LONGEST_QUOTE]), _LONGEST_QUOTE),
+        ),
+        _("To take it in, choose a chapter for the whole document on its page, or put a heading above it."),
+    ]
+
+
+def _chapter(one: Chapter) -> dict[str, Any]:
+    replaced = {block.id for block in one.text.replaced}
+    return {
+        "at": one.at,
+        "heading": one.heading,
+        "state": one.state,
+        "uid": one.item.uid if one.item and one.number else None,
+        "number": one.number,
+        "name": one.item.body.name if one.item else "",
+        "old_name": one.old_name,
+        "added": list(map(text_of, one.text.added)),
+        "replaced": list(map(text_of, one.text.replaced)),
+        "spared": [text_of(block) for block in one.text.typed if block.id not in replaced],
+        "tables": sum(bool(passage.cells) for passage in one.passages),
+        "is_too_long": one.is_too_long,
+        "is_of_others": one.item is None,
+    }
