@@ -132,14 +132,14 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
     statements = []
     with drafting.engine.reading() as read:
         event.listen(read.session.connection().engine, "before_cursor_execute", lambda *one: statements.append(one[2]))
-    changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", "//*[@id='changes']//*[self::h2 or self::li]")
+    told = "//*[@data-sentences]/li | //*[@data-change]"
+    title, *changes = at(governor, f"{LAMPANG}/files/{newest}/content/summary", f"//*[@id='changes']/h2 | {told}")
     assert ("plan_sending" in str(statements), "plan_cycle_due" in str(statements)) == (True, False), "not all the plan"
-    assert changes[0] == "เทียบกับฉบับที่ 1"
-    assert [(one[:6], one[-13:]) for one in changes[1:]] == [("ขุดสระ", "2,500,000 บาท")]
+    assert [title, *changes[:2]] == ["เทียบกับฉบับที่ 1", "งบประมาณรวมเพิ่มขึ้น 2.5 ล้านบาท เป็น 7.5 ล้านบาท", "เพิ่มโครงการ “ขุดสระ”"]  # fmt: skip
+    assert [(one[:6], one[-13:]) for one in changes[2:]] == [("ขุดสระ", "2,500,000 บาท")]
     compared = f"{LAMPANG}/files/{newest}/content/compare"
     for asked in ("", "?since=1", "?page=9"):
-        assert at(governor, compared + asked, "//*[@id='changes']//*[self::h2 or self::li]") == changes
-    assert "5,000,000 → 7,500,000" in at(governor, compared, "//*[@data-changes-sum]")[0]
+        assert at(governor, compared + asked, told) == changes
     assert [at(governor, f"{compared}?since={one}", "//*[@data-change]") for one in ("2", "x", "9" * 30)] == [[]] * 3
 
 
@@ -278,8 +278,8 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
     for page in (f"/tasks/{task}", second):
-        total, moved, _removed = at(screener, page, "//*[@data-changes-sum or @data-change]")
-        assert total.endswith("งบประมาณรวมทั้งแผน 18,970,000 → 10,487,000 บาท (-8,483,000)")
+        total, moved, _removed = at(screener, page, "//*[@data-sentences]/li[1] | //*[@data-change]")
+        assert total == "งบประมาณรวมลดลง 8.483 ล้านบาท เหลือ 10.487 ล้านบาท"
         assert moved.startswith("ทางเดิน เคยได้รับข้อสังเกต โครงการ · เปลี่ยนแปลง 13,970,000 → 7,987,000 บาท")
     content = second.removesuffix("/summary")
     assert at(screener, f"/tasks/{task}", "//*[@data-became]//a/@href") == [f"{content}#object-{one}" for one in (road.uid, left)]  # fmt: skip
@@ -297,6 +297,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     register = f"{LAMPANG}?tab=observations"
     for reader, page in ((screener, f"/tasks/{task}"), (planner, register)):
         assert at(reader, page, "//li[p//*[contains(@class, 'chip-done')]]/*/@data-became") == ["changed", "removed"]
+        assert at(reader, page, "//*[@data-proof][@open]//*[self::del or self::ins or self::td]") == [
+            "ถนน", "ทางเดิน", "13,970,000", "7,987,000", "-5,983,000",
+        ]  # fmt: skip
 
     drafting.act(CYCLE, "screen", {"comment": "ยังไม่ได้แก้", "fix_by": drafting.day(8)}, "return")
     assert at(planner, register, "//*[@data-lapsed]") == ["เปิดอีกครั้ง เนื่องจากฉบับที่ 2 ถูกส่งกลับ คำตอบเดิม: ปรับลดแล้ว"] * 3

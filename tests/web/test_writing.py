@@ -161,6 +161,11 @@ def test_last_years_plan_comes_with_its_results_and_open_remarks(drafting: Produ
     assert len(at(planner, f"{later}/{results}", "//*[@id='writing-unseen']/form")) == 1
     assert at(planner, later, "//*[@data-pinned]/a/@href") == [f"{later}/{days}"]
     assert at(planner, f"{later}/{issue}", "//*[@data-pinned]/span[1]") == ["ทบทวนค่าฐาน"]
+    compared = planner.get(later.replace("/content", "/compare")).location
+    assert at(planner, compared, "//*[@data-sentences]/li | //*[@id='since']/*[@selected]")[1:] == [
+        "แก้ไขบท “1.4 ผลการพัฒนาในช่วงที่ผ่านมา”", "ประเด็นการพัฒนา และตัวชี้วัดไม่เปลี่ยน",
+        "ช่วงปีของแผนต่างกัน 5 ปี ระบบไม่นับปีที่เลื่อนตามช่วงแผนเป็นการเปลี่ยนแปลง", "แผนที่ประกาศใช้ครั้งล่าสุด",
+    ]  # fmt: skip
 
     with drafting.engine.unit_of_work() as uow:  # as a revision for the plan's third year
         uow.session.execute(update(Cycle).where(Cycle.id != plan.cycle_id).values(fiscal_year=Cycle.fiscal_year + 2))

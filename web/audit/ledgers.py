@@ -26,7 +26,11 @@ from workflows.notifications.kinds import WayIn
 from workflows.plans.models import Document, FileRead
 from workflows.plans.read_log import ReadingWay, editions_holding
 
-_WAYS: Final[Mapping[str, LazyString]] = {ReadingWay.SHOWN: _l("looked at"), ReadingWay.SAVED: _l("downloaded")}
+_WAYS: Final[Mapping[str, LazyString]] = {
+    ReadingWay.SHOWN: _l("looked at"),
+    ReadingWay.SAVED: _l("downloaded"),
+    ReadingWay.COMPARED: _l("read in a comparison"),
+}
 ACCOUNT_ACTS: Final[Mapping[str, LazyString]] = {
     WayIn.CLOSED: _l("Account closed"),
     WayIn.OPENED: _l("Account opened again"),

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -20,6 +21,13 @@ def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) ->
     if not key.isprintable():
         raise click.BadParameter(f"Expected the key of a plan, CYCLE/UNIT, but got {key!a}.")
     return key
+
+
+def _side(context: click.Context, parameter: click.Parameter, text: str) -> tuple[str, int | None]:
+    key, sign, number = _plan_key(context, parameter, text).partition("@")
+    if sign and not re.fullmatch("[1-9][0-9]{0,5}", number):
+        raise click.BadParameter(f"Expected CYCLE/UNIT or CYCLE/UNIT@EDITION, but got {text!r}.")
+    return key, int(number) if sign else None
 
 
 _plan = click.argument("plan", callback=_plan_key)
@@ -79,6 +87,23 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
         findings = open_findings(read, found)
     with speaking(language):
         tell_edition(found, findings, as_json=as_json)
+
+
+@command.command()
+@click.argument("old", callback=_side)
+@click.argument("new", callback=_side)
+@_json
+@language_option
+def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: bool, language: str | None) -> None:
+    """Tell what has changed from one edition to another, each as CYCLE/UNIT@EDITION; without a number, the newest."""
+    from web.cli.content_differences import tell_differences
+    from web.cli.context import opened, read_settings
+    from workflows.content.queries import edition_content
+
+    with opened() as engine, engine.reading() as read:
+        sides = edition_content(read, *old), edition_content(read, *new)
+    with speaking(language):
+        tell_differences(*sides, read_settings(), as_json=as_json)
 
 
 @command.command()

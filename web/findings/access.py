@@ -53,6 +53,7 @@ ROUTES: Final = (
         Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
         Route("POST", "findings.align", _l("Link a part of a plan to a target above it"), _WRITE),
         Route("GET", "findings.summary", _l("An edition on one page"), READ_LINES, trace=_TRACE),
+        Route("GET", "findings.compare_newest", _l("What has changed in a working copy"), WORKING_COPY_LINES),
         Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_TRACE),
     ),
     *under(

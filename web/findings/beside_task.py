@@ -12,10 +12,12 @@ from engine import Task
 from web.core.composition import Reading, reading_at_hand
 from web.core.panels import Panel, Panels
 from web.findings.blueprint import blueprint
-from web.findings.changes import summary_address
+from web.findings.changes import compared_once, differences, readable_bytes, summary_address
+from web.findings.earlier import SEEN, Sides
 from web.findings.pins import pinning_body
 from web.findings.questions import about_answers, about_pins
 from web.findings.shown import Shown, before_signature, counted_twice, is_own, shown
+from web.findings.substance import proposed_of
 from web.plans.broken_seals import alarm
 from web.plans.files import readable_file
 from web.plans.workspace import place_of
@@ -28,10 +30,11 @@ from workflows.content.queries import working_copy
 from workflows.content.sealing import damage_of_sealed, files_of_content
 from workflows.content.sums import unread_amounts
 from workflows.plans.concerning import editions_before
+from workflows.plans.copies import announced_last
 from workflows.plans.documents import find_document, find_edition, has_content
 from workflows.plans.enclosures import SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, PlanFile
+from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.movers import REVIEW
 from workflows.plans.pins import pending
 from workflows.plans.sendings import stays_in_consultation
@@ -127,6 +130,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
             {
                 "title": document.title,
                 "summary": summary_address(key, file.id),
+                "compare": url_for("findings.compare", **place_of(key), file_id=file.id),
                 "projects": url_for("project_search.index", **place_of(key), whose="all"),
                 "old_books": old_books(read.session, file),
                 "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
@@ -153,7 +157,23 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile) -> dic
         "aside": shown(read, content, aside),
         "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
         "sha256": file.sha256,
+        **_compared(read, document, file),
     }
+
+
+def _compared(read: Reading, document: Document, file: PlanFile) -> dict[str, object]:
+    """Return what the dossier does not tell: the changes since last year's plan, of substance, and since a look."""
+    edition = read.session.get_one(Edition, file.edition_id)
+    sides = Sides(read, document, edition, file)
+    found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
+    if sides.look is not None and sides.look.sha256 != file.sha256:
+        found["since_seen"] = SEEN
+    if (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
+        found |= {
+            "last": last,
+            "changes": differences(read, document, compared_once(last.written, own.file), file.id, ()),
+        }
+    return found
 
 
 def _seal(read: Reading, file: PlanFile) -> dict[str, object]:

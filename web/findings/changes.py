@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from typing import Final, NamedTuple
 
@@ -15,13 +15,15 @@ from sqlalchemy import select
 
 from web.core.composition import Reading, reading_at_hand
 from web.findings.blueprint import blueprint
+from web.findings.redlines import Redline, redlines
+from web.findings.sentences import sentences
 from web.plans.content_page import address_in
 from web.plans.content_words import name_of, told
 from web.plans.files import readable_file
 from web.plans.page import may_draft
 from web.plans.workspace import content_address, place_of
-from web.text.content import KINDS
-from workflows.content.comparison import asked_for, done_to
+from web.text.content import ACT_WORDS, KINDS
+from workflows.content.comparison import Change, asked_for, done_to
 from workflows.content.errors import SealBroken
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of, file_of
@@ -38,8 +40,9 @@ from workflows.plans.states import FINAL_STATES
 
 MOST: Final = 6
 """Lines of a list that has to fit one sheet."""
-_FIRST: Final = slice(MOST)
 _AT_HAND: Final = 4  # contents of one request: an agenda goes from plan to plan
+
+blueprint.add_app_template_global(ACT_WORDS.get, "act_words")
 
 
 class Written(NamedTuple):
@@ -80,21 +83,23 @@ class Became:
     fields: Sequence[str] = ()  # the headings under which it says something else
     is_compared: bool = True  # the earlier content may not be for this reader
     unread: tuple[int, int] = (0, 0)  # amounts that `before` and `after` leave out
+    moved: tuple[str, str] | None = None  # below what it stood, and stands; both empty where only its order is another
 
 
 @dataclass(frozen=True, slots=True)
 class Differences:
-    """The changes of a content that move most money, and how many there are of each kind."""
+    """The changes of a content in sentences, and some of them one by one."""
 
+    sentences: Sequence[str]
     first: Sequence[Became]
-    acts: Sequence[Act]
+    count: int  # of all
     before: int  # satang of the whole plan
     after: int
     remarked: Collection[str]  # the objects to which, or to a part of which, a body has pinned something
     unread: tuple[int, int]  # amounts that `before` and `after` leave out
 
 
-def became(old: Content, new: Opened, uid: str, act: Act | None) -> Became:
+def became(old: Content, new: Opened, uid: str, act: Act | None, *, is_moved: bool = False) -> Became:
     """Return what has become of an object that one of two contents has."""
     was, now = old.items.get(uid), new.content.items.get(uid)
     item = now or old.items[uid]
@@ -104,20 +109,29 @@ def became(old: Content, new: Opened, uid: str, act: Act | None) -> Became:
         before=asked_for(old, uid), after=asked_for(new.content, uid),
         fields=_fields(old, new.content, uid) if act is Act.CHANGED else (),
         unread=(unread_amounts(old, uid) if was else 0, unread_amounts(new.content, uid) if now else 0),
+        moved=_way(old, new.content, uid) if is_moved or act is Act.MOVED else None,
     )  # fmt: skip
 
 
 def differences(
-    read: Reading, document: Document, compared: Compared, file_id: int, shown: slice = _FIRST
+    read: Reading, document: Document, compared: Compared, file_id: int, shown: Sequence[Change] | None = None
 ) -> Differences:
-    """Return in what the edition of a file differs from an earlier content, and some of that in words."""
+    """Return in what the edition of a file differs from an earlier content; unless told, what moves most money."""
     old, new = compared.old, Opened(compared.new, file_id)
-    first = [became(old, new, one.item.uid, one.act) for one in compared.changes[shown]]
+    listed = compared.changes[:MOST] if shown is None else shown
+    first = [became(old, new, one.item.uid, one.act, is_moved=one.is_moved) for one in listed]
     about = select(Observation.about).where(Observation.unit == document.unit, Observation.about.is_not(None))
     pinned = set(read.session.scalars(about.distinct())) if first and _reads_remarks(document) else set()
     remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
     unread = unread_amounts(old), unread_amounts(new.content)
-    return Differences(first, [one.act for one in compared.changes], compared.before, compared.after, remarked, unread)
+    told = sentences(compared)
+    return Differences(told, first, len(compared.changes), compared.before, compared.after, remarked, unread)
+
+
+def compared_once(old: bytes, new: bytes) -> Compared:
+    """Compare two files; the parts of a page may ask for the same pair."""
+    compares: Callable[[bytes, bytes], Compared] = g.setdefault("compares", lru_cache(_AT_HAND)(side_by_side))
+    return compares(old, new)
 
 
 def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
@@ -137,7 +151,7 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
     with reading_at_hand() as read:
         document = get_document(read.session, plan_key)
         old, new = (readable_bytes(read, find_edition(read.session, document, one)) for one in (before, number))
-        return differences(read, document, side_by_side(old.file, new.file), new.file_id) if old and new else None
+        return differences(read, document, compared_once(old.file, new.file), new.file_id) if old and new else None
 
 
 @blueprint.app_template_global()
@@ -155,6 +169,15 @@ def became_of(remark: ObservationView, plan_key: str, number: int | None = None)
     if (item := new.content.items.get(uid)) is None:
         return None
     return Became(uid, str(KINDS[item.body.kind]), name_of(item), new.address(uid), is_compared=False)
+
+
+@blueprint.app_template_global()
+def proof_of(remark: ObservationView) -> list[Redline]:
+    """Return the redline of the object of a closed remark, from the edition remarked on to that which has answered."""
+    if remark.about is None or None in (remark.raised_on, remark.closed_in) or remark.closed_document_id is None:
+        return []
+    old, new = _opened(remark.document_id, remark.raised_on), _opened(remark.closed_document_id, remark.closed_in)
+    return redlines(old.content, new.content, remark.about, below=True) if old and new else []
 
 
 @blueprint.app_template_global()
@@ -203,6 +226,14 @@ def _open(document_id: int, number: int | None) -> Opened | None:
         return Opened(from_file(found.file), found.file_id, is_theirs=writes)
 
 
+def _way(old: Content, new: Content, uid: str) -> tuple[str, str]:
+    was, now = (one.above(one.items[uid]) for one in (old, new))
+    if (was and was.uid) == (now and now.uid):
+        return "", ""
+    before, after = (name_of(one) if one else str(_("directly in the plan")) for one in (was, now))
+    return before, after
+
+
 def _fields(old: Content, new: Content, uid: str) -> list[str]:
     was, now = _said(old, new, uid), _said(new, old, uid)
     return [title for title in {**now, **was} if was.get(title) != now.get(title)]
@@ -215,8 +246,9 @@ def _said(content: Content, other: Content, uid: str) -> dict[str, list[object]]
     for item in content.within(uid):
         if item.uid != uid:
             said[str(KINDS[item.body.kind])].append(name_of(item))
-        if other.items.get(item.uid) == item:
-            continue
+        twin = other.items.get(item.uid)
+        if twin is None or twin == item or replace(twin.body, name=item.body.name) == item.body:
+            continue  # a part that came or went is told by its kind
         one = told(content, item, with_parts=False)
         if one.blocks:
             said[_("Text of the chapter")].append(one.blocks)

@@ -1,82 +1,130 @@
-"""All that differs between an edition and an earlier one, on a page; and which one is the earlier."""
+"""All that differs between an edition and an earlier content, on a page; and the redline of one of its objects."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections import Counter
+from functools import partial
+from typing import Any
 
-from flask import make_response, render_template, request
+from flask import flash, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from sqlalchemy import select
+from sqlalchemy import false
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, composition, reading, reading_at_hand
 from web.core.route_guards import signed_in
+from web.findings import money_moved
 from web.findings.blueprint import blueprint
-from web.findings.changes import differences, readable_bytes
-from web.plans.files import damaged, readable_content, write_down
+from web.findings.changes import Opened, differences
+from web.findings.earlier import Earlier, Sides, called, key_of
+from web.findings.redlines import redlines
+from web.findings.sentences import ACTS
+from web.findings.substance import proposal
+from web.plans.content_words import name_of
+from web.plans.files import damaged, readable_content, readable_contents, write_down
+from web.plans.workspace import place_of, workspace
 from web.staffing.paging import AT_ONCE, part_of
 from workflows.content.errors import SealBroken
-from workflows.content.sealing import bytes_of
-from workflows.content.side_by_side import side_by_side
-from workflows.plans.copies import announced_last
-from workflows.plans.enclosures import SIGNING
-from workflows.plans.models import Document, Edition, Sending
+from workflows.content.sealing import bytes_of, contents_of
+from workflows.content.side_by_side import one_of_both, side_by_side
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.queries.remarks import ObservationView
 from workflows.plans.read_log import ReadingWay
-from workflows.plans.states import EditionState
 
 
-class Earlier(NamedTuple):
-    """The content with which an edition is compared, and what it is to the reader."""
-
-    called: str
-    written: bytes
+@blueprint.get("/plans/<cycle>/<unit>/compare")
+@signed_in
+def compare_newest(cycle: str, unit: str) -> Response:
+    """Lead whoever reads a working copy to what has changed in it."""
+    with reading() as read:
+        found = readable_contents(read, workspace(read, cycle, unit, false()).document)
+    if not found:
+        flash(_("Nothing is written here yet."), "due")
+        return redirect(url_for("writing.index", cycle=cycle, unit=unit), code=303)
+    return redirect(url_for("findings.compare", cycle=cycle, unit=unit, file_id=found[-1][1].id), code=303)
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/compare")
 @signed_in
 def compare(cycle: str, unit: str, file_id: int) -> Response:
-    """Show the changes since the usual earlier edition, or that of the number `since`, to whoever reads both."""
+    """Show the changes `since` an earlier content to whoever reads both: `about` one object, `whole` with all texts."""
+    asked = request.args
     with reading() as read:
         document, file = readable_content(read, cycle, unit, file_id)
         edition = read.session.get_one(Edition, file.edition_id)
+        sides = Sides(read, document, edition, file)
+        if address := _other_pair(document, edition, sides):
+            return redirect(address, code=303)
         try:
             written = bytes_of(read.session, file)
         except SealBroken:
             return damaged(file)
-        earlier = earlier_than(read, document, edition, request.args.get("since", ""))
-        changes = part = None
+        earlier = sides.earlier(asked.get("since", ""))
+        here = partial(url_for, "findings.compare", cycle=cycle, unit=unit, file_id=file_id)
+        shown: dict[str, Any] = {
+            "document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit, "sides": sides,
+            "earlier": earlier, "called": called, "here": partial(here, since=earlier.key) if earlier else here,
+        }  # fmt: skip
         if earlier is not None:
-            compared = side_by_side(earlier.written, written)
-            part = part_of("page", len(compared.changes))
-            changes = differences(read, document, compared, file.id, slice(part.skip, part.skip + AT_ONCE))
-        page = render_template(
-            "findings/compare.html", document=document, edition=edition, file=file, cycle=cycle, unit=unit,
-            earlier=earlier, changes=changes, part=part,
-        )  # fmt: skip
-    write_down(file, ReadingWay.SHOWN, goes_on="page" in request.args)
+            shown |= _one(earlier, written) if "about" in asked else _all(read, document, file, earlier, written)
+        is_part = bool(request.headers.get("HX-Request"))
+        page = render_template("findings/_compared.html" if is_part else "findings/compare.html", **shown)
+    if earlier and earlier.file and asked.keys() & {"about", "whole"}:
+        write_down(earlier.file, ReadingWay.COMPARED, goes_on=True)
+    write_down(file, ReadingWay.SHOWN, goes_on=bool(asked.keys() & {"page", "about", "whole"}))
     return make_response(page)
 
 
-def earlier_than(read: Reading, document: Document, edition: Edition, number: str = "") -> Earlier | None:
-    """Return the first that the person reads of those with which an edition is compared, or the one of a number."""
-    for other in filter(None, _tried(read, document, edition, number)):
-        if found := readable_bytes(read, other):
-            is_own = found.document.id == document.id
-            return Earlier(_("Edition %(number)s", number=other.number) if is_own else found.document.title, found.file)
-    return None
+@blueprint.app_template_global()
+def proof_address(remark: ObservationView) -> str:
+    """Return where the redline of the object of a closed remark stands; nothing where it has none."""
+    if remark.about is None or remark.closed_document_id is None:
+        return ""
+    with reading_at_hand() as read:
+        raised, closed = (
+            read.session.get_one(Document, one) for one in (remark.document_id, remark.closed_document_id)
+        )
+        old, new = (
+            next((file for one, file in contents_of(read.session, plan) if one.number == number), None)
+            for plan, number in ((raised, remark.raised_on), (closed, remark.closed_in))
+        )
+    if old is None or new is None:
+        return ""
+    asked = {**place_of(closed.plan_key), "since": key_of(old.id), "about": remark.about, "below": 1}
+    return url_for("findings.compare", file_id=new.id, **asked)
 
 
-def _tried(read: Reading, document: Document, edition: Edition, number: str) -> Iterator[Edition | None]:
-    """Yield the edition that was signed last, the plan announced before, and the edition before this one."""
-    session = read.session
-    before = select(Edition).where(Edition.document_id == document.id, Edition.number < edition.number)
-    before = before.where(Edition.state != EditionState.DRAFT).order_by(Edition.number.desc()).limit(1)
-    if number:
-        if number in map(str, range(1, edition.number)):
-            yield session.scalar(before.where(Edition.number == int(number)))
-        return
-    signed = select(Sending.edition_number).where(Sending.document_id == document.id, Sending.element_id == SIGNING)
-    yield session.scalar(before.where(Edition.number.in_(signed)))
-    yield announced_last(session, document)
-    yield session.scalar(before)
+def _other_pair(document: Document, edition: Edition, sides: Sides) -> str:
+    """Return the address of the pair that was chosen, the later edition's, where that is another page."""
+    numbers, since = {str(number): number for number in sides.own}, request.args.get("since", "")
+    until = numbers.get(request.args.get("edition", ""), edition.number)
+    if numbers.get(since, 0) > until:
+        since, until = str(until), numbers[since]
+    if until == edition.number and since == request.args.get("since", ""):
+        return ""
+    return url_for("findings.compare", **place_of(document.plan_key), file_id=sides.own[until][1].id, since=since)
+
+
+def _one(earlier: Earlier, written: bytes) -> dict[str, Any]:
+    uid = request.args["about"]
+    old, new = one_of_both(earlier.written, written, uid)
+    item = new.items.get(uid) or old.items.get(uid)
+    found = redlines(old, new, uid, below="below" in request.args)
+    return {"about": uid, "name": name_of(item) if item else "", "found": found}
+
+
+def _all(read: Reading, document: Document, file: PlanFile, earlier: Earlier, written: bytes) -> dict[str, Any]:
+    compared = side_by_side(earlier.written, written)
+    if request.headers.get("HX-Request"):
+        return {"changes": differences(read, document, compared, file.id, ())}
+    part = part_of("page", len(compared.changes))
+    listed = sorted(compared.changes, key=lambda one: ACTS.index(one.act))[part.skip : part.skip + AT_ONCE]
+    return {
+        "changes": differences(read, document, compared, file.id, listed),
+        "part": part,
+        "counts": Counter(one.act for one in compared.changes),
+        "proposed": proposal(compared, composition().settings),
+        "by_project": money_moved.drawn(money_moved.by_project(compared, Opened(compared.new, file.id))),
+        "by_year": money_moved.drawn(money_moved.by_year(compared)),
+        "texts": partial(redlines, compared.old, compared.new) if "whole" in request.args else None,
+    }

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections import Counter
-from typing import Final
 
 from flask import make_response, render_template, request, url_for
 from werkzeug.wrappers import Response
@@ -14,7 +13,7 @@ from web.core.skipped_tasks import skipped_decision
 from web.findings.around import deciding_on
 from web.findings.blueprint import blueprint
 from web.findings.changes import MOST, differences, is_untouched, remarks_until
-from web.findings.compare import earlier_than
+from web.findings.earlier import Sides
 from web.findings.shortfalls import shortfalls_of
 from web.findings.shown import before_signature, counted_twice, is_own, shown
 from web.plans.content_words import name_of
@@ -27,14 +26,12 @@ from workflows.content.kinds import Indicator, Project, Target
 from workflows.content.old_books import old_books
 from workflows.content.sealing import bytes_of
 from workflows.content.side_by_side import side_by_side
+from workflows.content.substance import is_of_the_plan
 from workflows.content.sums import money_by_issues, money_by_source, unread_amounts
-from workflows.content.values import Kind
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.read_log import ReadingWay
 from workflows.plans.verdicts import signature_on
-
-_MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")
@@ -49,7 +46,8 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
         except SealBroken:
             return damaged(file)
         content, findings = examined(read.session, file, written)
-        earlier, money = earlier_than(read, document, edition), dict.fromkeys(content.frame.years, 0) | content.money()
+        earlier = Sides(read, document, edition, file).earlier()
+        money = dict.fromkeys(content.frame.years, 0) | content.money()
         compared = side_by_side(earlier.written, written, known=content) if earlier else None
         changes = differences(read, document, compared, file.id) if compared else None
         signature = signature_on(read.session, document, edition.number)
@@ -66,10 +64,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             skipped=skipped_decision(read, signature.id) if signature else "",
             deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
-            indicators=[
-                one.body for one in content.every(Indicator)
-                if (above := content.above(one)) is not None and above.body.kind in _MEASURED
-            ],
+            indicators=[one.body for one in content.every(Indicator) if is_of_the_plan(content, one)],
             waiting=[(GAPS[code], n) for code, n in sorted(waiting, key=lambda one: one[0] not in OF_THE_PLAN)],
             aside=shown(read, content, [one for one in findings if not one.is_open]),
             remarks=observations(read.session, document.unit, only_open=True) if is_own(document) else (),

@@ -90,7 +90,11 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
         satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
         unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
         facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
-        figures=[(title, years) for title, years in _figures(body) if years],
+        figures=[
+            (title, [(year_words(year), text) for year, (_value, text) in years.items()])
+            for title, years in figures_of(body)
+            if years
+        ],
         blocks=body.blocks if isinstance(body, Section) else (),
         parts=[told(content, one) for one in parts],
     )
@@ -100,7 +104,8 @@ def said_by(content: Content, body: Body) -> list[str]:
     """Return all that an object says, a fact or a paragraph a line."""
     item, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
     facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
-    facts += [(f"{title} {year}", figure) for title, years in _figures(body) for year, figure in years]
+    for title, years in figures_of(body):
+        facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
     facts += [(_("set aside"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
     return [*(f"{title}: {text}" for title, text in facts if text), *("".join(r.text for r in b.runs) for b in blocks)]
@@ -171,18 +176,19 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
     yield from ((_("%(field)s, as typed", field=field_title(one.field)), one.text) for one in body.typed)
 
 
-def _figures(body: Body) -> Iterator[tuple[str, list[tuple[str, str]]]]:
+def figures_of(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, str]]]]:
+    """Yield the figures of an object under their headings: by year each value, money in baht, and how it is written."""
     if isinstance(body, Indicator):
-        years = [(year_words(one.year), one) for one in body.values]
-        yield _("Target values"), [(year, _figure(one.target)) for year, one in years if one.target is not None]
-        reached = [(year, one.actual, one.provisional) for year, one in years if one.actual is not None]
-        yield _("Actual values"), [(year, _figure(value, provisional=mark)) for year, value, mark in reached]
+        aims = [(one.year, one.target) for one in body.values if one.target is not None]
+        yield _("Target values"), {year: (value, _figure(value)) for year, value in aims}
+        reached = [(one.year, one.actual, one.provisional) for one in body.values if one.actual is not None]
+        yield _("Actual values"), {year: (value, _figure(value, provisional=mark)) for year, value, mark in reached}
     if isinstance(body, Activity):
         sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
         for amount in body.money:
             sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
         for title, of_years in sums.items():
-            yield title, [(year_words(year), baht(of_years[year])) for year in sorted(of_years)]
+            yield title, {year: (Decimal(satang) / 100, baht(satang)) for year, satang in sorted(of_years.items())}
 
 
 def _figure(value: Decimal, *, provisional: bool = False) -> str:

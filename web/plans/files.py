@@ -50,7 +50,7 @@ from workflows.plans.cycles import plan_key
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.files import get_file
 from workflows.plans.heard_again import is_answering
-from workflows.plans.models import Document, PlanFile, ReturnFile
+from workflows.plans.models import Document, Edition, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
 from workflows.plans.reach import Reader, readable, reader_of, reads_file
 from workflows.plans.read_log import ReadingWay, keep_reading
@@ -168,9 +168,7 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
     file = get_file(read.session, file_id)
     if file.document_id != document.id:
         raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
-    reader = reader_of(current_user.actor.capacity, document)
-    if file.edition_id is not None and is_kept_from_drafts(current_user, document):
-        reader = Reader.WATCHER  # who reads whatever was sent on
+    reader = _reader(document, of_edition=file.edition_id is not None)
     if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
         raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
     if not reads_file(reader, file.role, withheld=file.withheld):
@@ -184,6 +182,24 @@ def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tupl
     if file.role != FileRole.CONTENT:
         raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
     return document, file
+
+
+def readable_contents(read: Reading, document: Document) -> list[tuple[Edition, PlanFile]]:
+    """Return of a plan that they see the editions whose content they read, each with that file, the oldest first."""
+    reader = _reader(document, of_edition=True)
+    open_to = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
+    found = sealing.contents_of(read.session, document)
+    return [
+        (one, file)
+        for one, file in found
+        if open_to.has(one.id) and reads_file(reader, file.role, withheld=file.withheld)
+    ]
+
+
+def _reader(document: Document, *, of_edition: bool) -> Reader:
+    if of_edition and is_kept_from_drafts(current_user, document):
+        return Reader.WATCHER  # who reads whatever was sent on
+    return reader_of(current_user.actor.capacity, document)
 
 
 def damaged(file: PlanFile | ReturnFile) -> AnyResponse:

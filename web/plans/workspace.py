@@ -82,9 +82,7 @@ def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], 
     if has_parts and or_parts:
         whole, content = whole_and_parts(read, document.plan_key, current_user.actor)
     else:
-        POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
-        if is_kept_from_drafts(current_user, document):
-            raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
+        _ensure_reads_copy(read, document)
         whole = content = copy_of(read.session, document, *only)
     last, is_draft = last_number(read.session, document)
     return Workspace(
@@ -95,6 +93,21 @@ def workspace(read: Reading, cycle: str, unit: str, *only: ColumnElement[bool], 
         edition=last + (not is_draft),
         sealed=last if last and not is_draft else None,
     )
+
+
+def reads_working_copy(read: Reading, document: Document) -> bool:
+    """Tell whether the signed-in person reads all of the working copy of a plan."""
+    try:
+        _ensure_reads_copy(read, document)
+    except NotAuthorized:
+        return False
+    return True
+
+
+def _ensure_reads_copy(read: Reading, document: Document) -> None:
+    POLICY.check_unit(read.session, "read_working_copy", current_user.actor, read.now, unit=document.unit)
+    if is_kept_from_drafts(current_user, document):
+        raise NotAuthorized("Expected a sealed edition, but this is the working copy.", act="read_working_copy")
 
 
 def content_address(plan: Content, uid: str, field: str = "") -> str:

@@ -44,6 +44,7 @@ class Lacking:
     seals: bool = False  # the button sends an edition on
     edition: int | None = None  # that is chosen, or decided on
     unamended: int = 0  # opinions that were accepted, where the chosen edition has the draft that was consulted on
+    substance: Control | None = None  # the question whether it changes the substance, where that is asked
 
 
 def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | None:
@@ -61,7 +62,8 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
     step = SendingStep(task.process_id, task.element_id)
     unamended = unamended_in(read.session, task.instance_id).get(number, 0) if step == AMENDING and number else 0
     seals = step in (*SENDING_STEPS, MEETING)
-    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals, number, unamended)
+    substance = next((one for one in form.controls if one.field.key == "substance_changed" and not one.hidden), None)
+    return Lacking(words, choice.field.name, choice.first_input_id, reason, seals, number, unamended, substance)
 
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None) -> str:

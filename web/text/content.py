@@ -37,6 +37,13 @@ KINDS: Final[Mapping[str, LazyString]] = {
     Kind.PROJECT: _l("Project"),
     Kind.ACTIVITY: _l("Main activity"),
 }
+ACT_WORDS: Final[Mapping[str, LazyString]] = {
+    "added": _l("new in the plan"),
+    "removed": _l("taken out of the plan"),
+    "moved": _l("moved elsewhere"),
+    "changed": _l("altered"),
+}
+"""What has become of an object between two editions."""
 STATES: Final[Mapping[State, LazyString]] = {
     State.NEW: _l("new in the plan"),
     State.CHANGED: _l("changed by the list"),

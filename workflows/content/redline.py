@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections import deque
 from collections.abc import Iterator, Sequence
 from difflib import SequenceMatcher
+from enum import StrEnum
 from functools import cache
 from itertools import groupby, takewhile
 from pathlib import Path
@@ -20,14 +22,61 @@ _LONGEST: Final = 12  # such letters of a word
 _BEGINNING: Final = 4  # signs
 _MOST_PAIRS: Final = 1_000_000
 """Of words that are compared; beyond, all between the first and the last difference is one."""
+_SHORTEST_KEPT: Final = 3  # signs between two changes; so few make one of them
+_LEAST_KEPT: Final = 0.25
+"""Of the shorter version; fewer signs are the same by chance."""
 
 Piece = tuple[str, bool]
 """Some text, and whether the other version lacks it."""
 
 
+class Edit(StrEnum):
+    """What has become of some words."""
+
+    KEPT = "kept"
+    REMOVED = "removed"
+    ADDED = "added"
+
+
 def redline(one: str, other: str) -> tuple[list[Piece], list[Piece]]:
     """Return each of two versions in pieces; ๑๕ is 15, and one gap is as another."""
     words = words_of(one), words_of(other)
+    own, others = _differing(words)
+    return _pieces(words[0], own), _pieces(words[1], others)
+
+
+def in_one(old: str, new: str) -> list[tuple[str, Edit]]:
+    """Return both versions as one text, what went before what came; one that was written anew is not cut up."""
+    anew = [(text, edit) for text, edit in ((old, Edit.REMOVED), (new, Edit.ADDED)) if text.strip()]
+    if not (old and new):
+        return anew
+    words = words_of(old), words_of(new)
+    was, now = (deque(zip(*side, strict=True)) for side in zip(words, _differing(words), strict=True))
+    edits: list[tuple[str, Edit]] = []
+    gone = come = ""
+    while was or now:
+        gone, come, stood, stands = gone + _taken(was), come + _taken(now), "", ""
+        while was and now and not (was[0][1] or now[0][1]):
+            stood, stands = stood + was.popleft()[0], stands + now.popleft()[0]
+        if gone and come and (was or now) and len(stands) <= _SHORTEST_KEPT:
+            gone, come = gone + stood, come + stands
+        else:
+            edits += [one for one in ((gone, Edit.REMOVED), (come, Edit.ADDED), (stands, Edit.KEPT)) if one[0]]
+            gone = come = ""
+    kept = sum(len(text) for text, edit in edits if edit is Edit.KEPT)
+    return edits if kept >= _LEAST_KEPT * min(len(old), len(new)) else anew
+
+
+def _taken(words: deque[tuple[str, bool]]) -> str:
+    """Take those from the front that the other version lacks."""
+    text = ""
+    while words and words[0][1]:
+        text += words.popleft()[0]
+    return text
+
+
+def _differing(words: tuple[list[str], list[str]]) -> tuple[list[bool], list[bool]]:
+    """Return of each word of two versions whether the other lacks it."""
     first, second = ([_key(word) for word in side] for side in words)
     start = _alike(first, second)
     end = _alike(first[start:][::-1], second[start:][::-1])
@@ -38,7 +87,7 @@ def redline(one: str, other: str) -> tuple[list[Piece], list[Piece]]:
             for side, at in zip(differs, places, strict=True):
                 side[at : at + size] = [False] * size
     own, others = ([False] * start + side + [False] * end for side in differs)
-    return _pieces(words[0], own), _pieces(words[1], others)
+    return own, others
 
 
 def words_of(text: str) -> list[str]:

@@ -40,6 +40,13 @@ def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str,
     return {key: file for key, number, file in found if editions[key] == number}
 
 
+def contents_of(session: Session, document: Document) -> list[tuple[Edition, PlanFile]]:
+    """Return the editions of a plan that have content, each with that file, the oldest first."""
+    wanted = select(Edition, PlanFile).join(PlanFile, PlanFile.edition_id == Edition.id)
+    wanted = wanted.where(Edition.document_id == document.id, PlanFile.role == FileRole.CONTENT)
+    return [(edition, file) for edition, file in session.execute(wanted.order_by(Edition.number))]
+
+
 def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, actor: Actor, now: dt.datetime) -> None:
     """Let a draft name its content as it is now, so that its hash changes as it does with any other file."""
     file = file_of(session, draft)

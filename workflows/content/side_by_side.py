@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
-from workflows.content.comparison import Change, changes_between
+from workflows.content.comparison import Change, changes_between, moved_between
 from workflows.content.kinds import BODIES, Body
 from workflows.content.rows import Cut, cut_up, item_in
 from workflows.content.sums import asked_in, may_have_unread
@@ -21,8 +22,17 @@ class Compared(NamedTuple):
     old: Content
     new: Content
     changes: Sequence[Change]
-    before: int  # satang of the whole plan
-    after: int
+    years: tuple[Mapping[int, int], Mapping[int, int]]  # satang of the whole plan, before and after
+
+    @property
+    def before(self) -> int:
+        """What the old one asks for in all years."""
+        return sum(self.years[0].values())
+
+    @property
+    def after(self) -> int:
+        """What the new one does."""
+        return sum(self.years[1].values())
 
 
 def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Compared:
@@ -30,10 +40,12 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
     (old_frame, was), (new_frame, now) = cut_up(old), cut_up(new)
     same = {uid for uid, one in now.items() if was.get(uid) == one}
     to_count = {uid for uid in same if now[uid].kind != Kind.SECTION and may_have_unread(now[uid].rest)}
-    wanted = _concerned(was, now, same - to_count)  # both sides tell how many amounts their sums leave out
+    elsewhere = moved_between(was.values(), now.values())
+    wanted = _concerned(was, now, same - to_count - elsewhere)  # both sides tell how many amounts their sums leave out
     come = {uid: known.items[uid] if known else item_in(now[uid].entry()) for uid in wanted & now.keys()}
     gone = {uid: item_in(was[uid].entry()) for uid in (wanted & was.keys()) - same}
     linked = {link.uid for one in (*come.values(), *gone.values()) for link in one.body.links}
+    linked |= {cuts[uid].parent for uid in elsewhere for cuts in (was, now)}
     come |= {uid: item_in(now[uid].entry()) for uid in same - wanted if uid in linked}
     above, unread = {one.parent for one in now.values()}, [now[uid] for uid in same - come.keys()]
     come |= {one.uid: _placed(one) for one in unread if one.kind != Kind.ACTIVITY or one.uid in above}
@@ -42,8 +54,25 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
         Content(new_frame, filter(None, map(come.get, now))),
     )
     rest = asked_in(one.entry() for one in unread if one.kind == Kind.ACTIVITY)
-    before, after = (rest + sum(one.money().values()) for one in sides)
-    return Compared(*sides, changes_between(*sides), before, after)
+    before, after = (rest + Counter(one.money()) for one in sides)
+    return Compared(*sides, changes_between(*sides), (before, after))
+
+
+def one_of_both(old: bytes, new: bytes, uid: str) -> tuple[Content, Content]:
+    """Return of two canonical files only one object, with what is above and below it, and what these serve."""
+    return _around(old, uid), _around(new, uid)
+
+
+def _around(file: bytes, uid: str) -> Content:
+    frame, cuts = cut_up(file)
+    own = [cuts[uid], *walk(by_parent(cuts.values()), uid)] if uid in cuts else []
+    items = {one.uid: item_in(one.entry()) for one in own}
+    named = [link.uid for one in items.values() for link in one.body.links] + [one.parent for one in own[:1]]
+    while named:
+        if (cut := cuts.get(named.pop() or "")) is not None and cut.uid not in items:
+            items[cut.uid] = item_in(cut.entry())
+            named.append(cut.parent)
+    return Content(frame, filter(None, map(items.get, cuts)))
 
 
 def _concerned(was: Mapping[str, Cut], now: Mapping[str, Cut], same: Collection[str]) -> set[str]:

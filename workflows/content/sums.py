@@ -53,7 +53,7 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     objects = orjson.loads(written)["objects"]  # no objects are made of them: an agenda lists a hundred plans
     totals = Totals(
         projects=sum(one["kind"] == Kind.PROJECT for one in objects),
-        satang=asked_in(objects),
+        satang=asked_in(objects).total(),
         chapters=sum(
             any(run.get("text", "").strip() for block in one["body"].get("blocks", ()) for run in block.get("runs", ()))
             for one in objects
@@ -67,10 +67,15 @@ def totals_of(session: Session, file_id: int, sha256: str) -> Totals | None:
     return totals
 
 
-def asked_in(entries: Iterable[Mapping[str, Any]]) -> int:
-    """Return the satang that objects ask for, as a canonical file has them."""
-    money = (amount for one in entries for amount in one["body"].get("money", ()))
-    return sum(amount["satang"] for amount in money if amount["stage"] == Stage.ASKED)
+def asked_in(entries: Iterable[Mapping[str, Any]]) -> Counter[int]:
+    """Return the satang that objects ask for by year, as a canonical file has them."""
+    years: Counter[int] = Counter()
+    asked = str(Stage.ASKED)
+    for one in entries:
+        for amount in one["body"].get("money", ()):
+            if amount["stage"] == asked:
+                years[amount["year"]] += amount["satang"]
+    return years
 
 
 def unread_amounts(content: Content, uid: str | None = None) -> int:

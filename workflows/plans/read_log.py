@@ -24,6 +24,7 @@ class ReadingWay(StrEnum):
 
     SAVED = "saved"
     SHOWN = "shown"
+    COMPARED = "compared"  # as the earlier side of a redline
 
 
 def keep_reading(
@@ -55,6 +56,15 @@ def readings_of(
     if before is not None:
         query = query.where(FileRead.id < before)
     return session.scalars(query.order_by(FileRead.id.desc()).limit(min(limit, LONGEST_PAGE))).all()
+
+
+def looked_last(
+    session: Session, person: str, files: Collection[int], sha256: str, *, now: dt.datetime
+) -> FileRead | None:
+    """Return somebody's last reading of one of some files, but for the present one of what has this hash."""
+    own = select(FileRead).where(FileRead.person_id == person, FileRead.file_id.in_(files))
+    before = (FileRead.sha256 != sha256) | (FileRead.at <= now - ONE_READING)
+    return session.scalar(own.where(before, FileRead.way != ReadingWay.COMPARED).order_by(FileRead.id.desc()).limit(1))
 
 
 def editions_holding(session: Session, documents: Collection[int]) -> dict[tuple[int, str, str], list[int]]:

@@ -65,12 +65,15 @@ def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
         for _side in range(2)
     ]
     sides[1].sort(key=lambda one: one.uid == plans.uid(Kind.ACTIVITY, 3 * seed))  # it is the last of its project now
+    sides[1].sort(key=lambda one: one.uid == plans.uid(Kind.SECTION, 0))
+    elsewhere = {plans.uid(Kind.GUIDELINE, seed): plans.uid(Kind.ISSUE, (seed + 1) % 5)}
+    sides[1] = [replace(one, parent=elsewhere.get(one.uid, one.parent)) for one in sides[1]]
     files = [as_file(one) for one in sides]
     whole = [from_file(one) for one in files]
 
     found = side_by_side(*files, known=whole[1] if seed % 2 else None)
 
     assert told(found.old, found.new) == told(*whole) != []
-    assert [found.before, found.after] == [sum(one.money().values()) for one in whole]
+    assert list(found.years) == [one.money() for one in whole]
     assert [unread_amounts(found.old), unread_amounts(found.new)] == [unread_amounts(one) for one in whole]
     assert len(found.new.items) < len(whole[1].items)

@@ -93,6 +93,10 @@ def measure(run: Run) -> Iterator[Row]:
             office.seal(plan)
             page = f"/plans/{plan}/files/{office.file_of(plan)}/content"
             watch.take("compare", partial(planner.open, f"{page}/compare", REVISED, since="1"), bare)
+            office.rewrite(plan, chapter := plans.uid(Kind.SECTION, 0))
+            office.seal(plan)
+            page = f"/plans/{plan}/files/{office.file_of(plan)}/content/compare"
+            watch.take("section-redline", partial(planner.open, page, "<ins>", since="2", about=chapter), bare)
     rows = list(watch.rows())
     slower = max((row for row in rows if row.name in {"content/save", "content/save-project"}), key=lambda r: r.value)
     yield run.row("content", slower.value, slower.floor)

@@ -16,11 +16,11 @@ from web.cli.bench import content_plans as plans
 from web.cli.bench.country_people import populate
 from workflows.content import sealing
 from workflows.content.blocking import HANDING_OVER
-from workflows.content.kinds import Body
+from workflows.content.kinds import Body, Section
 from workflows.content.models import SealedProject
 from workflows.content.queries import content_file
 from workflows.content.tree import Item
-from workflows.content.values import Kind
+from workflows.content.values import Kind, Run
 from workflows.content.working_copy import writing
 from workflows.install import units_for_cycle
 from workflows.plans import cycles, documents
@@ -65,6 +65,14 @@ class Office:
                 project, activity, *_others = copy.part(plans.uid(Kind.PROJECT, at)).items.values()
                 copy.change(project.uid, replace(project.body, name=f"{REVISED}{project.body.name}"))
                 copy.remove(activity.uid)
+
+    def rewrite(self, key: str, uid: str) -> None:
+        """Let every fifth paragraph of a chapter begin and end with `REVISED`."""
+        with self._engine.unit_of_work() as uow, writing(uow, key) as copy:
+            (chapter,), word = copy.part(uid).every(Section), Run(text=REVISED)
+            blocks = enumerate(chapter.body.blocks)
+            anew = tuple(one if at % 5 else replace(one, runs=(word, *one.runs, word)) for at, one in blocks)
+            copy.change(uid, replace(chapter.body, blocks=anew))
 
     def seal(self, key: str, state: EditionState = EditionState.SUBMITTED) -> None:
         """Do in one transaction what content adds to a hand-over: look for findings, seal, index."""

@@ -95,6 +95,16 @@ def _file_kinds(text: str) -> tuple[str, ...]:
     return names
 
 
+def _object_kinds(text: str) -> tuple[str, ...]:
+    from workflows.content.values import Kind
+
+    known = [kind for kind in Kind if kind is not Kind.ACTIVITY]  # a project stands for its activities
+    names = tuple(name.strip().lower() for name in text.split(",") if name.strip())
+    if not set(names) <= set(known):
+        raise ValueError(f"some of {', '.join(known)} with commas between")
+    return names
+
+
 def _scanner(text: str) -> str:
     if text:
         read_address(text)
@@ -187,6 +197,9 @@ READERS: dict[str, Callable[[str], object]] = {
     "factor_key": _long_enough,
     "single_administrator": _flag,
     "governor_reads_drafts": _flag,
+    "substance_kinds": _object_kinds,
+    "substance_money": _count,
+    "substance_projects": _count,
     "upload_limit": _count,
     "file_limit": _count,
     "upload_files": _some,

@@ -1,0 +1,67 @@
+"""The money of two contents as old, new and difference, with the bar that draws each difference."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from flask_babel import gettext as _
+
+from web.findings.changes import Opened
+from web.plans.content_words import name_of
+from web.text.formatting import number
+from web.text.lists import year_words
+from workflows.content.comparison import asked_for
+from workflows.content.kinds import Project
+from workflows.content.side_by_side import Compared
+
+_MOST_PROJECTS: Final = 10
+_THINNEST: Final = 0.01
+
+
+class Row(NamedTuple):
+    """Satang before and after; None where it was not there."""
+
+    name: str
+    before: int | None
+    after: int | None
+    address: str = ""
+
+    @property
+    def more(self) -> int:
+        """The difference."""
+        return (self.after or 0) - (self.before or 0)
+
+
+def by_project(compared: Compared, new: Opened) -> list[Row]:
+    """Return the projects whose money changes most, then all others together; nothing where none does."""
+    moving = [one.item for one in compared.changes if one.satang][:_MOST_PROJECTS]
+    rows = [
+        Row(name_of(one), asked_for(compared.old, one.uid), asked_for(compared.new, one.uid), new.address(one.uid))
+        for one in moving
+    ]
+    others = len({one.uid for side in (compared.old, compared.new) for one in side.every(Project)}) - len(rows)
+    if rows and others:
+        before = compared.before - sum(one.before or 0 for one in rows)
+        after = compared.after - sum(one.after or 0 for one in rows)
+        rows.append(Row(_("The other projects: %(count)s", count=number(others)), before, after))
+    return rows
+
+
+def by_year(compared: Compared) -> list[Row]:
+    """Return each year; nothing where all are the same."""
+    old, new = compared.years
+    rows = [Row(year_words(year), old.get(year), new.get(year)) for year in sorted({*old, *new})]
+    return rows if any(one.more for one in rows) else []
+
+
+def drawn(rows: Sequence[Row]) -> tuple[float, list[tuple[Row, float, float]]]:
+    """Return where nought stands, and each row with where its bar begins and how wide it is, in per cent."""
+    least, most = min([0, *(one.more for one in rows)]), max([0, *(one.more for one in rows)])
+    span = most - least or 1
+    nought = 1 + 98 * -least / span
+    widths = [98 * max(abs(one.more) / span, _THINNEST) if one.more else 0 for one in rows]
+    return round(nought, 1), [
+        (one, round(nought - width * (one.more < 0), 1), round(width, 1))
+        for one, width in zip(rows, widths, strict=True)
+    ]

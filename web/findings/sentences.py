@@ -1,0 +1,132 @@
+"""What has changed between two contents, in a few plain sentences; and why that may be a change of substance."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.plans.content_words import name_of
+from web.text.content import KINDS
+from web.text.formatting import number
+from web.text.lists import baht
+from workflows.content.comparison import Change, asked_for, years_later
+from workflows.content.side_by_side import Compared
+from workflows.content.substance import Share, Substance, is_of_the_plan
+from workflows.content.values import Kind
+from workflows.content.working_copy import Act
+from workflows.thai import shortened
+
+ACTS: Final = (Act.ADDED, Act.REMOVED, Act.MOVED, Act.CHANGED)
+"""In the order in which they are told."""
+_FRAME: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
+"""Of these it is also told that they are the same."""
+_WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
+_MOST_KINDS: Final = 5
+_LONGEST_NAME: Final = 70
+_MILLION: Final = 10**8  # satang
+_FOURTH_PLACE: Final = 10**4
+
+
+def sentences(compared: Compared) -> list[str]:
+    """Return them, that of the money first; none where nothing has changed."""
+    if not compared.changes:
+        return []
+    kinds = _by_kind(compared.changes)
+    told = [_money(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
+    if others := sum(map(len, kinds[_MOST_KINDS:])):
+        told.append(_("Further changes: %(count)s.", count=number(others)))
+    if same := _untouched(compared, compared.changes, _FRAME):
+        told.append(_("No change in: %(kinds)s.", kinds=same))
+    if later := years_later(compared.old, compared.new):
+        told.append(_("The periods lie %(count)s years apart; years that only moved are no change.", count=abs(later)))
+    return told
+
+
+def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
+    """Return what speaks for a change of substance; where nothing does, what was looked at."""
+    money, projects = substance.money, substance.projects
+    shares = {
+        _("Money of projects that has changed: %(amount)s", amount=amount(money.changed)): money,
+        _("Projects that have come or gone: %(count)s", count=number(projects.changed)): projects,
+    }
+    if substance.has_changed:
+        over = (_share(what, one) for what, one in shares.items() if one.is_over)
+        return [*map(_of_kind, _by_kind(substance.changes)), *over]
+    same = _untouched(compared, (), kinds)
+    told = [_("No change of substance in: %(kinds)s.", kinds=same)] if same else []
+    return told + [_share(what, one) for what, one in shares.items() if one.of]
+
+
+def amount(satang: int) -> str:
+    """Return money as it is spoken of: in millions where four places say it exactly."""
+    if satang < _MILLION or satang % _FOURTH_PLACE:
+        return str(_("%(baht)s baht", baht=baht(satang)))
+    return str(_("%(millions)s million baht", millions=f"{(Decimal(satang) / _MILLION).normalize():,f}"))
+
+
+def _money(compared: Compared) -> str:
+    more, total = compared.after - compared.before, amount(compared.after)
+    if more > 0:
+        return str(_("The money of the plan rises by %(amount)s to %(total)s.", amount=amount(more), total=total))
+    if more < 0:
+        return str(_("The money of the plan falls by %(amount)s to %(total)s.", amount=amount(-more), total=total))
+    return str(_("The money of the plan stays at %(total)s.", total=total))
+
+
+def _largest(compared: Compared) -> Iterator[str]:
+    """Yield the project that stays and whose money changes most."""
+    if one := next((one for one in compared.changes if one.act is Act.CHANGED and one.satang), None):
+        before, after = (amount(asked_for(side, one.item.uid) or 0) for side in (compared.old, compared.new))
+        yield _(
+            "The money of “%(name)s” goes from %(before)s to %(after)s.", name=_name(one), before=before, after=after
+        )
+
+
+def _by_kind(changes: Iterable[Change]) -> list[list[Change]]:
+    found: defaultdict[Kind, list[Change]] = defaultdict(list)
+    for one in changes:
+        found[one.item.body.kind].append(one)
+    return [found[kind] for kind in _WEIGHTIEST_FIRST if kind in found]
+
+
+def _of_kind(changes: Sequence[Change]) -> str:
+    return " ".join(_of_act(act, some) for act in ACTS if (some := [one for one in changes if one.act is act]))
+
+
+def _of_act(act: Act, changes: Sequence[Change]) -> str:
+    kind, count = KINDS[changes[0].item.body.kind], len(changes)
+    which = _("(%(count)s in all)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
+    if act is Act.ADDED:
+        return str(_("Added: %(kind)s %(which)s.", kind=kind, which=which))
+    if act is Act.REMOVED:
+        return str(_("Taken out: %(kind)s %(which)s.", kind=kind, which=which))
+    if act is Act.MOVED:
+        return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=which))
+    return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=which))
+
+
+def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[str]) -> str:
+    """Name those of some kinds that the plan has, and that none of the changes is of."""
+    new = compared.new
+    there = {one.body.kind for one in new.items.values() if one.body.kind in kinds and is_of_the_plan(new, one)}
+    there -= {one.item.body.kind for one in changes}
+    *first, last = [str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in there] or [""]
+    return str(_("%(some)s and %(last)s", some=", ".join(first), last=last)) if first else last
+
+
+def _share(what: str, share: Share) -> str:
+    if not share.of:
+        return what
+    tenths = -(-1000 * share.changed // share.of)  # rounded up, so that what is over never reads as the threshold
+    facts = {"what": what, "share": f"{Decimal(tenths) / 10:,f}", "threshold": share.threshold}
+    if share.is_over:
+        return str(_("%(what)s, or %(share)s per cent: over the threshold of %(threshold)s.", **facts))
+    return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))
+
+
+def _name(change: Change) -> str:
+    return shortened(name_of(change.item), _LONGEST_NAME)

@@ -1,0 +1,60 @@
+"""The proposal whether the substance has changed: beside the question to the writers, and before those who decide."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import NamedTuple
+
+from flask import url_for
+
+from engine import Task
+from web.core.composition import Reading, composition, reading_at_hand
+from web.core.config.settings import Settings
+from web.findings.blueprint import blueprint
+from web.findings.changes import compared_once, readable_bytes
+from web.findings.earlier import Sides
+from web.findings.sentences import reasons
+from web.plans.workspace import place_of
+from workflows.content.side_by_side import Compared
+from workflows.content.substance import Thresholds, heard_last, substance_of
+from workflows.plans.documents import find_edition, get_document, has_content
+from workflows.plans.models import Document, Edition, PlanFile
+
+
+class Proposed(NamedTuple):
+    """What the comparison says of the substance, and why."""
+
+    has_changed: bool
+    reasons: Sequence[str]
+    called: str = ""  # what it was compared with
+    address: str = ""  # of that comparison
+
+
+def proposal(compared: Compared, settings: Settings) -> Proposed:
+    """Return it of two contents, by the thresholds of an installation."""
+    thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
+    substance = substance_of(compared, thresholds)
+    return Proposed(substance.has_changed, reasons(compared, substance, thresholds.kinds))
+
+
+def proposed_of(read: Reading, document: Document, edition: Edition | None) -> Proposed | None:
+    """Return it of an edition against what was heard last; None unless the person reads the content of both."""
+    heard = heard_last(read.session, document, edition.number) if edition else None
+    if edition is None or heard is None or heard.id == edition.id or not (new := readable_bytes(read, edition)):
+        return None
+    old = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id)).of(heard)
+    if old is None:
+        return None
+    address = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)
+    found = proposal(compared_once(old.written, new.file), composition().settings)
+    return found._replace(called=old.called, address=address)
+
+
+@blueprint.app_template_global()
+def substance_proposed(task: Task, number: int | None) -> Proposed | None:
+    """Return it of the edition that is chosen in the form of a task."""
+    with reading_at_hand() as read:
+        if number is None or not task.business_key or not has_content(read.session, task.business_key):
+            return None
+        document = get_document(read.session, task.business_key)
+        return proposed_of(read, document, find_edition(read.session, document, number))
