@@ -27,7 +27,7 @@ def test_auditors_and_administrators_read_every_address_and_every_line(walls: Wa
         for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}:
             assert f"{method} {rule.rule}<" in page
     assert page.count("<td data-head=") == 2 * len(LINES)
-    assert f"{len(ROUTES)} รายการ {len(LINES)} กรณี" in page
+    assert f"{len(ROUTES):,} รายการ {len(LINES):,} กรณี" in page
 
 
 @pytest.mark.parametrize("who", ["governor", "auditor", "elsewhere", "no_position", "anonymous"])
