@@ -146,8 +146,14 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert len(at(cluster.browser, page, "//*[@data-held]/a")) == 2
 
     anew = lampang.offer(fire)
-    assert cluster.reads("//form//*[@name='outcome']/@value", anew) == ["merged", "declined"]
-    assert (cluster.answer(anew, "merged")[0], cluster.content().money()) == (303, {2028: 1_100_000_000})
+    assert cluster.reads("//*[@data-again]/../input/@value", anew) == ["taken"]
+    assert (cluster.answer(anew, "taken")[0], cluster.content().money()) == (303, {2028: 1_100_000_000})
+    with lamphun.product.engine.unit_of_work(lamphun.actor) as uow:
+        (old,) = queries.working_copy(uow, LAMPHUN).parts(its_fire, Activity)
+        commands.remove(uow, LAMPHUN, old.uid, revision=old.revision)
+        commands.add(uow, LAMPHUN, Activity(money=(Money(year=2029, satang=500),)), parent=its_fire)
+    assert cluster.answer(lamphun.offer(its_fire), "merged")[0] == 303
+    assert cluster.content().money() == {2028: 900_000_000, 2029: 500}, "what the offer has no more is gone"
     assert cluster.reads("//*[@data-outdated] | //form[.//*[@name='outcome']]", first) == ["โครงการนี้มีข้อเสนออื่นที่ใช้พิจารณา"]
     task = cluster.product.task(LAMPANG, "cluster_input").id
     lampang.browser.post(f"/tasks/{task}/claim")
@@ -167,7 +173,9 @@ def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     assert lampang.reads(STATES) == ["taken", "late", "withdrawn"]
     task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
     assert cluster.reads("//*[@data-late]//a/@href", late) == [task]
-    assert at(cluster.browser, task, "//*[@data-offers-waiting]//a") == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"]
+    assert at(cluster.browser, task, "//*[@data-offers-waiting]//a | //*[@data-settled]") == [
+        "ข้อเสนอที่รอพิจารณา 1 โครงการ"
+    ]
     assert "1/2" in at(cluster.browser, f"/plans/{CLUSTER}", "//nav//a[contains(@href, 'tab=data')]")[0]
     assert refuses(cluster.answer(late, "taken"), 422, "มาหลังปิดรับข้อมูล")
     product.act(CLUSTER, "settle_addendum", outcome="accept")
@@ -177,7 +185,10 @@ def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (1, ["ข้อเสนอที่รอพิจารณา 1 โครงการ"])  # fmt: skip
 
     kept = lamphun.offer(lamphun.write("โครงการขุดลอกลำน้ำ", "5101", 4_000))
+    product.act(LAMPHUN, "cluster_input", {"projects": "ขุดลอก", "summary": "น้ำท่วม"})
     product.act(CLUSTER, "settle_addendum", {"comment": "ปีหน้า"}, "carry_over")
+    assert len(at(cluster.browser, f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}", "//*[@data-settled]")) == 1
+    product.act(CLUSTER, "settle_addendum", outcome="accept")
     assert (lamphun.reads(STATES), lamphun.reads("//*[@data-reason]", kept)) == (["merged", "kept"], ["เหตุผล: ปีหน้า"])
     assert cluster.reads("//form//*[@name='outcome']/@value", kept) == ["declined"]
     with product.engine.unit_of_work() as uow:

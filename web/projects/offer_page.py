@@ -13,10 +13,12 @@ from flask_babel import lazy_gettext as _l
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
 from web.plans.content_words import name_of, told
+from web.plans.late_inputs import sender_of
 from web.plans.workspace import Workspace
 from web.projects.offer_duplicates import Pool, beside
 from web.staffing.paging import AT_ONCE, part_of
 from workflows.content.across import Near
+from workflows.content.copying import copies_in
 from workflows.content.kinds import Project
 from workflows.content.models import Offer
 from workflows.content.offers.queries import (
@@ -39,7 +41,6 @@ from workflows.organization.geography import provinces_around
 from workflows.plans.inputs import find_cluster, get_cluster, is_signed, takes_only_addenda
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.states import Level
-from workflows.plans.values import mapping, text
 
 STATES: Final[Mapping[State, LazyString]] = {
     State.OPEN: _l("waits for the cluster's answer"),
@@ -170,15 +171,11 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
     tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
     return {
         "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
+        "is_copied": offered.key in copies_in(content),
         "projects": {uid: name_of(content.items[uid]) for uid in (*first, *content.of_projects(summary_of))},
         "may_take": offered.is_admitted and not is_signed(space.document), "waits": waits(content, offered),
         "task": next((one for one in tasks if sender_of(one) == row.province), None),
     }  # fmt: skip
-
-
-def sender_of(task: Task) -> str | None:
-    """Return the province whose addendum a task settles."""
-    return text(mapping(task.variables.get("cluster_input")), "unit")
 
 
 def _tasks(read: Reading, space: Workspace, element_id: str) -> Sequence[Task]:

@@ -11,9 +11,10 @@ from flask_login import current_user
 from engine import Task
 from web.core.composition import Reading
 from web.core.panels import Panel, Panels
+from web.plans.late_inputs import sender_of
 from web.plans.page import may_draft
 from web.plans.workspace import place_of
-from web.projects.offer_page import WAITING, offers_title, sender_of
+from web.projects.offer_page import WAITING, offers_title
 from workflows.content.models import Offer
 from workflows.content.offers.queries import VOID, Offered, counting, offers_to
 from workflows.plans.documents import find_document

@@ -98,7 +98,7 @@ def add_addendum(
     """
     cluster = get_cluster(session, province)
     due, _done = _due_and_done(session, session.get_one(Cycle, province.cycle_id), province)
-    is_told = bool(_waiting(session, cluster, province.unit)) or cluster.state in FINAL_STATES
+    is_told = bool(waiting_from(session, cluster, province.unit)) or cluster.state in FINAL_STATES
     sent = _keep_input(session, cluster, province, given, late=due is not None and now > due, actor=actor, now=now)
     return sent, None if is_told else {"cluster_input": _told(session, cluster, province)}
 
@@ -121,6 +121,11 @@ def get_cluster(session: Session, province: Document) -> Document:
 def takes_only_addenda(cluster: Document) -> bool:
     """Tell whether a cluster has closed its inputs, or its plan has come to its end."""
     return cluster.inputs_closed_at is not None or cluster.state in FINAL_STATES
+
+
+def waiting_from(session: Session, cluster: Document, province: str) -> Sequence[ClusterInput]:
+    """Return the late inputs of a province that are not settled; one task settles them all."""
+    return _inputs(session, cluster, (ClusterInput.province == province) & (ClusterInput.state == InputState.ADDENDUM))
 
 
 def _keep_input(
@@ -207,7 +212,7 @@ def settle_addendum(session: Session, cluster: Document, addendum: object, *, no
     session.refresh(cluster, with_for_update=True)  # what is being added to the addendum is settled with it
     values = mapping(addendum)
     taken = values.get("outcome") == ACCEPT and not is_signed(cluster)
-    waiting = _waiting(session, cluster, text(values, "province"))
+    waiting = waiting_from(session, cluster, text(values, "province"))
     for row in waiting:
         row.comment = text(values, "comment")
     _settle(session, cluster, waiting, InputState.ACCEPTED if taken else InputState.CARRIED_OVER, now=now)
@@ -233,10 +238,6 @@ def carry_over_the_rest(session: Session, cluster: Document, *, now: dt.datetime
         keep_what_came_after(session, cluster, now=now)
         left = ClusterInput.state == InputState.ADDENDUM
     _settle(session, cluster, _inputs(session, cluster, left), InputState.CARRIED_OVER, now=now)
-
-
-def _waiting(session: Session, cluster: Document, province: str) -> Sequence[ClusterInput]:
-    return _inputs(session, cluster, (ClusterInput.province == province) & (ClusterInput.state == InputState.ADDENDUM))
 
 
 def _inputs(session: Session, cluster: Document, which: ColumnElement[bool]) -> Sequence[ClusterInput]:

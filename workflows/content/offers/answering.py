@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from workflows.content.copying import bring
+from workflows.content.copying import bring, copies_in
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.models import Offer
 from workflows.content.offers.errors import (
@@ -74,8 +75,8 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer
             raise NoAnswerChosen(field="outcome")
         if not (reason := said_in(reply.reason, field="reason")):
             raise ReasonRequired
-        home = homes_in(content, every).get(offered.key)
-        into = {State.TAKEN: home, State.MERGED: reply.into}.get(State(reply.outcome))
+        made = copies_in(content).get(offered.key)
+        into = {State.TAKEN: made.uid if made else None, State.MERGED: reply.into}.get(State(reply.outcome))
         if row.state == State.TAKEN and row.into in content.items and into != row.into:
             raise OfferInThePlan(uid=row.into)
         if reply.outcome != State.DECLINED:
@@ -84,7 +85,8 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer
             if not offered.is_admitted:
                 raise OfferNotAdmitted
             origin = Origin(plan=_key_of(copy, row), edition=row.edition, uid=row.uid, offer=row.sha256)
-            into = _work_in(uow, copy, row, origin, into=into, with_parts=reply.with_parts)
+            with_parts = reply.with_parts or reply.outcome == State.TAKEN
+            into = _work_in(uow, copy, row, origin, into=into, with_parts=with_parts)
         outcome = State.DECLINED if into is None else State.TAKEN if _is_made_of(copy, into, row) else State.MERGED
         _keep(uow, copy, row, outcome, reason=reason, into=into)
     return row
@@ -123,10 +125,22 @@ def _work_in(
         into = bring(copy, [top, *parts], origin)
     elif with_parts:
         bring(copy, [top, *(_speaking_for(top.body, one) for one in parts)], origin, into=into)
+        _drop_outdated(uow, copy, row, into, kept={one.uid for one in parts})
     body = copy.part(into).items[into].body
     assert isinstance(body, Project)
     copy.change(into, replace(body, provinces=tuple(sorted({*body.provinces, *row.provinces.split()}))))
     return into
+
+
+def _drop_outdated(uow: UnitOfWork, copy: WorkingCopy, row: Offer, into: str, *, kept: Collection[str]) -> None:
+    """Remove the parts that came with the same project before and that it has no more: they would count twice."""
+    earlier = offers_to(uow.session, copy.document, Offer.province == row.province, Offer.uid == row.uid)
+    hashes, (project, *parts) = {one.row.sha256 for one in earlier}, copy.part(into).within(into)
+    for part in reversed(parts):
+        came = part.derived_from
+        is_its = came is not None and (came.offer in hashes or replace(came, uid=row.uid) == project.derived_from)
+        if came is not None and is_its and came.uid not in kept:
+            copy.remove(part.uid)
 
 
 def _speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
