@@ -167,6 +167,8 @@ def test_merged_cells_stand_once_and_totals_are_checked() -> None:
     assert found.lines[:2] == ["อำเภอ | งบ | งบ | ร้อยละ", "อำเภอ | 2567 | 2568 | ร้อยละ"]
     assert text.notes == [Note(code=Odd.TOTAL_MISMATCH, block=2, text="2", table=1, row=7, difference=200_000_000)]
     assert not notes(table(("อำเภอ", "งบ"), ("อำเภอ", "2567"), ("งาว", "1"), ("เถิน", "2"), ("รวม", "3")))
+    for digits in (18, 40):
+        assert not notes(table(("อำเภอ", "งบ"), ("งาว", "9" * digits), ("เถิน", "2"), ("รวม", "3")))
     assert lines(table((">กลุ่ม",), ("ก | ข", ""))) == ["กลุ่ม | -", "ก|ข | -"], "the book prints them as one table"
 
 

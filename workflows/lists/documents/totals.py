@@ -15,6 +15,8 @@ from workflows.thai import canonical
 
 _NOT_ADDED: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
 _FEWEST_ROWS: Final = 2
+_LARGEST: Final = 10**18
+"""Of a figure, and of a difference in satang; what is longer is a code, or a slip."""
 
 
 @dataclass(slots=True)
@@ -26,7 +28,7 @@ class _Sum:
     is_known: bool = True
 
     def add(self, text: str) -> None:
-        number = read_number(text)
+        number = _figure(text)
         self.value, self.rows = self.value + (number or 0), self.rows + (number is not None)
         self.is_known &= number is not None or says_nothing(text)
 
@@ -53,14 +55,17 @@ def wrong_totals(table: Passage, caption: str) -> Iterator[tuple[int, Decimal, i
             continue
         found = [(at, _difference(row[at], since[at], every[at], totals[at])) for at in reversed(added)]
         for at, difference in [one for one in found if one[1]][:1]:
-            yield (
-                number,
-                difference,
-                round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG),
-            )
+            satang = round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG)
+            if abs(satang) < _LARGEST:
+                yield number, difference, satang
         for at in added:
             totals[at].add(row[at])
             since[at] = _Sum()
+
+
+def _figure(text: str) -> Decimal | None:
+    number = read_number(text)
+    return number if number is not None and number.copy_abs() < _LARGEST else None
 
 
 def _is_total(row: Sequence[str]) -> bool:
@@ -69,7 +74,7 @@ def _is_total(row: Sequence[str]) -> bool:
 
 def _difference(text: str, *sums: _Sum) -> Decimal:
     """A total may mean the rows since the last one, all rows, or the totals above it."""
-    written, meant = read_number(text), [one for one in sums if one.rows]
+    written, meant = _figure(text), [one for one in sums if one.rows]
     if written is None or "%" in text or not all(one.is_known for one in sums):
         return Decimal(0)
     if all(one.rows < _FEWEST_ROWS for one in meant) or any(one.is_near(written) for one in meant):
