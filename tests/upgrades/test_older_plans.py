@@ -12,6 +12,7 @@ from engine import ObstacleCode
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, Story
 from tests.acceptance.test_nobody_is_stranded import stuck
+from tests.support.letters import letters_of_all
 from tests.upgrades.build import RELEASES
 from workflows.install import deploy_definitions
 from workflows.plans.models import Cycle
@@ -71,6 +72,9 @@ def test_a_plan_that_was_moved_answers_a_rejection_though_the_review_was_not(sto
     story.do("screen", {}, "approve", plan="TH-52")
     story.body("regional_review", "agree", TH_52=ASKED)
     assert story.open("TH-52") == ["answer_postponement"]
+    story.do("answer_postponement", unit="TH-52", comment="ส่งข้อมูลแล้ว")
+    said = letters_of_all(story.engine)
+    assert ("ที่ ว ๑" in said["submission"], "ส่งข้อมูลแล้ว" in said["answers"]) == (True, True), "of either version"
     rejected(story)
     story.do("answer_rejection", {}, "end", unit="TH-52", comment="จะเสนอในรอบหน้า")
     assert (story.document("TH-52").state, cycle_state(story)) == ("rejected", CycleState.CLOSED)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -16,10 +17,11 @@ from engine import (
     open_database,
     upgrade,
 )
+from tests.support.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
-from workflows.install import rules
+from workflows.install import open_engine, rules
 
 
 def _upgrade(url: str, revision: str = "head") -> None:
@@ -97,6 +99,8 @@ def test_a_planning_year_goes_on_from_its_middle_to_its_end(long_released: Relea
 
     assert planning.go_on(url, told["played"]) == told["ends"]
     assert planning.unfounded(url) == []
+    with closing(open_engine(url)) as engine:
+        assert {"data-request", "invitation", "minutes", "submission", "announcement"} <= letters_of_all(engine).keys()
 
 
 def test_a_database_goes_down_to_its_release_and_up_again(long_released: Released) -> None:

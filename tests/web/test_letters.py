@@ -16,9 +16,10 @@ from sqlalchemy import select
 from tests.acceptance.story import LETTER, MEETING
 from tests.support.bodies import Bodies, fields_of
 from tests.support.drafting import LAMPANG as DRAFTED
+from tests.support.letters import said_in
 from tests.support.product import Product
 from tests.support.web import Browser
-from tests.unit.papers.test_letters import PICTURE, said_in
+from tests.unit.papers.test_letters import PICTURE
 from tests.web.for_two.conftest import SECOND
 from tests.web.for_two.test_ways_round import approve
 from tests.web.test_plan_files import send
@@ -152,9 +153,11 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     minutes = {"held_on": meeting["meeting_date"], "summary": "เห็นด้วย", "uninvited": [{"name": "นายจร"}]}
     minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
     minutes["opinions"] = [{"sector": "civil", "speaker": "นายมา ประชุม", "on_what": "น้ำ", "text": "ขอเพิ่มฝาย"}]
+    assert lacks(letter("minutes"), "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙", "สรุปผลการประชุม\n...") == []
     story.do("hold_meeting", minutes, unit=UNIT)
     people = "ผู้มาประชุม\n๑. นายมา ประชุม (ผู้แทน)\nผู้ไม่มาประชุม\n๑. นางขาด ประชุม\nผู้เข้าร่วมประชุม\n๑. นายจร"
     assert lacks(letter("minutes"), people, "เริ่มประชุมเวลา ๐๙.๓๐ น.", "นายมา ประชุม (น้ำ): ขอเพิ่มฝาย") == []
+    assert lacks(letter("opinions"), "ขอเพิ่มฝาย\n-\n-") == []
     (opinion,) = story.task("answer", UNIT).variables["unanswered"]
     story.do("answer", {"answers": [{"id": opinion["id"], "disposition": "declined", "reason": "มีแล้ว"}]}, unit=UNIT)
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\nไม่รับ\nมีแล้ว") == []
@@ -174,6 +177,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
+    assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/...", "ฉบับที่ ๒") == []
     story.do("sign_submission", LETTER, "sign", unit=UNIT)
     assert lacks(letter("submission"), "๒๐ มิถุนายน ๒๕๖๘", "ฉบับที่ ๒", "ครั้งที่ ๓/๒๕๖๘", "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙") == []
     assert lacks(letter("committee-agenda", f"?task={resolved.id}"), "ครั้งที่ ๒/๒๕๖๘", "ฉบับที่ ๑") == []

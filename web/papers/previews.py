@@ -75,7 +75,7 @@ def _of_letter(style: Style, plan: str, kind: LetterKind, suffix: str) -> Respon
     with reading() as read:
         document = visible_document(read, current_user, plan)
         if not (found := readable_letters(read, document, kind)):
-            return _("This plan has no such letter yet. Choose another plan or letter.")
+            return str(_("This plan has no such letter yet. Choose another plan or letter."))
         facts = replace(order_of(read, found[-1], anew=True).facts, is_draft=True)
     with ONE_AT_A_TIME:
         made = printed_letter(suffix, facts, style)
@@ -89,7 +89,7 @@ def _of_content(style: Style, plan: str, form: Format | BookFormat) -> Response 
         its = (PlanFile.document_id == document.id, PlanFile.role == FileRole.CONTENT)
         last = read.session.scalar(sealed.where(*its, Edition.state != EditionState.DRAFT).limit(1))
         if last is None:
-            return _("This plan has not sent on any content that was written here. Choose another plan.")
+            return str(_("This plan has not sent on any content that was written here. Choose another plan."))
         file = readable_file(read, plan, last)[1]
         real = manuscript_of(read.session, file, site="", now=read.now)
     tried = replace(real, styles=[style], imprint=replace(real.imprint, code="", address=""))

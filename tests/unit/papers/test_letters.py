@@ -8,8 +8,8 @@ import zipfile
 from dataclasses import replace
 
 import pytest
-from lxml import etree
 
+from tests.support.letters import said_in
 from workflows.papers.breaks import EDGE, marked
 from workflows.papers.errors import EmblemRefused, NotPrinted, Trouble
 from workflows.papers.forms import printed_letter
@@ -30,12 +30,6 @@ OWN = """[หนังสือขอข้อมูล]
 ลงชื่อ = | ({ผู้ลงนาม})
 """
 TYPED = "ปี 2569 <b> & #panic() {แผน}"
-
-
-def said_in(docx: bytes) -> str:
-    with zipfile.ZipFile(io.BytesIO(docx)) as file:
-        body = etree.fromstring(file.read("word/document.xml"))
-    return "\n".join(" ".join(one.itertext()) for one in body.iter("{*}p") if any(one.itertext()))
 
 
 def test_lines_keep_their_order_and_those_without_facts_are_left_out() -> None:
