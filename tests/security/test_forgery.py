@@ -37,6 +37,7 @@ LEFT_BY: Final = {
     "findings.summary": LEFT_BY_DOWNLOADING,
     "findings.compare": LEFT_BY_DOWNLOADING,
     "papers.download": LEFT_BY_DOWNLOADING,
+    "papers.letter": LEFT_BY_DOWNLOADING,  # of a draft; that of a finished task is kept, too
     "plans.content.show": LEFT_BY_DOWNLOADING,
     "plans.files.download": LEFT_BY_DOWNLOADING,
     "plans.returns.download": LEFT_BY_DOWNLOADING,
