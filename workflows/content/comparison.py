@@ -50,6 +50,8 @@ def done_to(old: Content, new: Content, uid: str) -> Act | None:
 def moved_between(old: Iterable[Node], new: Iterable[Node]) -> set[str]:
     """Return what stands below another parent, or out of its order; who only makes room has not moved."""
     was, now = ({one.uid: one.parent for one in side} for side in (old, new))
+    if [one for one in was.items() if one[0] in now] == [one for one in now.items() if one[0] in was]:
+        return set()
     found = {uid for uid, parent in now.items() if was.get(uid, parent) != parent}
     rows: defaultdict[str | None, tuple[list[str], list[str]]] = defaultdict(lambda: ([], []))
     for side, (own, other) in enumerate(((was, now), (now, was))):

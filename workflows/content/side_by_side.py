@@ -2,12 +2,11 @@
 
 from __future__ import annotations
 
-from collections import Counter
 from collections.abc import Collection, Mapping, Sequence
 from typing import Final, NamedTuple
 
 from workflows.content.comparison import Change, changes_between, moved_between
-from workflows.content.kinds import BODIES, Body
+from workflows.content.kinds import BODIES, Activity, Body
 from workflows.content.rows import Cut, cut_up, item_in
 from workflows.content.sums import asked_in, may_have_unread
 from workflows.content.tree import Content, Item, by_parent, walk
@@ -54,7 +53,10 @@ def side_by_side(old: bytes, new: bytes, *, known: Content | None = None) -> Com
         Content(new_frame, filter(None, map(come.get, now))),
     )
     rest = asked_in(one.entry() for one in unread if one.kind == Kind.ACTIVITY)
-    before, after = (rest + Counter(one.money()) for one in sides)
+    before, after = (rest.copy() for _side in sides)
+    for years, side in zip((before, after), sides, strict=True):
+        for one in side.every(Activity):
+            years.update(side.money(one.uid))
     return Compared(*sides, changes_between(*sides), (before, after))
 
 

@@ -101,7 +101,7 @@ def unread_in_file(written: bytes) -> Counter[str]:
 
 def may_have_unread(written: bytes) -> bool:
     """Tell whether a canonical file, or a part of one, may have such an amount."""
-    return any(sign.encode() in written for sign in SIGNS_OF_UNREAD)
+    return b'"typed":[' in written and any(sign.encode() in written for sign in SIGNS_OF_UNREAD)
 
 
 def money_by_set(content: Content) -> list[tuple[str | None, int]]:
