@@ -39,6 +39,12 @@ def test_a_list_comes_in_and_its_project_saves_itself(site: str, phone: Page, tm
     expect(blank.first.locator(".amount").first).to_have_value("100,000")
     expect(phone.locator("#where circle")).to_have_count(1)
     assert (blank.count(), places.count(), found + flaws(phone)) == (2, 2, [])
+    phone.locator(".project-activity .amount").first.fill("1.2")
+    phone.locator("#wrong-money a[href$='#money.2028']").click()  # to the address of its activity
+    expect(phone.locator(".amount:focus")).to_have_value("1.20")
+    phone.locator(".amount:focus").fill("1.2 ล้าน")
+    expect(phone.locator("#sum-all")).to_have_text("1,300,000")
+    expect(phone.locator("h1")).to_have_text("สร้างฝาย")
     phone.locator(".crumbs a").first.click()
     phone.locator("details.fold summary", has_text="เพิ่ม").first.click()
     phone.locator("#new-name").fill("โครงการสร้างฝายน้ำ")

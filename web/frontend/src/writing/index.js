@@ -45,7 +45,7 @@ function markFields() {
   }
   desk.querySelectorAll("[data-about]").forEach((finding, at) => {
     const [uid, key] = finding.dataset.about.split(" ");
-    const field = parts.find(({ form }) => form.dataset.part === uid)?.form.elements.namedItem(key);
+    const field = parts.find(({ form }) => form.dataset.part === uid)?.inputs.get(key);
     finding.id = `finding-${at}`;
     field?.classList.add("has-finding");
     field?.setAttribute("aria-describedby", finding.id);

@@ -28,7 +28,8 @@ export class Part {
     const editor = place && startEditor(place, () => this.changed());
     this.isPlain = Boolean(place) && !editor; // it stays a form with a button
     if (this.isPlain) return;
-    this.fields = Object.fromEntries(Object.keys(this.base).map((key) => [key, key === "blocks" ? editor : fieldOf(form.elements.namedItem(key))]));
+    this.inputs = new Map([...form.elements].map((input) => [input.name, input])); // a form's own lookup takes ids for names
+    this.fields = Object.fromEntries(Object.keys(this.base).map((key) => [key, key === "blocks" ? editor : fieldOf(this.inputs.get(key))]));
     this.hasClash = "clashing" in form.dataset;
     this.saved = { ...this.base, ...(editor && { blocks: editor.get() }) };
     form.querySelector("[data-save]").hidden = true;
