@@ -41,6 +41,9 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
             "ต้องแจ้งล่วงหน้า 3 วัน วันแรกที่เชิญได้คือ วันพฤหัสบดีที่ 5 มีนาคม 2569"
         )
         look(page, "short-notice")
+        page.locator("a[href='/notifications']:visible").first.click()
+        page.go_back()
+        expect(page.get_by_label("สถานที่")).to_have_value("หอประชุม")
         send(page, 8)
         expect(page.locator("fieldset.has-question")).to_contain_text("เป็นวันหยุด (วันอาทิตย์)")
         expect(page.locator("[data-list].has-question")).to_contain_text("ยังไม่มีผู้รับเชิญจาก")

@@ -4,7 +4,17 @@ import { hasArrived } from "./unsent.js";
 
 const LONGEST_WAIT = 3000; // for a save that hangs
 
+// The page of a refused task answers a form, and a browser cannot go back to such a one; the task's own has the draft.
+function standForItsPage({ target }) {
+  const form = document.querySelector("form[data-draft][data-long-form]");
+  const page = form?.querySelector("[name=proof_from]").value;
+  const leaves = target.closest("a[href]:not([href^='#'])");
+  if (leaves && page && form.getAttribute("action") === location.pathname) history.replaceState(null, "", page);
+}
+
 export function startDrafts() {
+  document.addEventListener("click", standForItsPage);
+
   // Changes so far, and how many of them the server has: what is on its way when the page is left may never arrive.
   const changed = new WeakMap();
   const kept = new WeakMap();
