@@ -100,6 +100,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     asked = take(planner, address)
     same, _another = html.fromstring(asked.text).xpath("//*[@data-namesake]//input/@value")
     assert ("อ.งาว" in said(asked, "//*[@data-namesake]")[0], said(asked, "//button[@value='all']")) == (True, [])
+    assert weir[0] not in said(asked, "//*[@data-lacking]//li"), "it may be in the list"
     (seen,) = html.fromstring(asked.text).xpath("//input[@name='seen']/@value")
     shown = planner.get(planner.post(address, {"seen": seen, "act": "answer", "same-0": same}).location)
     assert said(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"

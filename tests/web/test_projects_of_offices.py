@@ -51,6 +51,11 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
         "/projects",
     ]
     assert f'"{PROJECTS}"' in office.get(f"/tasks/{tasks[0].id}").text
+    assert html.fromstring(office.get("/projects").text).xpath("//*[@data-own-projects]/a/@href") == [PROJECTS]
+    told, all_told = (
+        set(html.fromstring(one.get(f"{LAMPANG}/content/i").text).xpath("//@data-finding")) for one in (office, planner)
+    )
+    assert all_told - told == {"plan_without_target", "issue_without_need", "issue_not_aligned"}
     assert sorted(said(office.get(PROJECTS), "//*[@data-row-link]")) == ["ฝาย", "ลำไย", "อ่าง"]
     assert ["ลับ" in said(office.get(one), "//main")[0] for one in (PROJECTS, f"{PROJECTS}/p")] == [False, False]
     assert said(office.get(f"{PROJECTS}/p"), "//select[@name='indicator/0']/option")[1:] == [
@@ -106,6 +111,8 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     plan(drafting, Item(uid="y", body=Project(name="ฝาย", parties=(Party(name="อบจ.", unit="TH-52-PAO"),))))
     assert said(office.get(f"{PROJECTS}/p"), "//*[@data-alike]") == ["ในแผนมีโครงการที่คล้ายกัน: “ฝาย” (อบจ.)"]
     window.save({f"{activity}:money.2029/0": "2.5"})
+    assert "“2.50”" in said(office.get(f"{PROJECTS}/p"), "//*[@id='wrong-money']")[0]
+    assert said(office.get(PROJECTS), "//tr[.//*[@data-blocks]]//*[@data-row-link]") == ["ฝาย"]
     office.post(f"/tasks/{tasks[1].id}/claim")
     assert "“2.50”" in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-blocking]")[0]
     assert said(office.post(f"/tasks/{tasks[1].id}/complete", {}), "//*[@data-blocking]")

@@ -86,6 +86,13 @@ def test_numbers_are_read_names_are_matched_and_the_rest_is_kept_as_typed(drafti
     body = items[need].body
     assert (body.place.text, body.place.area, body.typed[0].text) == ("บ้านไม่มีจริง", None, "ด่วน")
     assert [link.uid for link in body.links] == [issue]
+    for unit, text, read in (
+        ("คน", "๑.๕ แสนคน", "150,000"),
+        ("ล้านคน", "1.5 ล้าน", "1.5 ล้าน"),
+        ("คน", "2 แสนบาท", "2 แสนบาท"),
+    ):
+        typed(planner, uid, {"unit": unit, "targets.2031": text})
+        assert form_in(planner.get(f"{DESK}/{uid}"), uid)["targets.2031"] == read
 
 
 def test_two_writers_merge_by_paragraph_and_see_both_versions_of_the_same(drafting: Product) -> None:

@@ -130,10 +130,11 @@ class Review:
         """Count the cells of its years that hold something else than a number."""
         return sum(isinstance(cell.new, str) for cell in self._of_years())
 
-    def meant(self) -> list[str] | None:
-        """Return the objects that a list of projects is about; None for a list of indicators alone."""
+    def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
+        """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""
         has_projects = any(line.kind is ListKind.PROJECTS for line in self.proposal.lines)
-        return sorted(self.proposal.meant) if has_projects else None
+        asked = (one.uid for line in self.proposal.lines for one in line.namesakes) if or_asked_about else ()
+        return sorted({*self.proposal.meant, *asked}) if has_projects else None
 
     def notices(self) -> list[str]:
         """Return what was found outside of the lines: rows, columns and sheets that were not read, wrong totals."""

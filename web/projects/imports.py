@@ -112,7 +112,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str | Response:
         about |= {"has_columns": source is not None, "as_said": _as_said(source)}
         review = Review(preview(read, document.plan_key, listed, actor=current_user.actor))
         about["home"] = review.proposal.after.linked(share.home) if share and share.home else None
-        about["lacking"] = lacking(review.proposal.after, review.meant())
+        about["lacking"] = lacking(review.proposal.after, review.meant(or_asked_about=True))
         about["not_in_plan"] = lacking_words(review.proposal.lacking) if review.proposal.lacking else ""
         show = next((state for state in SHOWN if state == request.args.get("show")), "")
         lines = review.lines(show)

@@ -94,17 +94,20 @@ def _sums(found: Iterable[Summary], years: range) -> tuple[Counter[int], Counter
 
 
 def _marks(content: Content, listed: list[str]) -> dict[str, Any]:
-    """Return how many open findings each listed project has with its parts, and which projects seem to be one."""
+    """Return how many open findings each listed project has with its parts, which block, and which seem to be one."""
     counts: Counter[str] = Counter()
     doubles: set[str | None] = set()
-    for finding in (one.finding for one in waiting_in(content, among=listed) if one.finding.code not in OF_THE_PLAN):
-        item = content.items[finding.uid]
+    blocked: set[str] = set()
+    for one in (one for one in waiting_in(content, among=listed) if one.finding.code not in OF_THE_PLAN):
+        finding, item = one.finding, content.items[one.finding.uid]
         while not isinstance(item.body, Project) and (above := content.above(item)) is not None:
             item = above
         counts[item.uid] += 1
+        if one.blocks:
+            blocked.add(item.uid)
         if finding.code is Gap.DUPLICATE:
             doubles |= {finding.uid, finding.other}
-    return {"findings": counts, "doubles": doubles}
+    return {"findings": counts, "doubles": doubles, "blocked": blocked}
 
 
 def _giving(read: Reading, space: Workspace, uid: str, refused: BoundForm | None) -> dict[str, Any]:

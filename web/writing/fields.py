@@ -15,7 +15,7 @@ from workflows.content.imports.lines import TARGETS, VALUES
 from workflows.content.kinds import Body, Indicator, Need
 from workflows.content.matching import Surroundings
 from workflows.content.values import YEARS, Baseline, Kind, Link, Party, YearValue
-from workflows.lists.amounts import read_number, says_nothing
+from workflows.lists.amounts import SATANG, read_money, read_number, says_nothing, says_times
 from workflows.lists.areas import full_name
 from workflows.lists.years import read_typed_year
 from workflows.thai import BUDDHIST_ERA, tidy
@@ -68,10 +68,12 @@ def normal(key: str, text: str) -> str:
 
 
 def without_unit(key: str, text: str, unit: str) -> str:
-    """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`."""
+    """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
     if not unit or not (key == "baseline" or _OF_YEAR.fullmatch(key)):
         return text
     bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
+    if says_times(bare) and not says_times(unit) and "บาท" not in bare and (satang := read_money(bare)):
+        bare = figure_text(Decimal(satang) / SATANG)
     return bare if _figure(bare) is not None else text
 
 

@@ -68,6 +68,11 @@ def read_money(value: Value, *, heading: str = "") -> int | None:
     return round(number * scale * SATANG)
 
 
+def says_times(text: str) -> bool:
+    """Tell whether a text has a word that multiplies: `1.5 แสน`, `ล้านคน`."""
+    return _times(text) > 1
+
+
 def scale_of(heading: str) -> int:
     """Return how many baht the unit of a heading is: 1,000,000 of `(ล้านบาท)`, 1 where it names none."""
     return named_scale(heading) or 1
