@@ -27,7 +27,7 @@ from web.core.composition import EXTENSION
 from workflows.content import commands, queries
 from workflows.content.blocking import FindingsBlock
 from workflows.content.kinds import Activity, Issue, Project
-from workflows.content.values import Kind, Link, Money, Place
+from workflows.content.values import Kind, Link, Money, Party, Place
 from workflows.plans.enclosures import EnclosuresMissing
 from workflows.plans.models import Observation
 from workflows.plans.recalls import recall
@@ -98,6 +98,8 @@ def test_what_blocks_stands_before_the_button_and_who_signs_reads_why_it_was_set
 
     (warned,) = at(planner, f"/tasks/{task}", "//*[@data-warnings or @data-twice]")
     assert ("คำเตือน 10 ข้อ คำเตือนเหล่านี้" in warned, "ส่งแผนได้" in warned) == (True, False), warned
+    assert "1 ข้อที่อาจทำให้ยอดรวมเปลี่ยน โครงการที่อาจซ้ำกัน 1 คู่" in warned
+    assert at(planner, FINDINGS, "//@data-finding")[0] == "duplicate"
     planner.post(FINDINGS, {"finding": twice, "likeness": "same"})
     assert "งบประมาณจึงนับซ้ำ" in planner.get(FINDINGS).text
     *ways, note = at(planner, FINDINGS, "//*[@data-remove]/@href | //*[@data-twice]")
@@ -317,9 +319,13 @@ def test_issues_are_made_in_the_order_in_which_projects_name_them(drafting: Prod
     with drafting.engine.unit_of_work(drafting.holder(WRITER).actor) as uow:
         for name in ("น้ำ", "ป่า", "ป่า"):
             commands.add(uow, PLAN, Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)))
-    planner = drafting.browser(PLANNER)
+        offices = (Party(name="สำนักงานสหกรณ์จังหวัด"), Party(name="สนง.เกษตรและสหกรณ์จังหวัด"))
+        commands.add(uow, PLAN, Project(name="ข้าว", parties=offices))
+    planner, wanted = drafting.browser(PLANNER), "//*[@data-names='issue']//select/@name | //*[@data-names]//*[@selected]/@value"  # fmt: skip
+    *keys, chosen = at(planner, f"{LAMPANG}/names", wanted)
+    assert (len(keys), chosen) == (2, "TH-52-AGRI"), "a short name is chosen, a similar one is not"
 
-    planner.post(f"{LAMPANG}/names", dict.fromkeys(at(planner, f"{LAMPANG}/names", "//*[@data-names]//select/@name"), "new:"))  # fmt: skip
+    planner.post(f"{LAMPANG}/names", dict.fromkeys(keys, "new:"))
 
     with drafting.engine.reading() as read:
         assert [one.body.name for one in queries.edition_content(read, PLAN).content.every(Issue)] == ["น้ำ", "ป่า"]

@@ -165,7 +165,8 @@ def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Produ
     assert said(page, "//*[@id='by_set']//tbody/tr") == ["ถนน 12,500,000", "น้ำ 2,900,000"]
     assert said(page, "//*[@id='by_issue']//tbody/tr") == ["คมนาคม 12,500,000", "เกษตร 2,900,000"]
     assert said(page, "//*[@id='chapters']//p") == ["<i>ลำปาง</i>"]
-    assert said(page, "//*[@id='findings']//li")[0] == f"ยอดรวมไม่เท่ากับผลรวมรายปี · ต่างกัน 100,000 บาท {weir[2]}"
+    both = "ยอดรวมที่ระบุ 3,000,000 บาท ผลรวมรายปี 2,900,000 บาท"
+    assert said(page, "//*[@id='findings']//li")[0] == f"ยอดรวมไม่เท่ากับผลรวมรายปี · {both} · ต่างกัน 100,000 บาท {weir[2]}"
     further, anchor = page.xpath("//*[@id='findings']//li//@href")[0].split("#")
     assert page.xpath(f"//*[@id='{anchor}']") == [], "it stands on the second page"
     (project,) = said(html.fromstring(governor.get(further).text), f"//*[@id='{anchor}']")

@@ -215,14 +215,17 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
             return verb(uow, PLAN, *arguments, **more)
 
     issue = do(commands.add, Issue(name="จัดการน้ำและป่าไม้อย่างยั่งยืน")).item.uid
-    taken = take(planner, upload(planner, file).location)
+    address = upload(planner, file).location
+    assert "มี 3 รายการที่หน่วยงานไม่อยู่ในทะเบียนหน่วยงาน" in said(planner.get(address), "//*[@data-causes]//strong")
+    taken = take(planner, address)
     assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in said(taken, "//*[@data-unmatched]")[0]
     findings = said(planner.get(f"{LAMPANG}/findings?kind=unmatched"), "//*[@data-finding]/p[1]")
     assert (len(findings), "แผนนี้ไม่มีประเด็นการพัฒนาชื่อนี้" in findings[0], "ไร่" in str(findings)) == (15, True, False)
     guideline = do(commands.add, Guideline(name="เพิ่มแหล่งน้ำ"), parent=issue).item.uid
     page = planner.get(f"{LAMPANG}/names")
     assert said(page, "//*[@data-names]//label") == ["จัดการน้ำอย่างยั่งยืน", "แผนงานน้ำ", "ชมรมชาวนา", "บ้านลับแล", "พื้นที่รับประโยชน์"]  # fmt: skip
-    assert html.fromstring(page.text).xpath("//*[@data-names]//*[@selected]/@value") == [issue]
+    offered = html.fromstring(page.text).xpath
+    assert (offered("//*[@data-names]//*[@selected]"), offered("//@data-guess")) == ([], [issue]), "it is only alike"
     keys = html.fromstring(page.text).xpath("//*[@data-names]//select/@name")
     for choices in (["none"] * 5, *[(issue, "new:", "TH-52-AGRI", "5205", f"new:{issue}")] * 2):
         planner.post(f"{LAMPANG}/names", dict(zip(keys, choices, strict=True)))

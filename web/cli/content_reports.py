@@ -128,7 +128,7 @@ def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
             continue
         for finding in findings:
             body = content.items[finding.uid].body
-            say(f"    {' '.join(body.name.split()) or KINDS[body.kind]}: {gap_words(finding)}")
+            say(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {gap_words(finding)}")
 
 
 def _line(line: ProposedLine, *, done: bool) -> Mapping[str, object]:

@@ -49,6 +49,8 @@ class InTheWay:
     later: int = 0  # further ones that the signature will ask for
     twice: Sequence[Shown] = ()  # pairs that were called the same
     warnings: int = 0  # other open ones that go along
+    on_total: int = 0  # those of them that can change the total
+    doubles: int = 0  # and of these, pairs of projects
     projects: int = 0
     satang: int = 0
     unread: int = 0  # amounts that it leaves out
@@ -94,13 +96,17 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             return InTheWay(is_broken=step.element_id != SIGNING)  # who signs has read it above
         rules = rules_at(read.session, step)
         now = blocking(findings, rules)
+        blocked = set(now)
+        warning = [one for one in findings if one.answer is None and one not in blocked]
         is_sealed = edition.state != EditionState.DRAFT
         parts = () if is_sealed else working_copy(read, document.plan_key).beside_projects
         return InTheWay(
             lines=shown(read, content, now, rules),
-            later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - set(now)),
+            later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
             twice=counted_twice(content, findings),
-            warnings=sum(one.answer is None for one in findings) - sum(one.answer is None for one in now),
+            warnings=len(warning),
+            on_total=sum(one.bears_on_total for one in warning),
+            doubles=sum(one.other is not None for one in warning),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
             unread=unread_amounts(content),

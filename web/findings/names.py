@@ -33,6 +33,7 @@ def names(cycle: str, unit: str) -> str:
             groups={one.field: [its for its in lines if its.field == one.field] for one in lines},
             meanings=meanings,
             makings={name: naming.makings(space.content, name) for name in meanings},
+            same=naming.same_names(read.session, space.content, lines),
             guesses={one.key: best_guess(one, meanings[one.field]) for one in lines},
             without_issue=without_issue(found),
             title_of=field_title,

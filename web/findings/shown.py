@@ -18,7 +18,7 @@ from web.text.content import KINDS, LIKENESSES, gap_words
 from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
 from workflows.content.blocking import blocking, rules_at, rules_on_the_way
-from workflows.content.findings import OF_THE_PLAN, Finding, Gap, all_findings
+from workflows.content.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
 from workflows.content.tree import Content
 from workflows.plans.documents import get_document
 from workflows.plans.enclosures import Demand, Rule, signing_of
@@ -76,7 +76,7 @@ class Shown:
 def shown(
     read: Reading, content: Content, findings: Sequence[Finding], rules: Mapping[Gap, Rule] | None = None
 ) -> list[Shown]:
-    """Return findings for a page, those that block first."""
+    """Return findings for a page, those that block first, then those that can change the total."""
     blocked = set(blocking(findings, rules)) if rules else set()
     people = {one.answer.by for one in findings if one.answer is not None}
     names = directory().names_then(read.session, people) if people else None
@@ -92,7 +92,7 @@ def shown(
         )
         for one in findings
     ]
-    return sorted(lines, key=lambda one: not one.blocks)
+    return sorted(lines, key=lambda one: () if one.blocks else by_weight(one.finding))
 
 
 def counted_twice(content: Content, findings: Sequence[Finding]) -> list[Shown]:

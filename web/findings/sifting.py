@@ -46,7 +46,7 @@ def sifted(content: Content, asked: Mapping[str, str], without: Collection[str])
     kind = asked["kind"] or (Project.kind if asked["area"] or by_money else "")
 
     def fits(one: Item[Body]) -> bool:
-        if not all(word in canonical(one.body.name).lower() for word in words):
+        if not all(word in canonical(one.body.called).lower() for word in words):
             return False
         if asked["area"] and asked["area"] not in _districts(content, one):
             return False

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
+from typing import Final
 
 from flask import make_response, render_template, request, url_for
 from werkzeug.wrappers import Response
@@ -21,7 +22,7 @@ from web.plans.files import damaged, readable_content, write_down
 from web.text.content import GAPS, KINDS
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken
-from workflows.content.findings import OF_THE_PLAN
+from workflows.content.findings import OF_THE_PLAN, ON_THE_TOTAL
 from workflows.content.kinds import Indicator, Project, Target
 from workflows.content.old_books import old_books
 from workflows.content.sealing import bytes_of
@@ -32,6 +33,8 @@ from workflows.plans.models import Document, Edition
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.read_log import ReadingWay
 from workflows.plans.verdicts import signature_on
+
+_FIRST: Final = (*OF_THE_PLAN, *ON_THE_TOTAL)
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")
@@ -65,7 +68,7 @@ def summary(cycle: str, unit: str, file_id: int) -> Response:
             deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
             shortfalls=shortfalls_of(read, document, edition.number, deciding),
             indicators=[one.body for one in content.every(Indicator) if is_of_the_plan(content, one)],
-            waiting=[(GAPS[code], n) for code, n in sorted(waiting, key=lambda one: one[0] not in OF_THE_PLAN)],
+            waiting=[(GAPS[code], n) for code, n in sorted(waiting, key=lambda one: one[0] not in _FIRST)],
             aside=shown(read, content, [one for one in findings if not one.is_open]),
             remarks=observations(read.session, document.unit, only_open=True) if is_own(document) else (),
         )  # fmt: skip

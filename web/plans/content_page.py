@@ -17,7 +17,7 @@ from web.plans.workspace import place_of
 from web.staffing.paging import AT_ONCE, Part, part_of
 from web.text.content import KINDS, gap_words
 from web.text.lists import year_words
-from workflows.content.findings import Finding, Gap
+from workflows.content.findings import ON_THE_TOTAL, Finding, Gap
 from workflows.content.kinds import Body, Project
 from workflows.content.sums import money_by_issues, money_by_set, money_by_source
 from workflows.content.tree import Content, Item
@@ -38,7 +38,7 @@ _LISTS: Final[Mapping[str, tuple[LazyString, tuple[Kind, ...]]]] = {
 _PAGED: Final = (*_LISTS, "by_set", "by_issue", "by_source", "findings")
 _FIRST: Final = (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.DUPLICATE, Gap.YEAR_OUTSIDE, Gap.NO_MONEY)
 """What makes the sums doubtful."""
-_ORDER: Final = tuple(dict.fromkeys((*_FIRST, *Gap)))
+_ORDER: Final = tuple(dict.fromkeys((*_FIRST, *ON_THE_TOTAL, *Gap)))
 
 
 @dataclass(frozen=True)

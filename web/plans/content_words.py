@@ -63,7 +63,7 @@ class Told:
 
 def name_of(item: Item[Body]) -> str:
     """Return what an object is called; its kind where it has no name."""
-    return item.body.name.strip() or str(KINDS[item.body.kind])
+    return item.body.called.strip() or str(KINDS[item.body.kind])
 
 
 def origin_words(origin: Origin) -> str:

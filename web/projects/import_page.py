@@ -9,7 +9,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, cast
 
-from web.text.content import cell_title, cell_words, value_words
+from web.text.content import cell_title, cell_words, unknown_words, value_words
 from web.text.lists import finding_words, place_words
 from workflows.content.imports.lines import MONEY, OF_PEOPLE, TOTAL, Doubt, ListKind, State, Value
 from workflows.content.imports.projects import project_cells
@@ -112,6 +112,12 @@ class Review:
     def counts(self) -> Mapping[str, int]:
         """Return how many lines each state has."""
         return {state: len(self.lines(state)) for state in SHOWN}
+
+    def causes(self) -> list[str]:
+        """Return for each column with unknown names how many lines it makes doubtful, the most first."""
+        cells = ((line.kind, cell) for line in self.proposal.lines for cell in _to_mend(line))
+        found = Counter((cell.field, kind) for kind, cell in cells if cell.doubt is Doubt.KEPT_AS_TYPED)
+        return [unknown_words(field, kind, lines) for (field, kind), lines in found.most_common()]
 
     def questions(self) -> list[tuple[int, ProposedLine]]:
         """Return the lines that may be a namesake, each with its number in the list; those without an answer first."""

@@ -84,7 +84,7 @@ def choices(content: Content, kind: Kind) -> dict[str, str]:
     for item in content.every(BODIES[kind]):
         above, place = content.above(item), getattr(item.body, "place", None)
         if above is None or not isinstance(above.body, Project | Activity):
-            where = place_line(place) if place is not None else name_of(above) if above is not None else ""
+            where = name_of(above) if above is not None and place is None else ""
             named = f"{name_of(item)} ({where})" if where else name_of(item)
             found[item.uid] = named + (_aim(item.body) if isinstance(item.body, Indicator) else "")
     return found

@@ -128,7 +128,7 @@ def page(
         slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
         activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
         offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES, expenses=EXPENSES,
-        measures=[one.body.name for one in content.within(project.uid) if isinstance(one.body, Indicator)],
+        measures=[one.body.called for one in content.within(project.uid) if isinstance(one.body, Indicator)],
         areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
         where=whereabouts(content, project), label_of=label_of,
         members=[(name, name.removeprefix(SERVED)) for name in slots if name.startswith(SERVED)],

@@ -10,6 +10,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.text.formatting import number
 from web.text.lists import baht, field_words
 from workflows.content.findings import Finding, Gap
 from workflows.content.imports.lines import REMOVE, TARGETS, Doubt, ListKind, State, Value
@@ -128,6 +129,7 @@ _FIELDS: Final[Mapping[str, LazyString]] = {
     **{f"code.{scheme}": _l("Date of the code in %(system)s", system=name) for scheme, name in SCHEMES.items()},
 }
 """Those that findings name, and no list has."""
+_OF_INDICATORS: Final = {"unit": _l("Unit of measure"), "place": _l("Area concerned")}
 LIKENESSES: Final[Mapping[Likeness, LazyString]] = {
     Likeness.SAME: _l("the same project: keep one"),
     Likeness.SERIES: _l("a series: for one set of projects"),
@@ -140,7 +142,9 @@ def gap_words(finding: Finding) -> str:
     """Return a finding in one line, with the year, the difference or the text that it is about."""
     about = [field_title(finding.field)] if "." in finding.field or finding.code is Gap.UNREADABLE else []
     if finding.difference is not None:
-        about.append(_("difference: %(baht)s baht", baht=baht(finding.difference)))
+        stated, years = baht(finding.computed + finding.difference), baht(finding.computed)
+        about.append(_("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=years))
+        about.append(_("difference: %(baht)s baht", baht=baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
         about.append(", ".join(map(field_title, finding.text.split())))
     elif finding.text:
@@ -175,9 +179,18 @@ def lacking_words(kinds: Sequence[Kind]) -> str:
     return str(words)
 
 
+def unknown_words(field: str, kind: ListKind, lines: int) -> str:
+    """Return what is said once of the lines of a list whose name in one column is not known."""
+    if (kind, field) == (ListKind.PROJECTS, "unit"):
+        return str(_("In %(count)s lines the office is not in the register of offices.", count=number(lines)))
+    title = cell_title(field, kind)
+    return str(_("In %(count)s lines the name under “%(field)s” is not known here.", count=number(lines), field=title))
+
+
 def cell_title(field: str, kind: ListKind) -> str:
     """Return what a column of a list is called."""
-    return str(_("Unit of measure")) if (kind, field) == (ListKind.INDICATORS, "unit") else field_title(field)
+    own = _OF_INDICATORS.get(field) if kind == ListKind.INDICATORS else None
+    return str(own or field_title(field))
 
 
 def field_title(field: str) -> str:

@@ -55,7 +55,7 @@ def done_by_others(session: Session, document: Document, whole: Content, share: 
     if began is None:
         return []
     project_of = {one.uid: uid for uid in share.projects for one in whole.within(uid)}
-    measures = {one.uid: one.body.name for one in whole.every(Indicator) if share.has(whole, one.uid)}
+    measures = {one.uid: one.body.called for one in whole.every(Indicator) if share.has(whole, one.uid)}
     project_of |= {uid: uid for uid in measures}
     was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
     wanted = select(log).where(here, log.id > began, ~is_own, log.field != "answers", ~log.act.startswith(Act.MOVED))

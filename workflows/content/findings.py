@@ -85,6 +85,7 @@ class Gap(StrEnum):
 
 OF_THE_PLAN: Final = (Gap.PLAN_WITHOUT_TARGET, Gap.PLAN_WITHOUT_ISSUE, Gap.PLAN_ONLY_PROJECTS)
 """What the plan's writers mend, and not in the object at which it stands."""
+ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
 
 
 @dataclass(frozen=True, slots=True)
@@ -99,6 +100,7 @@ class Finding:
     other: str | None = None
     likely: Likeness | None = None  # what it and `other` seem to be
     answer: Answer | None = None
+    computed: int = 0  # the satang from which `difference` is counted
 
     @property
     def about(self) -> str:
@@ -109,6 +111,11 @@ class Finding:
     def key(self) -> str:
         """What a form calls it."""
         return hashlib.sha256(f"{self.uid} {self.code} {self.field} {self.about}".encode()).hexdigest()[:20]
+
+    @property
+    def bears_on_total(self) -> bool:
+        """Whether mending it can change what the plan asks for."""
+        return self.code in ON_THE_TOTAL or (self.code is Gap.UNREADABLE and self.field.startswith("money"))
 
     @property
     def is_open(self) -> bool:
@@ -124,6 +131,12 @@ class Finding:
     def is_told_apart(self) -> bool:
         """Whether somebody has said that its two projects are two."""
         return self.answer is not None and self.answer.likeness not in {None, Likeness.SAME}
+
+
+def by_weight(finding: Finding) -> tuple[bool, bool]:
+    """Return what sorts open doubles first, then all else that can still change the total."""
+    weighs = finding.is_open and finding.bears_on_total
+    return not weighs, weighs and finding.other is None
 
 
 def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
@@ -285,7 +298,7 @@ def _of_money(content: Content, project: Item[Project]) -> Iterator[Finding]:
     if not total:
         yield Finding(Gap.NO_MONEY, project.uid, "total")
     if stated is not None and stated != total:
-        yield Finding(Gap.SUM_MISMATCH, project.uid, "total", difference=stated - total)
+        yield Finding(Gap.SUM_MISMATCH, project.uid, "total", difference=stated - total, computed=total)
     for year, amount in money.items():
         if amount and year not in content.frame.years:
             yield Finding(Gap.YEAR_OUTSIDE, project.uid, f"money.{year}")

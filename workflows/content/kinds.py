@@ -6,6 +6,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from typing import ClassVar, Final, Self
 
+from typing_extensions import override
+
 from workflows.content.values import (
     Alignment,
     Answer,
@@ -25,6 +27,7 @@ from workflows.content.values import (
     Year,
     YearValue,
 )
+from workflows.lists.areas import full_name
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -41,6 +44,11 @@ class Body:
     codes: tuple[Code, ...] = ()
     typed: tuple[Typed, ...] = ()
     answers: tuple[Answer, ...] = ()  # to its findings
+
+    @property
+    def called(self) -> str:
+        """Its name as readers get it."""
+        return self.name
 
     def keeping(self, field: str, text: str) -> Self:
         """Return it with a text that a field cannot hold; without one, nothing is kept for that field."""
@@ -125,6 +133,13 @@ class Indicator(Body):
     owner: Party | None = None
     baseline: Baseline | None = None
     values: tuple[YearValue, ...] = ()
+
+    @property
+    @override
+    def called(self) -> str:
+        """Its name with its area, which alone tells the same measure of several districts apart."""
+        area = self.place and (self.place.text.strip() or full_name(self.place.area or ""))
+        return f"{self.name.strip()} ({area})" if area and self.name.strip() else self.name
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

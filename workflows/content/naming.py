@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
 from workflows.content.kinds import BODIES, Issue
+from workflows.content.matching import Names, Surroundings
 from workflows.content.tree import Content, Item
 from workflows.content.typed_names import (
     MEANT,
@@ -44,7 +45,22 @@ def meanings(session: Session, content: Content, name: str) -> dict[str, str]:
     if name == PLACE:
         codes = (one for code in provinces for one in (code, *(its.code for its in districts(code[len("TH-") :]))))
         return {code: full_name(code) for code in codes}
-    return {one.uid: one.body.name for one in objects_for(content, name) if one.body.name.strip()}
+    return {one.uid: one.body.called for one in objects_for(content, name) if one.body.name.strip()}
+
+
+def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
+    """Return by their keys what names mean for certain: the one thing so called, however it is spelt or shortened."""
+    fields = {one.field for one in typed}
+    around = Surroundings.of(session, content.frame.unit) if OFFICE in fields else None
+    objects = {name: Names(objects_for(content, name)) for name in fields}
+    found = {}
+    for one in typed:
+        meant, is_guessed = objects[one.field].find(one.text)
+        if meant is not None and not is_guessed:
+            found[one.key] = meant.uid
+        elif around is not None and one.field == OFFICE and (code := around.office(one.text)):
+            found[one.key] = code
+    return found
 
 
 def makings(content: Content, name: str) -> dict[str, str]:

@@ -46,7 +46,7 @@ def _of_indicators(old: Content) -> Iterator[str]:
             if one.actual is not None and one.year in old.frame.years
         ]
         if measured:
-            yield f"{body.name}{f' ({body.unit})' if body.unit else ''}: {', '.join(measured)}"
+            yield f"{body.called}{f' ({body.unit})' if body.unit else ''}: {', '.join(measured)}"
 
 
 def _of_projects(old: Content) -> Iterator[str]:

@@ -7,12 +7,12 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from workflows.content.imports.returned_book import printed
-from workflows.content.kinds import Body, Indicator, Issue, Need, ProjectSet, Section, Target
+from workflows.content.kinds import Body, Indicator, Need, ProjectSet, Section, Target
 from workflows.content.tree import Item
 from workflows.content.values import Run
 from workflows.lists.documents import marks
 from workflows.papers import layout as keys
-from workflows.papers.fields import Subject, told, worded
+from workflows.papers.fields import Subject, is_yearly, told, worded
 from workflows.papers.layout import Layout
 from workflows.papers.pages import by_issue, left_out, subjects
 from workflows.papers.passages import Appendix, Book, Paragraph, Passage, heading, numbered, passages_of
@@ -23,6 +23,7 @@ from workflows.papers.wording import Wording, target_of
 _LETTERS: Final = "กข"
 _YEARS_AT_ONCE: Final = (5, 3)
 _LEGIBLE: Final = 0.8
+_ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 
 
 @dataclass(slots=True)
@@ -107,11 +108,11 @@ def _targets(words: Wording, layout: Layout) -> _Chapter:
 
 
 def _issues(words: Wording, layout: Layout) -> _Chapter:
-    return _each(layout, layout[keys.BOOK_ISSUES], subjects(words, words.content.every(Issue)))
+    return _each(layout, layout[keys.BOOK_ISSUES], [one for one, _projects in by_issue(words, layout) if one.item.uid])
 
 
 def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Chapter:
-    """Return a part for each object, with its lines, its lists, and the indicators below it."""
+    """Return a part for each object, with its lines, its lists, the indicators below it, and how many projects."""
     parts = []
     for it in some:
         made: list[Passage] = []
@@ -123,6 +124,8 @@ def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Ch
                     listed = numbered([[Run(text=line)] for line in lines], it.words.style)
                     made += listed if key == keys.LIST else _plain(lines)
         made += _measured(it.words, layout, it.words.content.within(it.item.uid))
+        if it.projects:
+            made += [heading(keys.PROJECTS), *_plain([told(_ITS_PROJECTS, it).replace("\n", " "), *left_out(it)])]
         parts.append(_Chapter(worded(section[keys.TITLE][0][0], it), made, has_number=False))
     return _Chapter("", [], parts)
 
@@ -132,19 +135,36 @@ def _data(words: Wording, layout: Layout) -> _Chapter:
 
 
 def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> Iterator[Passage]:
-    """Yield the targets of indicators, then what was measured; one that was only measured stands only there."""
-    aimed, measured, past, years = [], [], set[int](), words.content.frame.years
+    """Yield the targets of indicators, then what was measured; one that was only measured stands only there.
+
+    Data for development need no targets. Those that have none come first and without years, unless what was
+    measured says all of them.
+    """
+    bare, aimed, measured, past, years = [], [], [], set[int](), words.content.frame.years
     for one in items:
         if isinstance(body := one.body, Indicator):
             past |= (own := {value.year for value in body.values if value.actual is not None})
             if own:
                 measured.append(one)
-            if not own or body.baseline or any(target_of(body, year) is not None for year in years):
+            has_target = any(target_of(body, year) is not None for year in years)
+            if has_target or (one.parent is not None and (not own or body.baseline)):
                 aimed.append(one)
+            elif not own or not _has_measured_baseline(body):
+                bare.append(one)
+    if bare:
+        first, *others = layout[keys.BOOK_INDICATORS][keys.COLUMN]
+        columns = {keys.COLUMN: [first, *(one for one in others if not is_yearly(one[0]))]}
+        yield table_of(columns, Subject(words), subjects(words, bare)).fitted(wide=False)
     for name, some, its_years in ((keys.BOOK_INDICATORS, aimed, years), (keys.BOOK_RESULTS, measured, sorted(past))):
         if some:
             yield from (heading(worded(title, Subject(words))) for (title,) in layout[name][keys.TITLE])
             yield from _by_years(layout[name], subjects(words, some), its_years)
+
+
+def _has_measured_baseline(body: Indicator) -> bool:
+    """Tell whether its baseline, if any, is one of the values that were measured."""
+    base = body.baseline
+    return base is None or any((one.year, one.actual) == (base.year, base.value) for one in body.values)
 
 
 def _by_years(section: keys.Section, rows: Sequence[Subject], years: Sequence[int]) -> list[Table]:

@@ -94,7 +94,7 @@ def _indicators(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
 
 def subjects(words: Wording, items: Iterable[Item[Body]]) -> list[Subject]:
     """Return objects as texts speak of them, numbered from 1."""
-    return [Subject(words, one.body.name, words.style.number(n), item=one) for n, one in enumerate(items, 1)]
+    return [Subject(words, one.body.called, words.style.number(n), item=one) for n, one in enumerate(items, 1)]
 
 
 def left_out(it: Subject) -> list[str]:

@@ -196,7 +196,7 @@ class Wording:
             f"ปี\u00a0{style.year(year)}:\u00a0{aim if isinstance(aim, str) else style.number(aim)}"
             for year, aim in aims
         )
-        return " ".join(filter(None, (body.name, body.unit and f"({body.unit})", said)))
+        return " ".join(filter(None, (body.called, body.unit and f"({body.unit})", said)))
 
     def _amount(self, satang: int) -> str:
         return f"{self.style.number(self.style.amount(satang))} {self.style.money_word}"
@@ -204,7 +204,7 @@ class Wording:
 
 def name_of(one: Item[Body] | str) -> str:
     """Return what an object is called, or what was typed instead of choosing one."""
-    return one if isinstance(one, str) else one.body.name
+    return one if isinstance(one, str) else one.body.called
 
 
 def target_of(indicator: Indicator, year: int) -> Decimal | str | None:

@@ -15,7 +15,7 @@ from tests.unit.papers.test_forms import DRAFT, ODD, SEALED, as_file, texts
 from tests.unit.papers.test_layout import NEXT_YEAR
 from workflows.content import kinds
 from workflows.content.tree import Item
-from workflows.content.values import Block, BlockKind, Run, YearValue
+from workflows.content.values import Baseline, Block, BlockKind, Place, Run, YearValue
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import BookFormat, laid_out, printed_book
 from workflows.papers.layout import fields_by_section, layout_of
@@ -71,6 +71,21 @@ def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_
     assert text[data + 5][1] == ["๑", "ราคาข้าวตกต่ำ", "-", "๑", "-"]
     assert (text[-2][1], text[-1]) == (["ชุดที่ ๑ ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"], "ชุดใหม่ (ยังไม่มีเนื้อหา)")
     assert [one.sheets for one in book.appendices] == [book.forms.summary, book.forms.briefs]
+
+
+def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projects() -> None:
+    base, values = Baseline(value=Decimal(7), year=2026), (YearValue(year=2026, actual=Decimal(7)),)
+    data = (
+        Item(uid=str(at), body=kinds.Indicator(name="รายได้", place=place, baseline=base, values=values[:count]))
+        for at, (place, count) in enumerate(((None, 1), (Place(area="5205"), 1), (Place(text="เถิน"), 0)))
+    )
+
+    text = said(laid_out(as_file(plan(*data)), SEALED, Style()).passages)
+
+    bare, title, measured = text[next(at for at, one in enumerate(text) if "ข้อมูลเพื่อการพัฒนา" in one and "ตัวชี้วัด" in one) + 1 :][:3]  # fmt: skip
+    assert (bare[1:], title) == ([["รายได้ (เถิน)", "-", "๗\n(ปี ๒๕๖๙)"]], "ค่าที่วัดได้")
+    assert [row[0] for row in measured[2:]] == ["รายได้", "รายได้ (อ.งาว)"]
+    assert "ประเด็นการพัฒนานี้มีโครงการ ๑ โครงการ งบประมาณรวม ๑,๐๐๐,๐๐๐.๕๐ บาท" in text
 
 
 def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
