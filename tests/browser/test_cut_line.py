@@ -80,12 +80,20 @@ def test_nothing_typed_is_lost_while_the_server_is_away(sqlite_url: str, tmp_pat
         desk.context.clear_cookies()
         sign_in(desk, address, person=planner.id)
         desk.goto(f"{address}/away")
-        day = "main form input[inputmode=numeric] >> nth=0"
+        day, title = "main form input[inputmode=numeric] >> nth=0", desk.title().removesuffix(" · สานแผน")
         _send_into_nothing(desk, "button.btn-primary", day, "27")
         desk.go_back()  # past the form, whose place the error page has taken
-        desk.click("[role=alert] a[href$='/away']")
+        way = desk.locator("[role=alert] a[href$='/away']")
+        expect(way).to_have_text(f"เปิดดูข้อความของท่านที่ระบบเก็บไว้: {title}")
+        way.click()
         expect(desk.locator(day)).to_have_value("27")
         expect(desk.locator("[data-brought-back] textarea")).to_have_value("27")
+
+        desk.route("**/app-*.js", _refuse, times=1)  # the answer is left before its script has run
+        with desk.expect_navigation():
+            desk.click("main form button.btn-primary")
+        desk.goto(f"{address}/tasks")
+        assert (desk.evaluate(STORED), way.count()) == (None, 0)
     product.close()
 
 

@@ -90,6 +90,7 @@ def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product
                 money = tuple(replace(one, source=sources[at % 5]) for one in item.body.money)
                 copy.change(item.uid, replace(item.body, money=money))
     signed_at_short_notice(product)
+    product.act(LAMPANG.partition("/")[0], "screen", {"comment": "ปรับลดงบประมาณ " * 100}, "return")
     with product.engine.unit_of_work(writer) as uow:
         with writing(uow, LAMPANG) as copy:
             for at in range(0, 60, 7):
@@ -105,6 +106,7 @@ def test_an_edition_of_sixty_projects_with_changes_is_one_sheet(product: Product
     assert (desk.locator("[data-change]").count(), desk.locator("#by_source tr").count()) == (6, 5)
     expect(desk.locator("#shortfalls")).to_contain_text("แจ้งล่วงหน้าเพียง 0 วัน จากที่กำหนด 3 วัน")
     expect(desk.locator("#shortfalls")).to_contain_text("ไม่มีผู้รับเชิญจาก ราชการส่วนกลาง, ราชการส่วนภูมิภาค, หน่วยงานอื่นของรัฐ")
+    expect(desk.locator("#returns")).to_contain_text("ปรับลดงบประมาณ")
     assert printed.count(b"/Type /Page\n") == 1
     desk.locator("#changes").get_by_role("link", name="และอีก 3").click()
     expect(desk.locator("[data-change]")).to_have_count(9)

@@ -279,6 +279,11 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     )
     sign(drafting)
     screener, task = taken(drafting, CYCLE, "screen")
+    assert at(screener, f"/tasks/{task}", "//*[@data-total or @data-untouched] | //*[@data-untouched]/a/@href") == [
+        "2 โครงการ รวม 10,487,000 บาท", "ข้อสังเกตที่ยังไม่มีการแก้ไขในแผน 1 ข้อ", f"{second}#untouched",
+    ]  # fmt: skip
+    assert at(screener, second, "//*[@id='returns']//li") == ["“แก้ไข” ทีมบูรณาการกลาง · ต่อฉบับที่ 1"]
+    assert at(screener, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ลงนามแล้ว และเป็นฉบับล่าสุดของแผนนี้"]
     for page in (f"/tasks/{task}", second):
         total, moved, _removed = at(screener, page, "//*[@data-sentences]/li[1] | //*[@data-change]")
         assert total == "งบประมาณรวมลดลง 8.483 ล้านบาท เหลือ 10.487 ล้านบาท"
@@ -304,6 +309,7 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         ]  # fmt: skip
 
     drafting.act(CYCLE, "screen", {"comment": "ยังไม่ได้แก้", "fix_by": drafting.day(8)}, "return")
+    assert at(planner, f"/check/{code}", "//*[@data-standing]") == ["ฉบับนี้ใช้ไม่ได้แล้ว เนื่องจากถูกส่งกลับแก้ไขหลังการลงนาม"]
     assert at(planner, register, "//*[@data-lapsed]") == ["เปิดอีกครั้ง เนื่องจากฉบับที่ 2 ถูกส่งกลับ คำตอบเดิม: ปรับลดแล้ว"] * 3
     planner, correcting = taken(drafting, PLAN, "correct")
     asked = at(planner, f"/tasks/{correcting}", f"//*[@id='task-form-{correcting}']//@name")

@@ -163,7 +163,10 @@ def test_who_signs_reads_it_on_a_page_with_its_sums_and_findings(drafting: Produ
     assert (said(page, "//*[@data-holds]"), "แก้ไขไม่ได้อีก" in said(page, "//*[@data-state]")[0]) == ([holds], True)
     assert said(page, "//*[@id='by_year']//td") == ["7,500,000", "7,900,000", "0", "0", "0", "15,400,000"]
     assert said(page, "//*[@id='by_set']//tbody/tr") == ["ถนน 12,500,000", "น้ำ 2,900,000"]
-    assert said(page, "//*[@id='by_issue']//tbody/tr") == ["คมนาคม 12,500,000", "เกษตร 2,900,000"]
+    assert said(page, "//*[@id='by_issue']//tbody/tr") == [
+        "คมนาคม (เป็นเพียงชื่อที่พิมพ์ไว้) 12,500,000",
+        "เกษตร (เป็นเพียงชื่อที่พิมพ์ไว้) 2,900,000",
+    ]
     assert said(page, "//*[@id='chapters']//p") == ["<i>ลำปาง</i>"]
     both = "ยอดรวมที่ระบุ 3,000,000 บาท ผลรวมรายปี 2,900,000 บาท"
     assert said(page, "//*[@id='findings']//li")[0] == f"ยอดรวมไม่เท่ากับผลรวมรายปี · {both} · ต่างกัน 100,000 บาท {weir[2]}"

@@ -26,7 +26,8 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
     write(drafting)
     write(drafting, "โครงการสร้างฝาย")
     pond, one = unreadable(drafting, "ขุดสระ"), LEFT_OUT.format(1)
-    planner.post(FINDINGS, {"finding": key_of(planner, "unreadable"), "reason": "รอราคากลาง"})
+    for code in ("unreadable", "no_place", "no_office"):
+        planner.post(FINDINGS, {"finding": key_of(planner, code), "reason": "รอราคากลาง"})
     planner.post(FINDINGS, {"finding": key_of(planner, "duplicate"), "likeness": "same"})
     own = {"projects": 3, "projects?q=ฝาย": 0, f"projects/{pond}": 1, f"projects/{pond}/remove": 1, "content": 1}
     assert {page: at(planner, f"{LAMPANG}/{page}", NOTES).count(one) for page in own} == own
@@ -36,7 +37,12 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
     for page in (f"/tasks/{task}", summary, summary.removesuffix("/summary"), "/projects"):
         assert at(governor, page, f"{NOTES}/..")[0] == f"3 โครงการ รวม 5,000,000 บาท {one}"
     assert at(governor, summary, "//tfoot/tr") == ["รวม (บาท) 5,000,000", one]
-    assert at(governor, summary, "//*[@id='open']//th")[0].startswith("แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมาย")
+    assert at(governor, summary, "//*[@id='open']//th")[:3] == [
+        "โครงการที่อาจซ้ำกัน ทำให้นับงบประมาณซ้ำ",
+        "โครงการที่ไม่มีงบประมาณในปีใดเลย",
+        "แผนนี้มีโครงการแล้ว แต่ยังไม่มีเป้าหมายการพัฒนาและประเด็นการพัฒนา",
+    ]
+    assert at(governor, f"/tasks/{task}", "//details[not(@open)][*[@data-set-aside]]/summary")[0].startswith("และอีก 1")
     sought = {"/projects": 2, "/projects?q=ฝาย": 0, "/projects/map": 2}
     assert {page: at(governor, page, NOTES).count(one) for page in sought} == sought
     pair = ["โครงการ: โครงการสร้างฝาย · “สร้างฝาย”"]
@@ -49,8 +55,9 @@ def test_amounts_left_out_doubles_and_a_skipped_signature_are_told_where_they_co
 
     assert (foot.startswith("ฉบับนี้ไม่มีการลงนาม · ข้ามโดย "), "การลงนามมีผล" in foot) == (True, False)
     assert at(screener, summary, "//*[@id='shortfalls']//li")[0].startswith("ส่งโดยไม่มี: ")
-    assert at(screener, f"/check/{code}", "//*[@data-signature or @data-body]") == [
-        "ผู้ว่าราชการจังหวัด: ไม่มีการลงนาม ข้ามโดยผู้ดูแลระบบ · 11 มีนาคม 2569"
+    assert at(screener, f"/check/{code}", "//*[@data-standing or @data-signature or @data-body]") == [
+        "ฉบับนี้เป็นฉบับล่าสุดของแผนนี้ แต่ไม่มีการลงนาม",
+        "ผู้ว่าราชการจังหวัด: ไม่มีการลงนาม ข้ามโดยผู้ดูแลระบบ · 11 มีนาคม 2569",
     ]
     assert at(screener, f"/tasks/{task}", "//*[@data-twice]//li") == pair
 

@@ -12,7 +12,7 @@ from engine import Task
 from web.core.composition import Reading, reading_at_hand
 from web.core.panels import Panel, Panels
 from web.findings.blueprint import blueprint
-from web.findings.changes import compared_once, differences, readable_bytes, summary_address
+from web.findings.changes import compared_once, differences, left_untouched, readable_bytes, summary_address
 from web.findings.earlier import SEEN, Sides
 from web.findings.pins import pinning_body
 from web.findings.questions import about_answers, about_pins
@@ -141,7 +141,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
                 "old_books": old_books(read.session, file),
                 "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
                 "pins": pending(read.session, document, editions[key], body) if body else (),
-                **(_found(read, task, document, file) if len(editions) == 1 else _seal(read, file)),
+                **(_found(read, task, document, file, editions[key]) if len(editions) == 1 else _seal(read, file)),
             }
         )
     if not plans:
@@ -150,7 +150,7 @@ def content_panel(read: Reading, task: Task) -> Panel | None:
     return Panel("content", title, "findings/_panel.html", {"plans": plans}, first=True, warns="findings/_warns.html")
 
 
-def _found(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
+def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
     try:
         content, findings = examined(read.session, file)
     except SealBroken:
@@ -158,6 +158,8 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile) -> dic
         return {"is_broken": True}
     aside = [one for one in findings if not one.is_open]
     return {
+        "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
+        "untouched": len(left_untouched(document, number)),
         "open": len(findings) - len(aside),
         "blocks": before_signature(read, document, findings),
         "aside": shown(read, content, aside),

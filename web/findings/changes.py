@@ -33,10 +33,11 @@ from workflows.content.tree import Content
 from workflows.content.working_copy import Act
 from workflows.plans.documents import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Document, Edition, Observation
+from workflows.plans.models import Decision, Document, Edition, Observation
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.reach import Reader, reader_of
 from workflows.plans.states import FINAL_STATES
+from workflows.plans.verdicts import unanswered_returns
 
 MOST: Final = 6
 """Lines of a list that has to fit one sheet."""
@@ -199,6 +200,18 @@ def remarks_until(document: Document, number: int) -> dict[str, list[Observation
             if one.about and (is_left or (one.document_id == document.id and (one.raised_on or 0) <= number)):
                 found[one.about].append(one)
     return found
+
+
+def left_untouched(document: Document, number: int) -> list[ObservationView]:
+    """Return what was pinned before an edition to objects that it has left as they were."""
+    pinned = (one for some in remarks_until(document, number).values() for one in some)
+    before = (one for one in pinned if (one.document_id, one.raised_on) != (document.id, number))
+    return [one for one in before if is_untouched(one, document.plan_key, number)]
+
+
+def returns_before(read: Reading, document: Document, number: int) -> list[Decision]:
+    """Return the returns that an edition answers, for those who read the remarks on its plan."""
+    return unanswered_returns(read.session, document, number) if number > 1 and _reads_remarks(document) else []
 
 
 def summary_address(plan_key: str, file_id: int) -> str:

@@ -57,6 +57,7 @@ const result = await build({
   absWorkingDir: here,
   entryPoints: {
     app: "src/app/index.js",
+    answered: "src/app/answered.js",
     viewer: "src/viewer/index.js",
     modeler: "src/modeler/index.js",
     writing: "src/writing/index.js",
@@ -80,6 +81,7 @@ const result = await build({
 
 const logical = {
   app: "app.js",
+  answered: "answered.js",
   viewer: "viewer.js",
   modeler: "modeler.js",
   writing: "writing.js",

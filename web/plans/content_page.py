@@ -12,7 +12,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
-from web.plans.content_words import Told, name_of, told
+from web.plans.content_words import Told, name_of, only_typed, told
 from web.plans.workspace import place_of
 from web.staffing.paging import AT_ONCE, Part, part_of
 from web.text.content import KINDS, gap_words
@@ -93,7 +93,7 @@ def page_of(content: Content, found: Sequence[Finding]) -> ContentPage:
         satang=sum(money.values()),
         by_year=[(year_words(year), money[year]) for year in sorted(money)],
         by_set=_shares("by_set", money_by_set(content)),
-        by_issue=_shares("by_issue", money_by_issues(content)),
+        by_issue=_shares("by_issue", money_by_issues(content, only_typed)),
         by_source=_shares("by_source", money_by_source(content)),
         lists=lists,
         findings=Listed(some.name, some.page, some.count, [_found(content, one, places) for one in some.lines]),

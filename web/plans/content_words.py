@@ -61,6 +61,11 @@ class Told:
     parts: Sequence[Told]  # of a project
 
 
+def only_typed(name: str) -> str:
+    """Return a name that leads to nothing in the plan, marked so."""
+    return str(_("%(name)s (only a typed name)", name=name))
+
+
 def name_of(item: Item[Body]) -> str:
     """Return what an object is called; its kind where it has no name."""
     return item.body.called.strip() or str(KINDS[item.body.kind])

@@ -117,6 +117,21 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.ALIKE: _l("The same works stand in another project close by."),
     Gap.OPEN_COMMENT: _l("A comment on the content is not settled yet."),
 }
+COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
+    **GAPS,
+    Gap.EMPTY_CHAPTER: _l("Chapters without text"),
+    Gap.NEED_WITHOUT_ISSUE: _l("Needs that no development issue answers"),
+    Gap.ISSUE_NOT_REGIONAL: _l("Issues that serve no target of the region"),
+    Gap.ISSUE_NOT_NATIONAL: _l("Issues that serve no national plan"),
+    Gap.NODE_UNKNOWN: _l("Codes that cannot be chosen in their list"),
+    Gap.GUIDELINE_WITHOUT_PROJECT: _l("Guidelines that no project serves"),
+    Gap.INDICATOR_WITHOUT_PROJECT: _l("Indicators that no project serves"),
+    Gap.NO_MONEY: _l("Projects without money in any year"),
+    Gap.SMALL_AMOUNT: _l("Amounts below 1,000 baht, where millions may be meant"),
+    Gap.DUPLICATE: _l("Projects that may repeat another, so that their money counts twice"),
+    Gap.ALIKE: _l("Projects with the same works as another close by"),
+}
+"""The same before a count, where no object stands beside them."""
 _FIELDS: Final[Mapping[str, LazyString]] = {
     "urgency": _l("Rank of urgency"),
     "baseline": _l("Baseline"),

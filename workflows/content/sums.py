@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import hashlib
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -111,11 +111,14 @@ def money_by_set(content: Content) -> list[tuple[str | None, int]]:
     return [*sets, *([(None, sum(loose))] if loose else [])]
 
 
-def money_by_issues(content: Content) -> list[tuple[str | None, int]]:
-    """Return the satang by issue; a project that serves several counts once, under all their names together."""
+def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple[str | None, int]]:
+    """Return the satang by issue; a project that serves several counts once, under all their names together.
+
+    `typed` words a name that was only typed, and is no issue of the plan.
+    """
     sums: Counter[str] = Counter()
     for project in content.every(Project):
-        sums[" + ".join(_issues_of(content, project))] += sum(content.money(project.uid).values())
+        sums[" + ".join(_issues_of(content, project, typed))] += sum(content.money(project.uid).values())
     return [(name or None, sums[name]) for name in sorted(sums, key=lambda name: not name)]
 
 
@@ -128,16 +131,16 @@ def money_by_source(content: Content) -> list[tuple[str | None, int]]:
     return [(name or None, satang) for name, satang in sorted(sums.most_common(), key=lambda one: not one[0])]
 
 
-def _issues_of(content: Content, project: Item[Project]) -> list[str]:
+def _issues_of(content: Content, project: Item[Project], typed: Callable[[str], str]) -> list[str]:
     items = content.around(project)
-    return sorted({_issue_of(content, link) for item in items for link in item.body.links} - {""})
+    return sorted({_issue_of(content, link, typed) for item in items for link in item.body.links} - {""})
 
 
-def _issue_of(content: Content, link: Link) -> str:
+def _issue_of(content: Content, link: Link, typed: Callable[[str], str]) -> str:
     """Return the name of the issue that a link leads to or into; as it was typed where it is not matched yet."""
     item = content.linked(link)
     if item is None:
-        return link.typed if link.kind is Kind.ISSUE else ""
+        return typed(link.typed) if link.kind is Kind.ISSUE and link.typed else ""
     while item is not None and not isinstance(item.body, Issue):
         item = content.above(item)
     return item.body.name if item is not None else ""

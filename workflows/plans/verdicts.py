@@ -54,6 +54,14 @@ def signature_on(session: Session, document: Document, edition: int | None) -> D
     return last if last is not None and last.outcome in {Outcome.SIGN, Outcome.SKIPPED} else None
 
 
+def unanswered_returns(session: Session, document: Document, edition: int) -> list[Decision]:
+    """Return each body's last word on the editions before one, where that was to return the plan; the newest first."""
+    before = (Decision.document_id == document.id, Decision.edition_number < edition, STANDS)
+    last = select(func.max(Decision.id)).where(*before).group_by(Decision.body)
+    returned = select(Decision).where(Decision.id.in_(last), Decision.outcome == Outcome.RETURN)
+    return list(session.scalars(returned.order_by(Decision.id.desc())))
+
+
 def last_outcomes(
     session: Session, documents: Iterable[Document], *, besides: Iterable[Outcome] = ()
 ) -> dict[int | None, str]:

@@ -3,7 +3,6 @@
 
 const KEY = "unsent";
 const KEPT_FOR = 2 * 60 * 60 * 1000;
-const CLOCKS_DIFFER = 20;
 const SECRETS = "[type=password], [autocomplete$=password], [autocomplete=one-time-code]";
 const TEXTS = "textarea, input:not([type=checkbox], [type=radio], [type=file], [type=hidden])";
 
@@ -21,12 +20,11 @@ export const hasArrived = (form) => typed.delete(form);
 
 export function startUnsent() {
   const [{ type, redirectCount } = {}] = performance.getEntriesByType("navigation");
-  const askedAt = Date.now() - performance.now();
   const wasSentAgain = person && type === "reload" && redirectCount > 0;
-  const isAnswered = (one) => !isUnread && (askedAt < one.at + CLOCKS_DIFFER || wasSentAgain);
+  const isAnswered = (one) => !isUnread && (one.answeredBy || wasSentAgain);
   const all = read().filter((one) => Date.now() - one.at < KEPT_FOR && (!person || one.person === person));
   write(all.filter((one) => !isAnswered(one)));
-  if (person && all.some((one) => one.returned && isAnswered(one))) tell([]);
+  if (person && all.some((one) => one.returned && isAnswered(one) && (wasSentAgain || one.answeredBy === location.pathname))) tell([]);
 
   document.addEventListener("input", ({ target }) => {
     const form = target.closest("form[method=post]");
@@ -59,9 +57,11 @@ export function startUnsent() {
 // The error page takes the place of a form that is sent to its own address: Back leads past it, to the page before.
 function leadThere() {
   const place = document.querySelector("#offline-notice");
-  for (const { page } of read().filter((one) => !one.entries.some(([name]) => name === "draft_version"))) {
+  const ofNoTask = read().filter((one) => !one.entries.some(([name]) => name === "draft_version"));
+  for (const [page, title] of new Map(ofNoTask.map((one) => [one.page, one.title]))) {
+    const textContent = [place.dataset.elsewhere, title].filter(Boolean).join(": ");
     const notice = Object.assign(document.createElement("p"), { className: "notice notice-due", role: "alert" });
-    notice.append(Object.assign(document.createElement("a"), { href: location.origin + page, textContent: place.dataset.elsewhere }));
+    notice.append(Object.assign(document.createElement("a"), { href: location.origin + page, textContent }));
     place.after(notice);
   }
 }
@@ -70,7 +70,8 @@ function describe(form) {
   const entries = [...new FormData(form)].filter(([name, value]) => name !== "csrf_token" && typeof value === "string");
   const names = [...typed.get(form)];
   const texts = [...form.querySelectorAll(TEXTS)].filter((field) => field.value && names.includes(field.name));
-  return { person, page: here(), to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
+  const title = document.title.replace(/ · [^·]*$/, ""); // without the name of the product
+  return { person, page: here(), title, to: form.getAttribute("action"), entries, names, texts: texts.map(({ value }) => value) };
 }
 
 function bringBack() {
