@@ -50,8 +50,9 @@ NOT_IN_THE_WALLS: Final = {
     "projects.list_returned",
     "projects.list_columns",
     "projects.text_show",
+    "projects.show_offer",
 }
-"""The access table asks them for what is not there; a test of their own reads a project and a list that are."""
+"""The access table asks them for what is not there; a project and a list that are there are read below."""
 NOTHING_TO_SHOW: Final = {"findings.pins"}
 """Refused with 409, as the access table says: no task of the walls is a national body's decision on content."""
 

@@ -136,6 +136,7 @@ def unchanged(walls: Walls) -> dict[str, Any]:
 OWN_NAMES: Final[dict[str, set[str]]] = {
     # What a form asks beside what the honest one of the table fills in.
     "accounts.demo_switch": {"capacity"},
+    "papers.save_letterhead": {"owner"},
     "staffing.change_person": {"v:reason"},
     "users.end_sessions": {"session"},
 }
