@@ -13,7 +13,7 @@ from engine import Task, TaskFilter
 from web.core.composition import reading_at_hand
 from web.findings.blueprint import blueprint
 from web.findings.pins import pinning_body
-from web.plans.files import readable_file
+from web.plans.readable import readable_file
 from web.plans.workspace import place_of
 from workflows.content.sealing import files_of_content
 from workflows.plans.concerning import editions_before

@@ -19,7 +19,7 @@ from web.findings.questions import about_answers, about_pins
 from web.findings.shown import Shown, before_signature, counted_twice, is_own, shown
 from web.findings.substance import proposed_of
 from web.plans.broken_seals import alarm
-from web.plans.files import readable_file
+from web.plans.readable import readable_file
 from web.plans.workspace import place_of
 from workflows.content.blocking import blocking, comments_block, examined, rules_at
 from workflows.content.comments import open_comments

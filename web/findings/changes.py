@@ -19,8 +19,8 @@ from web.findings.redlines import Redline, redlines
 from web.findings.sentences import sentences
 from web.plans.content_page import address_in
 from web.plans.content_words import name_of, told
-from web.plans.files import readable_file
 from web.plans.page import may_draft
+from web.plans.readable import readable_file
 from web.plans.workspace import content_address, place_of
 from web.text.content import ACT_WORDS, KINDS
 from workflows.content.comparison import Change, asked_for, done_to

@@ -21,7 +21,8 @@ from web.findings.redlines import redlines
 from web.findings.sentences import ACTS
 from web.findings.substance import proposal
 from web.plans.content_words import name_of
-from web.plans.files import damaged, readable_content, readable_contents, write_down
+from web.plans.files import damaged, write_down
+from web.plans.readable import readable_content, readable_contents
 from web.plans.workspace import place_of, workspace
 from web.staffing.paging import AT_ONCE, part_of
 from workflows.content.errors import SealBroken

@@ -13,7 +13,7 @@ from sqlalchemy import select
 
 from web.core.composition import Reading
 from web.findings.changes import readable_bytes
-from web.plans.files import readable_contents
+from web.plans.readable import readable_contents
 from web.plans.workspace import reads_working_copy
 from web.text.formatting import date_time
 from workflows.content.errors import SealBroken

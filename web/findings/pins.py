@@ -21,7 +21,8 @@ from web.findings.shown import shown
 from web.findings.sifting import ASKED, districts_in, limits_of, namesakes, sifted
 from web.plans.content_words import name_of, told
 from web.plans.dossiers import deciding_body
-from web.plans.files import damaged, readable_file, write_down
+from web.plans.files import damaged, write_down
+from web.plans.readable import readable_file
 from web.staffing.paging import AT_ONCE, part_of
 from web.task_forms.values import clean_text
 from web.text.content import KINDS

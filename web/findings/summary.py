@@ -17,7 +17,8 @@ from web.findings.earlier import Sides
 from web.findings.shortfalls import shortfalls_of
 from web.findings.shown import before_signature, counted_twice, is_own, shown
 from web.plans.content_words import name_of, only_typed
-from web.plans.files import damaged, readable_content, write_down
+from web.plans.files import damaged, write_down
+from web.plans.readable import readable_content
 from web.text.content import COUNTED_GAPS, KINDS
 from workflows.content.blocking import examined
 from workflows.content.errors import SealBroken

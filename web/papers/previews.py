@@ -18,8 +18,8 @@ from web.core.composition import Reading, reading
 from web.papers.letter_page import NAMES, answer_letter, readable_letters
 from web.papers.page import FORMATS
 from web.papers.views import ONE_AT_A_TIME, answer_paper
-from web.plans.files import readable_file
 from web.plans.page import visible_document
+from web.plans.readable import readable_file
 from workflows.papers import versions
 from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format, paper_name, printed_letter
 from workflows.papers.letter_kinds import LetterKind

@@ -16,8 +16,9 @@ from web.core.composition import composition, reading, reading_at_hand, transact
 from web.core.repair_fields import reason_problem
 from web.core.route_guards import background, signed_in
 from web.papers.page import Shelf, shelf_of, trouble_words, troubles_of
-from web.plans.files import answer_bytes, damaged, readable_content
+from web.plans.files import answer_bytes, damaged
 from web.plans.page import may_draft
+from web.plans.readable import readable_content
 from workflows.content.errors import SealBroken
 from workflows.papers import orders
 from workflows.papers.books import Bindery, ask_for_book, book_beside, kept_book

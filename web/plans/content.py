@@ -9,7 +9,8 @@ from web.core.composition import reading, reading_at_hand
 from web.core.route_guards import signed_in
 from web.plans.content_page import page_of
 from web.plans.content_words import origin_words, province_words
-from web.plans.files import damaged, readable_content, write_down
+from web.plans.files import damaged, write_down
+from web.plans.readable import readable_content
 from web.text.lists import baht, year_words
 from workflows.content.blocking import examined
 from workflows.content.chapters import numbered

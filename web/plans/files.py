@@ -21,13 +21,14 @@ from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
-from web.core.composition import Reading, composition, reading, transact
+from web.core.composition import composition, reading, transact
 from web.core.errors import RETRY_AFTER, ErrorText, error_page
 from web.core.preferences import local_address
 from web.core.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.plans.broken_seals import alarm
-from web.plans.page import build_view, in_hand, is_kept_from_drafts, may_draft, render_page, visible_document
+from web.plans.page import build_view, may_draft, render_page, visible_document
+from web.plans.readable import readable_file
 from web.plans.upload_readers import told_readers, told_still_open
 from web.plans.uploads import (
     UploadProblem,
@@ -50,9 +51,8 @@ from workflows.plans.cycles import plan_key
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.files import get_file
 from workflows.plans.heard_again import is_answering
-from workflows.plans.models import Document, Edition, PlanFile, ReturnFile
+from workflows.plans.models import Document, PlanFile, ReturnFile
 from workflows.plans.queries import edition_choices
-from workflows.plans.reach import Reader, readable, reader_of, reads_file
 from workflows.plans.read_log import ReadingWay, keep_reading
 from workflows.plans.saved_names import with_edition
 from workflows.plans.showing import offered_of, write_shown
@@ -156,50 +156,6 @@ def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
     with reading() as read:
         _document, file = readable_file(read, plan_key(cycle, unit), file_id)
     return answer_file(file)
-
-
-def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, PlanFile]:
-    """Return a plan and a file of it that the signed-in person may read.
-
-    Raises:
-        PlanNotFound: There is none, or it is not for them.
-    """
-    document = visible_document(read, current_user, key)
-    file = get_file(read.session, file_id)
-    if file.document_id != document.id:
-        raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
-    reader = _reader(document, of_edition=file.edition_id is not None)
-    if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
-        raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
-    if not reads_file(reader, file.role, withheld=file.withheld):
-        raise PlanNotFound(f"Expected a file for partners, but {file_id} is withheld from them.", file=file_id)
-    return document, file
-
-
-def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:
-    """Return the same of the content of an edition; raises PlanNotFound for any other file, too."""
-    document, file = readable_file(read, plan_key(cycle, unit), file_id)
-    if file.role != FileRole.CONTENT:
-        raise PlanNotFound(f"Expected the content of an edition, but {file_id} is another file.", file=file_id)
-    return document, file
-
-
-def readable_contents(read: Reading, document: Document) -> list[tuple[Edition, PlanFile]]:
-    """Return of a plan that they see the editions whose content they read, each with that file, the oldest first."""
-    reader = _reader(document, of_edition=True)
-    open_to = readable(read.session, document, reader, lambda: in_hand(read, current_user, document))
-    found = sealing.contents_of(read.session, document)
-    return [
-        (one, file)
-        for one, file in found
-        if open_to.has(one.id) and reads_file(reader, file.role, withheld=file.withheld)
-    ]
-
-
-def _reader(document: Document, *, of_edition: bool) -> Reader:
-    if of_edition and is_kept_from_drafts(current_user, document):
-        return Reader.WATCHER  # who reads whatever was sent on
-    return reader_of(current_user.actor.capacity, document)
 
 
 def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
