@@ -86,7 +86,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     made = {one.row.uid: one for one in counting(offers_to(read.session, cluster, Offer.province == unit)).values()}
     changed = {uid for uid, one in made.items() if has_changed(content, one)}
     there = {uid for uid, one in made.items() if one.state in WAITING | IN_THE_PLAN} - changed
-    words, only = sought_words(request.args.get("q", "")), request.args.get("only", "")
+    words, only = sought_words(request.args.get("q", "")), request.args.get("project", "")
     found = [
         one
         for one in (content.of_projects(summary_of).values() if space.may_write else ())

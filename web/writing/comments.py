@@ -19,6 +19,7 @@ from workflows.content import comments as verbs
 from workflows.content.kinds import Section
 from workflows.content.models import ContentComment
 from workflows.plans.states import FINAL_STATES
+from workflows.thai import shortened
 
 _LARGEST_ID = 2**63 - 1
 
@@ -48,7 +49,7 @@ def comments(cycle: str, unit: str) -> str:
             owners=owners, titles=directory().group_titles(read.session, {one.position for one in owners}),
             names=directory().names_of(read.session, people), is_office=share is not None, longest=verbs.LONGEST,
             settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
-            quote=clean_text(request.args.get("quote", ""))[: verbs.LONGEST_QUOTE], longest_quote=verbs.LONGEST_QUOTE,
+            quote=shortened(clean_text(request.args.get("quote", "")), verbs.LONGEST_QUOTE),
         )  # fmt: skip
 
 

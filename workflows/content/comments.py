@@ -124,13 +124,13 @@ def comment(uow: UnitOfWork, plan_key: str, uid: str, text: str, *, owner: str, 
     owners = owners_for(uow, document, whole, uid, of=uow.actor if share else None)
     if not any((one.person, one.position) == (owner, position) for one in owners):
         raise OwnerRefused(field="owner")
-    waiting = open_comments(session, document.id)
+    waiting, quote = open_comments(session, document.id), shortened(quote, LONGEST_QUOTE)
     if any((one.uid, one.text, one.owner, one.asked_by) == (uid, text, owner, uow.actor.id) for one in waiting):
         return
     if len(waiting) >= MOST_OPEN:
         raise TooManyComments
     row = ContentComment(
-        document_id=document.id, uid=uid, quote=quote[:LONGEST_QUOTE], text=text, owner=owner, owner_position=position,
+        document_id=document.id, uid=uid, quote=quote, text=text, owner=owner, owner_position=position,
         asked_by=uow.actor.id, asked_as=uow.actor.capacity.partition("#")[0], asked_at=uow.now, answer="",
     )  # fmt: skip
     session.add(row)
