@@ -258,4 +258,4 @@ def test_a_file_that_is_no_list_is_told(drafting: Product, content: bytes, name:
 
 
 def test_every_reason_has_its_words() -> None:
-    assert set(REASONS) == set(Reason) - {Reason.NOT_A_DOCUMENT}
+    assert set(REASONS) == set(Reason)

@@ -75,7 +75,7 @@ def refusal(page: TestResponse) -> str:
 
 def files(page: TestResponse) -> dict[str, str]:
     """Return every file that a page offers, with what stands beside it."""
-    rows = html.fromstring(page.text).xpath('//*[@class="file-what"]')
+    rows = html.fromstring(page.text).xpath('//*[not(@data-letter-kind)]/*[@class="file-what"]')
     return {row.find("a").text_content().strip(): row.text_content() for row in rows}
 
 

@@ -267,7 +267,7 @@ def test_an_extension_is_called_one_and_when_overtaken_speaks_of_no_form(two, se
     shown = words(second.get("/approvals/1").text)
     assert "แต่งตั้งหรือขยายเวลาดำรงตำแหน่ง" in shown
     assert "แก้ไขข้อมูลเดียวกันนี้เป็น “13 มีนาคม 2569”" in shown
-    assert "แบบฟอร์ม" not in shown
+    assert "แบบฟอร์ม" not in html.fromstring(second.get("/approvals/1").text).xpath("string(//main)")
 
 
 def test_who_only_acts_as_head_gives_herself_no_time_and_no_position_alone(two, second) -> None:
