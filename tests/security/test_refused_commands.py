@@ -21,6 +21,7 @@ WITHOUT_A_FORM = {
     "picking.search",  # asked by a page's script
     "beginning.go_on",  # without its link the page's heading says that none was found
 }
+BACK_ON_ITS_PAGE = {"projects.send_offers"}  # which a browser names in the form
 COMMANDS = [route for route in ROUTES if route.method == "POST" and route.endpoint not in WITHOUT_A_FORM]
 WRITTEN = ("reason", "note", "answer", "basis", "title", "name", "new_label", "order_ref", "number")
 USUAL = ("reason", "note", "v:reason", "v:note")  # sent to every command
@@ -83,7 +84,8 @@ def test_no_command_ends_on_a_bare_page_or_cuts_what_was_typed(walls: Walls, rou
     faults = {}
     for how in wrong_forms(form_of(walls, who, route.endpoint, thing)):
         form = wrong_forms(form_of(walls, who, route.endpoint, thing))[how]  # files are read once
-        answer = walls.ask(who.name, "POST", address, form)
+        page = {"proof_from": address} if route.endpoint in BACK_ON_ITS_PAGE else {}
+        answer = walls.ask(who.name, "POST", address, {**form, **page})
         if fault := fault_of(walls, answer, address, how):
             faults[how] = f"{answer.status_code}: {fault}"
         if walls.has_changed():

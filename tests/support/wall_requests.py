@@ -216,7 +216,6 @@ def form_of(world: Walls, who: Identity, endpoint: str, thing: str) -> Mapping[s
         "cycles.reissue_submit": ANOTHER_DATE,
         "deadlines.give_cause": {"cause": "quorum", "note": "x"},  # in time, so that there is no cause
         "notifications.read_all": {"upto": UNKNOWN_ID},
-        "projects.send_offers": {"proof_from": f"/plans/{LAMPANG}/offers"} if thing == "own_plan" else {},
         "findings.pin": {"uid": "none", "text": "x"},
         "findings.align": {"node": "none:none"},
         "ladders.assign": {"v:ladder": "invited", "v:role": "agency", "v:reason": "x"},
