@@ -122,6 +122,11 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert refuses(cluster.answer(first, ""), 422, "โปรดเลือกผลการพิจารณา")
     assert cluster.answer(first, "taken")[0] == 303
     (shared,) = (one.uid for one in cluster.content().every(Project))
+    assert refuses(cluster.answer(first, "merged", into=shared), 422, "ยังอยู่ในแผน")
+    assert cluster.reads("//*[@data-own-copy]//a/@href | //select[@id='into']", first) == [f"/plans/{CLUSTER}/projects/{shared}"]  # fmt: skip
+    assert cluster.reads("//*[@id='into']/option[@value != '']", third) == [f"{FIRE} (ลำปาง · แม่ฮ่องสอน · 1,000,000 บาท)"]  # fmt: skip
+    assert "ครบทุกโครงการแล้ว" in lamphun.reads("//*[@id='offering']")[0]
+    _merged_and_declined(cluster, lamphun, third, shared)
     refused = cluster.answer(third, "merged", "แนวเดียวกัน")
     assert refuses(refused, 422, "โปรดเลือกโครงการ")
     assert "แนวเดียวกัน</textarea>" in refused[1]
@@ -162,6 +167,26 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     _late(cluster, lampang, lamphun, road)
 
 
+def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) -> None:
+    def stands() -> tuple[object, ...]:
+        return cluster.content().money(), cluster.content().every(Project)[0].body.provinces
+
+    before, address = stands(), f"{cluster.offers}/{offer}"
+    assert cluster.send(address, {"outcome": "merged", "reason": "ซ้ำกัน", "into": shared})[0] == 303
+    assert (len(lamphun.reads("//*[@data-bare]")), "ไม่นำกิจกรรมและงบประมาณ" in lamphun.told()) == (1, True)
+    assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
+    cluster.answer(offer, "merged", into=shared)
+    assert (lamphun.reads("//*[@data-bare]"), stands()[0]) == ([], {2028: 300_000_000})
+    assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
+    cluster.answer(offer, "merged", into=shared)
+    its = cluster.content().parts(shared, Activity)[1]
+    with cluster.product.engine.unit_of_work(cluster.actor) as uow:
+        commands.change(uow, CLUSTER, its.uid, replace(its.body, name="งานที่แก้"), revision=its.revision)
+    declined = form_in(cluster.browser.get(address), address) | {"outcome": "declined", "reason": "ตามมติ"}
+    shown = cluster.browser.post(address, declined).location
+    assert at(cluster.browser, shown, "//*[@data-left]//*[self::a or self::li]") == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
+
+
 def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     product = cluster.product
     product.act(LAMPANG, "cluster_input", {"projects": FIRE, "summary": "ไฟข้ามจังหวัด"})
@@ -181,8 +206,12 @@ def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     product.act(CLUSTER, "settle_addendum", outcome="accept")
     assert cluster.answer(late, "taken")[0] == 303
     made = cluster.content().every(Project)[1]
+    assert at(cluster.browser, f"/plans/{CLUSTER}/projects/{made.uid}/remove", "//*[@data-held]/a") == [
+        f"{ROAD} (ลำปาง)"
+    ]
     cluster.browser.post(remove := f"/plans/{CLUSTER}/projects/{made.uid}/remove", form_in(cluster.browser.get(remove), "/remove"))  # fmt: skip
     assert (len(cluster.reads("//*[@data-gone]")), cluster.reads("//*[@data-waiting]")) == (1, ["ข้อเสนอที่รอพิจารณา 1 โครงการ"])  # fmt: skip
+    assert (lampang.reads(STATES)[1], cluster.reads("//header//@data-offer-state", late)) == ("gone", ["gone"])
 
     kept = lamphun.offer(lamphun.write("โครงการขุดลอกลำน้ำ", "5101", 4_000))
     product.act(LAMPHUN, "cluster_input", {"projects": "ขุดลอก", "summary": "น้ำท่วม"})

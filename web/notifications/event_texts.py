@@ -64,6 +64,13 @@ def say_offer(facts: Mapping[str, object], _unit: str) -> str:
     said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}
     if (count := number(facts, "count") or 1) > 1:
         return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
+    if facts.get("bare"):
+        return str(
+            _(
+                "The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and money.",
+                **said,
+            )
+        )
     return str(_OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
 
 

@@ -12,15 +12,18 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Task, TaskFilter, sought_words
 from web.core.composition import Reading
-from web.plans.content_words import name_of, told
+from web.plans.content_words import name_of, province_words, told
 from web.plans.late_inputs import sender_of
 from web.plans.workspace import Workspace
 from web.projects.offer_duplicates import Pool, beside
 from web.staffing.paging import AT_ONCE, part_of
+from web.text.lists import baht
 from workflows.content.across import Near
+from workflows.content.at_hand import content_of
 from workflows.content.copying import copies_in
 from workflows.content.kinds import Project
 from workflows.content.models import Offer
+from workflows.content.offers.merged import parts_from, provinces_from
 from workflows.content.offers.queries import (
     IN_THE_PLAN,
     VOID,
@@ -34,11 +37,12 @@ from workflows.content.offers.queries import (
     with_its_others,
 )
 from workflows.content.offers.sending import hash_of
-from workflows.content.summaries import summary_of
+from workflows.content.summaries import Summary, summary_of
 from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content
 from workflows.organization.geography import provinces_around
 from workflows.plans.inputs import find_cluster, get_cluster, is_signed, takes_only_addenda
+from workflows.plans.models import Document
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.states import Level
 
@@ -48,6 +52,7 @@ STATES: Final[Mapping[State, LazyString]] = {
     State.KEPT: _l("kept for an addendum or the next edition"),
     State.TAKEN: _l("taken into the cluster's plan"),
     State.MERGED: _l("merged into a project of the cluster"),
+    State.GONE: _l("no longer in the cluster's plan"),
     State.DECLINED: _l("declined by the cluster"),
     State.WITHDRAWN: _l("withdrawn by the province"),
     State.REPLACED: _l("replaced by a later offer"),
@@ -58,6 +63,7 @@ LOOKS: Final = {
     State.OPEN: ("chip-brand", "hourglass-split"),
     State.LATE: ("chip-due", "clock"),
     State.KEPT: ("", "clock"),
+    State.GONE: ("chip-due", "exclamation-triangle"),
 }
 NEAR: Final[Mapping[Near, LazyString]] = {
     Near.SAME: _l("the same works in the same place"),
@@ -83,9 +89,10 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
     cluster, content, unit = find_cluster(read.session, space.document), space.content, space.document.unit
     if cluster is None:
         return {"cluster": None}
-    made = {one.row.uid: one for one in counting(offers_to(read.session, cluster, Offer.province == unit)).values()}
+    every = offers_to(read.session, cluster, Offer.province == unit)
+    made = {one.row.uid: one for one in counting(every).values()}
     changed = {uid for uid, one in made.items() if has_changed(content, one)}
-    there = {uid for uid, one in made.items() if one.state in WAITING | IN_THE_PLAN} - changed
+    there = {uid for uid, one in made.items() if waits(one) or one.state in IN_THE_PLAN} - changed
     words, only = sought_words(request.args.get("q", "")), request.args.get("project", "")
     found = [
         one
@@ -98,6 +105,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
         "cluster": cluster, "is_late": takes_only_addenda(cluster), "is_signed": is_signed(cluster),
         "offers": list(made.values())[of_offers.skip : of_offers.skip + AT_ONCE], "of_offers": of_offers,
         "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
+        "bare": _bare(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
         "alike": Pool.of_cluster(read, cluster).likely(lines) if lines else (),
         "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
         "neighbours": [code for code in provinces_around(cluster.unit) if code != unit],
@@ -108,18 +116,19 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
 def received(read: Reading, space: Workspace) -> dict[str, Any]:
     """Return a page of a cluster's offers, those that wait first, each with its likeliest duplicate."""
     every = offers_to(read.session, space.document)
-    offers = sorted(counting(every).values(), key=lambda one: (not waits(space.content, one), one.row.province))
+    offers = sorted(counting(every).values(), key=lambda one: (not waits(one), one.row.province))
     part, lines = part_of("page", len(offers)), lines_of(read.session, offers)
     shown = offers[part.skip : part.skip + AT_ONCE]
-    waiting = [one for one in shown if waits(space.content, one) and one.row.sha256 in lines]
+    waiting = [one for one in shown if waits(one) and one.row.sha256 in lines]
     alike = (
         Pool.around(read, space, offers, lines).likely([lines[one.row.sha256] for one in waiting]) if waiting else []
     )
     offering = {one.row.province for one in offers if one.state not in VOID and one.row.sent_by is not None}
     return {
-        "offers": shown, "part": part, "lines": lines, "waiting": sum(waits(space.content, one) for one in offers),
+        "offers": shown, "part": part, "lines": lines, "waiting": sum(waits(one) for one in offers),
         "alike": {one.row.id: its for one, its in zip(waiting, alike, strict=True)},
         "unread": {one.row.id: unread_amounts(sealed_with(read.session, one.row)) for one in shown},
+        "bare": _bare(read, space.document, every),
         "silent": {one.province for one in inputs_to(read.session, space.document)} - offering,
     }  # fmt: skip
 
@@ -134,6 +143,7 @@ def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
     shown = {
         "offered": offered, "counts": counts, "others": [one for one in reversed(every) if one is not offered],
         "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
+        "bare": _bare(read, cluster, every),
     }  # fmt: skip
     if not is_cluster:
         return shown | {"has_changed": has_changed(space.content, offered)}
@@ -151,9 +161,9 @@ def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | Non
     return {"own": own, "has_changed": own is not None and has_changed(space.content, own)}
 
 
-def waits(content: Content, offered: Offered) -> bool:
+def waits(offered: Offered) -> bool:
     """Tell whether a cluster owes an answer: also where it has removed the project into which an offer went."""
-    return offered.state in WAITING or (offered.state in IN_THE_PLAN and offered.row.into not in content.items)
+    return offered.state in WAITING or offered.state is State.GONE
 
 
 def has_changed(content: Content, offered: Offered) -> bool:
@@ -169,13 +179,37 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
     (alike,) = pool.likely([summary_of(sealed, sealed.every(Project)[0])])
     first = [*filter(None, [home]), *(one.uid for one, _near in alike if one.uid in content.items)]
     tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
+    made, own = copies_in(content).get(offered.key), content.of_projects(summary_of)
     return {
         "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
-        "is_copied": offered.key in copies_in(content),
-        "projects": {uid: name_of(content.items[uid]) for uid in (*first, *content.of_projects(summary_of))},
-        "may_take": offered.is_admitted and not is_signed(space.document), "waits": waits(content, offered),
+        "own_copy": made, "left": _left(content, request.args.get("left", ""), row, every),
+        "projects": {uid: _choice(own[uid]) for uid in (*first, *own) if made is None or uid != made.uid},
+        "may_take": offered.is_admitted and not is_signed(space.document), "waits": waits(offered),
         "task": next((one for one in tasks if sender_of(one) == row.province), None),
     }  # fmt: skip
+
+
+def _choice(project: Summary) -> tuple[str, str]:
+    """Return the name of a project, and what tells it from another of that name."""
+    facts = province_words(project.areas), _("%(baht)s baht", baht=baht(project.satang))
+    return project.name or _("Project"), " · ".join(filter(None, facts))
+
+
+def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
+    """Return what of an offer stays in a project that it has left."""
+    if uid == row.into or uid not in content.of_projects(summary_of):
+        return None
+    parts, provinces = parts_from(content, uid, row, offers), provinces_from(content, uid, row, offers)
+    named = [(name_of(one), sum(content.money(one.uid).values())) for one in parts]
+    return {"project": content.items[uid], "parts": named, "provinces": provinces} if parts or provinces else None
+
+
+def _bare(read: Reading, cluster: Document, offers: Sequence[Offered]) -> set[int]:
+    """Return the ids of the merged offers of which no part stands in the cluster's project."""
+    if not (merged := [one.row for one in offers if one.state is State.MERGED]):
+        return set()
+    content = content_of(read.session, cluster)
+    return {row.id for row in merged if row.into in content.items and not parts_from(content, row.into, row, offers)}
 
 
 def _tasks(read: Reading, space: Workspace, element_id: str) -> Sequence[Task]:

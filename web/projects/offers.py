@@ -57,16 +57,18 @@ def show_offer(cycle: str, unit: str, offer_id: int) -> str:
 @blueprint.post("/offers/<int:offer_id>")
 @signed_in
 def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
-    """Take, merge or decline an offer, and go back to the others."""
+    """Take, merge or decline an offer, and go back to the others, unless some of it stays where it was."""
     key, form = _key(cycle, unit), request.form
     reply = Reply(
         outcome=form.get("outcome", ""), reason=form.get("reason", ""), turn=form.get("turn", 0, type=int),
         into=form.get("into", ""), with_parts="with_parts" in form,
     )  # fmt: skip
-    state = transact(lambda uow: answer(uow, key, offer_id, reply).state)
+    left = transact(lambda uow: answer(uow, key, offer_id, reply))
     told = _("The province is told of the answer.")
     following = _("Choose on the page of the project what it serves in this plan.")
-    flash(f"{told} {following}" if state == State.TAKEN else told, "done")
+    flash(f"{told} {following}" if reply.outcome == State.TAKEN else told, "done")
+    if left:
+        return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=left), code=303)
     return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
 
 

@@ -65,7 +65,8 @@ def remove_form(cycle: str, unit: str, uid: str) -> str:
     with reading() as read:
         space = _to_remove(read, cycle, unit, uid)
         satang = sum(space.content.money(uid).values())
-        return render_template("projects/remove.html", space=space, item=space.content.items[uid], satang=satang)
+        item, offers = space.content.items[uid], offers_at(read, space, uid)
+        return render_template("projects/remove.html", space=space, item=item, satang=satang, offers=offers)
 
 
 @blueprint.post("/projects/<uid>/remove")

@@ -7,7 +7,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from workflows.content.copying import bring, copies_in
-from workflows.content.kinds import Activity, Body, Project
+from workflows.content.kinds import Project
 from workflows.content.models import Offer
 from workflows.content.offers.errors import (
     NoAnswerChosen,
@@ -16,8 +16,10 @@ from workflows.content.offers.errors import (
     OfferInThePlan,
     OfferNotAdmitted,
 )
+from workflows.content.offers.merged import parts_from, provinces_from, speaking_for, take_out
 from workflows.content.offers.queries import (
     ANSWERS,
+    IN_THE_PLAN,
     VOID,
     State,
     counting,
@@ -29,7 +31,7 @@ from workflows.content.offers.queries import (
 from workflows.content.offers.sending import said_in, sealed_offer
 from workflows.content.offers.telling import tell_of_offers
 from workflows.content.queries import edition_content
-from workflows.content.tree import Content, Item, Origin
+from workflows.content.tree import Content, Origin
 from workflows.content.working_copy import WorkingCopy, writing
 from workflows.plans.documents import get_document
 from workflows.plans.errors import InputTooLate, PlanNotFound, ReasonRequired
@@ -52,8 +54,11 @@ class Reply:
     with_parts: bool = True  # its activities and their money go into that too
 
 
-def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer:
+def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
     """Answer an offer, or answer it anew, and tell its province.
+
+    What it has brought into another project leaves that, where it is unchanged and the plan is not signed. Returns
+    the uid of that project if something of the offer stays in it.
 
     Raises:
         NotAuthorized: The actor is none of the writers of the cluster's plan.
@@ -63,7 +68,7 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer
         ReasonRequired: The reason is empty.
         InputTooLate: It is to go into a plan that is signed.
         OfferNotAdmitted: It is to go into the plan, and its addendum is not taken in.
-        OfferInThePlan: It is to go elsewhere, and the project that was made of it still stands.
+        OfferInThePlan: It is to be merged, or declined after all, and the project that was made of it still stands.
         NothingToMergeInto: The plan has no such project.
     """
     with writing(uow, plan_key) as copy:
@@ -77,8 +82,9 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer
             raise ReasonRequired
         made = copies_in(content).get(offered.key)
         into = {State.TAKEN: made.uid if made else None, State.MERGED: reply.into}.get(State(reply.outcome))
-        if row.state == State.TAKEN and row.into in content.items and into != row.into:
-            raise OfferInThePlan(uid=row.into)
+        if made and reply.outcome != State.TAKEN and (reply.outcome == State.MERGED or offered.state is State.TAKEN):
+            raise OfferInThePlan(uid=made.uid)
+        before = next((one.row for one in reversed(every) if one.state in IN_THE_PLAN), None)
         if reply.outcome != State.DECLINED:
             if is_signed(copy.document):
                 raise InputTooLate
@@ -87,9 +93,15 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> Offer
             origin = Origin(plan=_key_of(copy, row), edition=row.edition, uid=row.uid, offer=row.sha256)
             with_parts = reply.with_parts or reply.outcome == State.TAKEN
             into = _work_in(uow, copy, row, origin, into=into, with_parts=with_parts)
-        outcome = State.DECLINED if into is None else State.TAKEN if _is_made_of(copy, into, row) else State.MERGED
-        _keep(uow, copy, row, outcome, reason=reason, into=into)
-    return row
+        left = before.into if before is not None and before.into != into else ""
+        is_undone = before is row or into is not None  # to decline a later offer leaves the earlier one as it is
+        if before and left and before.state == State.MERGED and is_undone and not is_signed(copy.document):
+            take_out(uow.session, copy, before)
+        is_bare = (
+            into is not None and reply.outcome == State.MERGED and not parts_from(copy.part(into), into, row, every)
+        )
+        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare)
+        return left if left and _holds_some(uow, copy, left, row) else ""
 
 
 def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
@@ -124,7 +136,7 @@ def _work_in(
     if into is None:
         into = bring(copy, [top, *parts], origin)
     elif with_parts:
-        bring(copy, [top, *(_speaking_for(top.body, one) for one in parts)], origin, into=into)
+        bring(copy, [top, *(speaking_for(top.body, one) for one in parts)], origin, into=into)
         _drop_outdated(uow, copy, row, into, kept={one.uid for one in parts})
     body = copy.part(into).items[into].body
     assert isinstance(body, Project)
@@ -143,26 +155,27 @@ def _drop_outdated(uow: UnitOfWork, copy: WorkingCopy, row: Offer, into: str, *,
             copy.remove(part.uid)
 
 
-def _speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
-    """Return an activity with the places and offices of its project, which it leaves, where it names none."""
-    if not (isinstance(project, Project) and isinstance(body := part.body, Activity)):
-        return part
-    places, parties = body.places or project.places, body.parties or project.parties
-    return replace(part, body=replace(body, places=places, parties=parties))
+def _holds_some(uow: UnitOfWork, copy: WorkingCopy, uid: str, row: Offer) -> bool:
+    content, offers = copy.part(uid), offers_to(uow.session, copy.document)
+    return bool(parts_from(content, uid, row, offers) or provinces_from(content, uid, row, offers))
 
 
-def _is_made_of(copy: WorkingCopy, uid: str, row: Offer) -> bool:
-    origin = copy.part(uid).items[uid].derived_from
-    return origin is not None and origin.uid == row.uid
-
-
-def _keep(uow: UnitOfWork, copy: WorkingCopy, row: Offer, outcome: State, *, reason: str, into: str | None) -> None:
+def _keep(
+    uow: UnitOfWork,
+    copy: WorkingCopy,
+    row: Offer,
+    outcome: State,
+    *,
+    reason: str,
+    into: str | None,
+    is_bare: bool = False,
+) -> None:
     project = copy.find(into) if into is not None else None
     row.state, row.reason, row.turn = outcome, reason, row.turn + 1
     row.into, row.into_name = (project.uid, " ".join(project.body.name.split())) if project else ("", "")
     row.answered_at, row.answered_by = uow.now, uow.actor.id
     uow.session.flush()
-    tell_of_offers(uow.session, get_document(uow.session, _key_of(copy, row)), [row], now=uow.now)
+    tell_of_offers(uow.session, get_document(uow.session, _key_of(copy, row)), [row], now=uow.now, is_bare=is_bare)
 
 
 def _key_of(copy: WorkingCopy, row: Offer) -> str:

@@ -7,12 +7,12 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session
 
 from workflows.content.copying import copies_in
 from workflows.content.kinds import Project
-from workflows.content.models import Offer, SealedProject
+from workflows.content.models import ContentObject, Offer, SealedProject
 from workflows.content.rows import read_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
@@ -32,6 +32,7 @@ class State(StrEnum):
     REPLACED = "replaced"  # by a later one of the same project, before it was answered
     LATE = "late"  # never stored: it is open, and its addendum is not settled
     KEPT = "kept"  # never stored: it is open, and its addendum is kept for later or the cluster's plan has ended
+    GONE = "gone"  # never stored: it was taken or merged, and the cluster has removed that project
 
 
 IN_THE_PLAN: Final = frozenset({State.TAKEN, State.MERGED})
@@ -65,9 +66,10 @@ class Offered:
 
 def offers_to(session: Session, cluster: Document, *only: ColumnElement[bool]) -> list[Offered]:
     """Return all that a cluster's plan was ever offered, the earliest first."""
-    wanted = select(Offer, ClusterInput).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
+    stands = exists().where(ContentObject.document_id == Offer.document_id, ContentObject.uid == Offer.into)
+    wanted = select(Offer, ClusterInput, stands).outerjoin(ClusterInput, ClusterInput.id == Offer.input_id)
     found = session.execute(wanted.where(Offer.document_id == cluster.id, *only).order_by(Offer.id))
-    return [Offered(row, _state(cluster, row, addendum), addendum) for row, addendum in found]
+    return [Offered(row, _state(cluster, row, addendum, stands=there), addendum) for row, addendum, there in found]
 
 
 def counting(offers: Iterable[Offered]) -> dict[tuple[str, str], Offered]:
@@ -112,7 +114,9 @@ def sealed_with(session: Session, offer: Offer) -> Content:
     return read_file(sealed_bytes(session, offer.sha256))
 
 
-def _state(cluster: Document, row: Offer, addendum: ClusterInput | None) -> State:
+def _state(cluster: Document, row: Offer, addendum: ClusterInput | None, *, stands: bool) -> State:
+    if row.state in IN_THE_PLAN and not stands:
+        return State.GONE
     late = addendum.state if addendum is not None else None
     if row.state == State.OPEN and (late == InputState.CARRIED_OVER or cluster.state in FINAL_STATES):
         return State.KEPT

@@ -141,7 +141,7 @@ def _ensure_projects(content: Content, uids: Sequence[str]) -> None:
 def _stands(before: Offered, sha256: str, note: str, serves: str) -> bool:
     row = before.row
     waits = before.state in {State.OPEN, State.LATE} and (row.note, row.provinces) == (note, serves)
-    return row.sha256 == sha256 and (waits or before.state in IN_THE_PLAN)
+    return row.sha256 == sha256 and (waits or row.state in IN_THE_PLAN)
 
 
 def _as_addendum(uow: UnitOfWork, province: Document, cluster: Document, made: Sequence[Offer]) -> bool:

@@ -14,13 +14,15 @@ from workflows.plans.documents import drafters_of
 from workflows.plans.models import Document
 
 
-def tell_of_offers(session: Session, readers: Document, offers: Sequence[Offer], *, now: dt.datetime) -> None:
-    """Tell the writers of a plan how some offers of one sending stand now."""
+def tell_of_offers(
+    session: Session, readers: Document, offers: Sequence[Offer], *, now: dt.datetime, is_bare: bool = False
+) -> None:
+    """Tell the writers of a plan how some offers of one sending stand now; `is_bare`: merged without its parts."""
     first, position = offers[0], drafters_of(readers)
     facts = {
         "business_key": readers.plan_key, "group": position, "as": "concerned", "offer": first.id,
         "count": len(offers), "name": first.name, "province": first.province, "how": first.state,
-        "into": first.into_name, "reason": first.reason,
+        "into": first.into_name, "reason": first.reason, "bare": is_bare,
     }  # fmt: skip
     key = f"offer:{first.id}:{first.turn}"
     people = sorted({one.person for one in holders_of_any(session, [position], now)})
