@@ -17,6 +17,7 @@ from engine import Task
 from web.core.composition import Reading
 from web.core.panels import Panel
 from workflows.content.sealing import file_of
+from workflows.organization.geography import clusters
 from workflows.papers.errors import OF_LAYOUT, Trouble
 from workflows.papers.forms import BookFormat, Format
 from workflows.papers.models import Job, Paper, Printing, PrintState
@@ -61,6 +62,11 @@ class Shelf:
     def state(self) -> str:
         """How far they are; empty where no job makes them."""
         return self.printing.state if self.printing is not None else ""
+
+    @property
+    def is_of_cluster(self) -> bool:
+        """Whether its forms are กจ.1 and กจ.1-1."""
+        return self.unit in clusters()
 
     @property
     def is_coming(self) -> bool:

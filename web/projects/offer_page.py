@@ -30,6 +30,7 @@ from workflows.content.offers.queries import (
     Offered,
     State,
     counting,
+    held_in,
     homes_in,
     lines_of,
     offers_to,
@@ -153,7 +154,7 @@ def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
 def offers_at(read: Reading, space: Workspace, uid: str) -> dict[str, Any] | None:
     """Return for the page of a project what went into it, or how its offer stands; None without a cluster."""
     if space.document.level == Level.CLUSTER:
-        return {"held": list(counting(offers_to(read.session, space.document, Offer.into == uid)).values())}
+        return {"held": held_in(read.session, space.document, [space.content.items[uid]])}
     if (cluster := find_cluster(read.session, space.document)) is None:
         return None
     key = space.document.unit, uid

@@ -31,6 +31,7 @@ from workflows.content import commands
 from workflows.content.done_by_others import done_by_others
 from workflows.content.findings import OF_A_BRIEF
 from workflows.content.kinds import Activity, Indicator, Project
+from workflows.content.offers.queries import held_in
 from workflows.content.served import provinces_served
 from workflows.content.tree import Item
 from workflows.content.values import Kind
@@ -65,8 +66,9 @@ def remove_form(cycle: str, unit: str, uid: str) -> str:
     with reading() as read:
         space = _to_remove(read, cycle, unit, uid)
         satang = sum(space.content.money(uid).values())
-        item, offers = space.content.items[uid], offers_at(read, space, uid)
-        return render_template("projects/remove.html", space=space, item=item, satang=satang, offers=offers)
+        item = space.content.items[uid]
+        held = held_in(read.session, space.document, [item]) if space.may_write else ()
+        return render_template("projects/remove.html", space=space, item=item, satang=satang, held=held)
 
 
 @blueprint.post("/projects/<uid>/remove")

@@ -27,6 +27,7 @@ from web.writing.page import Desk
 from workflows.content.alignment import trees_of
 from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Body, Indicator, Issue, Need, Section, Target
+from workflows.content.offers.queries import held_in
 from workflows.content.queries import last_writer
 from workflows.content.tree import Item
 from workflows.content.values import Kind
@@ -137,6 +138,7 @@ def part_page(
             said=said_on_handing_in(read, desk.given.get(uid)),
             chart=chart_of(item.body) if isinstance(item.body, Indicator) else None,
             offered=_offered(read, desk, item),
+            held=held_in(read.session, desk.space.document, content.within(uid)) if desk.space.may_write else (),
             nodes=trees_of(read.session, content).nodes if item.body.alignments else {},
             loose=desk.parts(None, Kind.INDICATOR) if isinstance(item.body, Issue | Target) else [],
         )

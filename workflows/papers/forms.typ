@@ -61,12 +61,23 @@
   if cells.first().leads > 0 { table.header(level: 1 + cells.first().leads, repeat: false, ..made) } else { made }
 }
 
+// Nor does a total stand alone at the head of one: a last row that cannot break stays with it.
+#let rows(some, wide: false) = {
+  let made = some.map(row.with(wide: wide))
+  if some.len() > 1 {
+    let (last, total) = (some.at(-2), some.last().first())
+    let is-whole = last.first().leads == 0 and last.map(one => one.text.len()).sum() <= 900
+    if total.bold and total.align == "right" and is-whole { made.at(-2) = table.header(level: 9, repeat: false, ..made.at(-2)) }
+  }
+  made.flatten()
+}
+
 #let tabled(one, wide: false, inset: 3pt) = scaled(one.scale, table(
   columns: one.widths.map(share => share * 1fr),
   stroke: 0.5pt,
   inset: (x: inset, y: 3pt),
   table.header(..one.head.flatten().map(cell.with(head: true))),
-  ..one.rows.map(row.with(wide: wide)).flatten(),
+  ..rows(one.rows, wide: wide),
 ))
 
 #let sheets(some, level: 1) = for sheet in some {

@@ -11,14 +11,14 @@ from sqlalchemy import ColumnElement, exists, select
 from sqlalchemy.orm import Session
 
 from workflows.content.copying import copies_in
-from workflows.content.kinds import Project
+from workflows.content.kinds import Body, Project
 from workflows.content.models import ContentObject, Offer, SealedProject
 from workflows.content.rows import read_file
 from workflows.content.sealing import sealed_bytes
-from workflows.content.tree import Content
+from workflows.content.tree import Content, Item
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import ClusterInput, Document
-from workflows.plans.states import FINAL_STATES, InputState
+from workflows.plans.states import FINAL_STATES, InputState, Level
 
 
 class State(StrEnum):
@@ -101,6 +101,12 @@ def homes_in(content: Content, offers: Iterable[Offered]) -> dict[tuple[str, str
     copies = {key: one.uid for key, one in copies_in(content).items() if isinstance(one.body, Project)}
     held = (one for one in offers if one.state in IN_THE_PLAN and one.row.into in content.items)
     return copies | {one.key: one.row.into for one in held}
+
+
+def held_in(session: Session, cluster: Document, items: Iterable[Item[Body]]) -> list[Offered]:
+    """Return the offers that went into the projects among some objects of a plan."""
+    uids = [one.uid for one in items if isinstance(one.body, Project)] if cluster.level == Level.CLUSTER else []
+    return list(counting(offers_to(session, cluster, Offer.into.in_(uids))).values()) if uids else []
 
 
 def lines_of(session: Session, offers: Sequence[Offered]) -> dict[str, SealedProject]:
