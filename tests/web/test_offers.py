@@ -173,7 +173,7 @@ def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) 
 
     before, address = stands(), f"{cluster.offers}/{offer}"
     assert cluster.send(address, {"outcome": "merged", "reason": "ซ้ำกัน", "into": shared})[0] == 303
-    assert (len(lamphun.reads("//*[@data-bare]")), "ไม่นำกิจกรรมและงบประมาณ" in lamphun.told()) == (1, True)
+    assert (len(lamphun.reads("//*[@data-bare]")), "ไม่นำกิจกรรมหลักและงบประมาณ" in lamphun.told()) == (1, True)
     assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
     cluster.answer(offer, "merged", into=shared)
     assert (lamphun.reads("//*[@data-bare]"), stands()[0]) == ([], {2028: 300_000_000})

@@ -174,3 +174,15 @@ def test_a_font_is_known_by_what_its_file_says() -> None:
     assert pdf.family_of(FONT.read_bytes()) == "Sarabun"
     with pytest.raises(FontRefused):
         pdf.family_of(b"no font")
+
+
+def test_a_total_that_begins_a_page_takes_the_last_row_with_it() -> None:
+    marks = "#show table.cell.where(x: 0): it => { metadata(it.y); it }\n"
+    asks = """
+#context {
+  let (before, last, total) = query(metadata).filter(it => it.value > 1).slice(-3).map(it => it.location().page())
+  assert(before < total and last == total)
+}"""
+    file = as_file(plan(*(Item(uid=f"p{one}", body=kinds.Project(name="ถนน")) for one in range(15))))
+
+    assert printed(Format.SUMMARY, file, SEALED, Style(source=marks + shipped_source() + asks))
