@@ -264,3 +264,23 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
             ["ฝาย", "สระใหญ่"],
         )
     assert plan.items[weir.uid].body.links == body.links
+
+    old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
+    address = upload(planner, old).location
+    assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
+    take(planner, address)
+    book = load_workbook(io.BytesIO(planner.get(f"{LAMPANG}/export").data))
+    plan = do(working_copy)
+    (road,) = (one for one in plan.every(Project) if one.body.name == "ทาง")
+    (activity,) = plan.parts(road.uid, Activity)
+    money = (activity.body.money[0], replace(activity.body.money[1], satang=250_000))
+    do(commands.change, activity.uid, replace(activity.body, money=money), revision=activity.revision)
+    do(commands.change, road.uid, replace(road.body, stated_total=None), revision=road.revision)
+    year, total = said(planner.get(upload(planner, old).location), "//*[@class='doubt']")
+    assert ("“2,500”" in year, total.startswith("ตามตัวเลขในบัญชี")) == (True, True)
+
+    next(cell for row in book.worksheets[0] for cell in row if cell.value == 2_000).value = 2_200
+    book.save(changed := io.BytesIO())
+    shown = planner.get(upload(planner, changed.getvalue()).location)
+    assert said(shown, "//*[@data-line='conflict']//*[contains(@class, 'has-doubts')]/dd")[0].startswith("2,500")
+    assert len(said(shown, "//*[@data-waits]")) == 1

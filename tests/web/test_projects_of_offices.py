@@ -120,6 +120,14 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     planner.post(f"/tasks/{draft}/claim")
     assert name in said(planner.get(f"/tasks/{draft}"), "//form//*[@data-open-parts]")[0]
     window.save({f"{activity}:money.2029/0": "2.5 ล้าน"})
+    first, third = (f"{activity}:money.{year}/0" for year in (2028, 2030))
+    Window(planner).save({first: "5 แสน", third: "2 แสน", "outcome": "มีน้ำ"})
+    Window(office).save({first: "1 ล้าน", "outcome": ""})
+    assert said(office.get(PROJECTS), "//*[@data-done]//strong") == [
+        "ปรับเพิ่มงบประมาณ 200,000 บาท · พ.ศ. 2573: 0 → 200,000"
+    ]
+    Window(office).save({third: ""})
+    assert not said(office.get(PROJECTS), "//*[@data-done]"), "the office has written over all of it"
     with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
         for task in tasks:
             uow.tasks.complete(task.id, {"comment": "ครบแล้ว"})

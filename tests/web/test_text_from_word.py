@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from engine import TaskFilter
 from tests.support.command import Command
 from tests.support.drafting import LAMPANG as PLAN
 from tests.support.list_files import rewritten, workbook
@@ -113,6 +114,10 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     assert [texts_of(drafting, uid) for uid in (other, own, chapters["2.1 ข้าว"])] == [["ลับ"], ["ข"], ["ค"]]
     assert office.get(upload(planner, *body).location).status_code == 404
 
+    for stray in ((p("ท่องเที่ยว", style=1), p("ก")), (p("ก"),)):
+        assert "ทั้งหมดเข้าบท" in said(office.get(upload(office, *stray).location), "//*[@data-nothing]")[0]
+    assert "“นำเข้าข้อความจาก Word”" in said(upload_list(office, document(p("ก"))), "//main")[0]
+
     assert f'"{FORM}?into={own}"' in office.get(f"{DESK}/{own}").text
     body = (p("ไม่มีหัวข้อ"), p("เกษตร", style=1), p("ง"), p("ประมง", style=1), p("จ"))
     shown = office.get(upload(office, *body, into=other).location)
@@ -121,6 +126,17 @@ def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None
     assert said(take(office, upload(office, *body).location, into=own), "//*[@id='take']"), "it is shown first"
     take(office, upload(office, *body, into=own).location)
     assert [texts_of(drafting, uid) for uid in (own, outline(drafting)["2.2 ประมง"])] == [["ไม่มีหัวข้อ", "ง"], ["จ"]]
+
+    with drafting.engine.reading() as read:
+        (task,) = read.tasks.find(TaskFilter(process_id="plan-part"))
+    planner.post(f"{DESK}/assign", DUE | {"uid": added(drafting, chapter("ป่าไม้"))})
+    tab = form_in(office.get(f"{DESK}/{own}"), own) | {"lines": "สาย"}
+    with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
+        uow.tasks.complete(task.id, {})
+    late = [office.post(f"{DESK}/{uid}", tab, headers={"Accept": "application/json"}) for uid in (own, other)]
+    assert [(one.status_code, "ส่งส่วนนี้แล้ว" in str(one.json)) for one in late] == [(403, True), (403, False)]
+    planner.post(f"{DESK}/present", {"uid": own})
+    assert "แก้ย่อหน้า" not in said(office.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
 
 
 def test_the_command_takes_a_document_once(drafting: Product, tmp_path: Path) -> None:

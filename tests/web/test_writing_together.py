@@ -55,6 +55,7 @@ def test_writers_see_each_other_and_comments_are_settled_before_the_hand_over(dr
     assert (office.post(PRESENT, {}).json["marks"], said(office.get(DESK), "//*[@data-who-writes]")) == ([], [])
     (name,) = said(planner.get(DESK), "//*[@data-who-writes]/li/span")
     assert name in said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
+    assert "แก้ย่อหน้า" in said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
     office.post(PRESENT, {"uid": own, "left": "1"})
     assert not said(planner.get(f"{DESK}/{own}"), "//*[@data-writers]")
     drafting.clock.advance(minutes=6)

@@ -14,6 +14,7 @@ from web.projects.space import Office
 from web.text.content import field_title, value_words
 from web.text.lists import baht, year_words
 from workflows.content.done_by_others import Done
+from workflows.content.kinds import Activity
 from workflows.content.summaries import Summary, summary_of
 from workflows.content.tree import Content
 
@@ -29,9 +30,14 @@ def done_words(done: Done, content: Content) -> str:
         return str(_("now with another office"))
     less, more = _("money cut by %(baht)s baht", baht=amount), _("money raised by %(baht)s baht", baht=amount)
     words = [less if done.satang < 0 else more] if done.satang else []
-    now = content.money(done.uid)
-    years = [(year, now.get(year, 0), by) for year, by in sorted(done.more.items()) if by]
-    words += [f"{year_words(year)}: {baht(asked - by)} → {baht(asked)}" for year, asked, by in years if asked >= by]
+    parts = {one.uid: one.body.name for one in content.parts(done.uid, Activity)}
+    years = [
+        f"{year_words(year)}{f' ({parts[uid]})' if len(parts) > 1 and parts.get(uid) else ''}: "
+        f"{baht(before)} → {baht(after)}"
+        for (year, uid), (before, after) in sorted(done.amounts.items())
+        if before != after
+    ]
+    words += years
     for cell, (old, new) in sorted(done.figures.items()):
         words += [f"{field_title(cell)}: {value_words(old)} → {value_words(new)}"] if old != new else []
     words += [_("formerly “%(name)s”", name=done.former_name)] if done.former_name not in ("", done.name) else []

@@ -9,9 +9,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final, cast
 
+from flask_babel import gettext as _
+
 from web.text.content import cell_title, cell_words, unknown_words, value_words
 from web.text.lists import finding_words, place_words
-from workflows.content.imports.lines import MONEY, OF_PEOPLE, TOTAL, Doubt, ListKind, State, Value
+from workflows.content.imports.lines import MONEY, OF_PEOPLE, REMOVE, TOTAL, Doubt, ListKind, State, Value
 from workflows.content.imports.projects import project_cells
 from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
 from workflows.content.kinds import Project
@@ -175,7 +177,13 @@ class Review:
 
     def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
         doubts = [cell_words(cell, line.kind)] if cell.doubt else []
-        doubts += [finding_words(one) for one in self._odd[line.at] if field_of(one, line.kind) == cell.field]
+        found = [finding_words(one) for one in self._odd[line.at] if field_of(one, line.kind) == cell.field]
+        if _is_money(cell) and any(one.doubt is Doubt.EDITED for one in filter(_is_money, line.cells)):
+            found = [
+                _("By the figures of the list, not those changed in the plan: %(finding)s", finding=one)
+                for one in found
+            ]
+        doubts += found
         if cell.field == TOTAL and cell.new is None and line.state is State.CHANGED and line.uid:
             after = self.proposal.after
             total = project_cells(after, cast("Item[Project]", after.items[line.uid]))[TOTAL]
@@ -183,7 +191,9 @@ class Review:
         old, new = _words(cell.field, cell.old), _words(cell.field, cell.new)
         if line.state is State.CONFLICT and cell.doubt is None and cell.new and old != new:  # it waits with its line
             return ShownCell(cell_title(cell.field, line.kind), State.LEFT, old if cell.old else "", new, doubts)
-        if cell.doubt is Doubt.EDITED:  # what stays, as the total counts it
+        if cell.doubt is Doubt.EDITED or (
+            cell.doubt is Doubt.CONFLICT and cell.field != REMOVE
+        ):  # what stays, as the total counts it
             return ShownCell(cell_title(cell.field, line.kind), State.DOUBTFUL, "", old, doubts)
         if cell.state is State.UNCHANGED:  # an empty text says nothing
             return ShownCell(cell_title(cell.field, line.kind), cell.state, "", old if cell.old else new, doubts)
@@ -201,6 +211,10 @@ def _to_mend(line: ProposedLine) -> list[Cell]:
     """What people have changed or removed in the plan is no fault of the list."""
     is_removed = any(cell.doubt is Doubt.REMOVED for cell in line.cells)
     return [] if is_removed else [cell for cell in line.cells if cell.doubt not in OF_PEOPLE]
+
+
+def _is_money(cell: Cell) -> bool:
+    return cell.field.partition(".")[0] in (MONEY, TOTAL)
 
 
 def _is_odd(cell: Cell) -> bool:

@@ -82,6 +82,10 @@ def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
             listed, source = _read(cells, frame, kind, said)
         except FileUnreadable as error:
             wrong = refusal_words(error, name)
+            if error.facts.get("kind") == "document":
+                wrong.insert(
+                    -1, _("If it is the text of a chapter, open that chapter and choose “Take in text from Word”.")
+                )
         else:
             wrong = too_long(len(listed.lines)) if listed.lines or source else [_("The file has no line of this kind.")]
     if wrong:

@@ -58,6 +58,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.KEPT_AS_TYPED: _l("%(field)s: “%(new)s” is not known here; it is kept as typed."),
     Doubt.GUESSED: _l("%(field)s: “%(new)s” was taken for “%(other)s”; please check it."),
     Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is no number that can stand here; it is kept as typed."),
+    Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน behind it."),
     Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not taken. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not taken."),

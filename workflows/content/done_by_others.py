@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping
+from collections import Counter
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from decimal import Decimal
 from typing import Any, Final
@@ -27,14 +28,14 @@ _MOST_READ: Final = 2_000
 
 @dataclass(slots=True)
 class Done:
-    """All that others did to one project or indicator."""
+    """All that others did to one project or indicator, and the office has not changed since."""
 
     uid: str
     name: str
     at: dt.datetime  # last
     is_indicator: bool = False
     former_name: str = ""
-    more: dict[int, int] = field(default_factory=dict)  # satang than before, by year
+    amounts: dict[tuple[int, str], tuple[int, int]] = field(default_factory=dict)  # satang, by year and activity
     figures: dict[str, tuple[Decimal | None, Decimal | None]] = field(default_factory=dict)  # before and after, by cell
     fields: set[str] = field(default_factory=set)  # of the project itself; `activities` for any of theirs
     is_removed: bool = False
@@ -43,7 +44,7 @@ class Done:
     @property
     def satang(self) -> int:
         """How much more it asks for than before."""
-        return sum(self.more.values())
+        return sum(after - before for before, after in self.amounts.values())
 
 
 def done_by_others(session: Session, document: Document, whole: Content, share: Share) -> list[Done]:
@@ -72,38 +73,67 @@ def done_by_others(session: Session, document: Document, whole: Content, share: 
             names[uid] = entry["body"].get("name", "")
         else:
             project_of[uid] = entry["parent"]
+    since = select(log).where(here, is_own, log.uid.in_({row.uid for row in rows}), ~log.act.startswith(Act.MOVED))
+    own = session.scalars(since.order_by(log.id.desc()).limit(_MOST_READ)).all() if rows else ()
     found: dict[str, Done] = {}
-    for row in rows:
+    for row, cells in _standing(rows, own):
         if (uid := project_of.get(row.uid, row.uid)) in names:
             done = found.setdefault(uid, Done(uid, names[uid], row.at, is_removed=uid not in whole.items))
             done.is_indicator = uid in measures
             done.is_anothers = not done.is_removed and not share.has(whole, uid)
             done.fields.add(row.field if row.uid == uid else "activities")
-            _note(done, row)
+            _note(done, row, cells)
     return list(found.values())
 
 
-def _note(done: Done, row: ContentChange) -> None:
-    """Add an entry that is older than those noted so far."""
+def _standing(
+    others: Sequence[ContentChange], own: Sequence[ContentChange]
+) -> Iterator[tuple[ContentChange, set[int | str]]]:
+    """Yield what others did, the latest first, with the cells of it that the office has not written since."""
+    owns = {row.id for row in own}
+    written: set[tuple[str, int | str]] = set()  # of an object: a cell, a field, or nothing for all of it
+    for row in sorted((*others, *own), key=lambda one: -one.id):
+        old, new = _body(row.old, row.field), _body(row.new, row.field)
+        before, after = _cells(old), _cells(new)
+        cells = {cell for cell in before.keys() | after.keys() if before.get(cell) != after.get(cell)}
+        touched = cells if cells and row.field else {row.field}
+        if row.id in owns:
+            written |= {(row.uid, one) for one in touched}
+        elif (row.uid, "") not in written and any((row.uid, one) not in written for one in touched):
+            yield row, {cell for cell in cells if (row.uid, cell) not in written}
+
+
+def _note(done: Done, row: ContentChange, cells: Collection[int | str]) -> None:
+    """Add some cells of an entry that is older than those noted so far."""
     old, new = _body(row.old, row.field), _body(row.new, row.field)
-    for sign, body in ((-1, old), (1, new)):
-        for one in body.get(MONEY) or ():
-            if one["stage"] == Stage.ASKED:
-                done.more[one["year"]] = done.more.get(one["year"], 0) + sign * one["satang"]
+    asked, asks = _amounts(old), _amounts(new)
+    for year in (one for one in cells if isinstance(one, int)):
+        done.amounts[year, row.uid] = (asked[year], done.amounts.get((year, row.uid), (0, asks[year]))[1])
     if row.uid != done.uid:
         return
     if row.field == "name":
         done.former_name = old["name"] or ""
     before, after = _figures(old), _figures(new)
-    for cell in before.keys() | after.keys():
-        if before.get(cell) != after.get(cell):
-            done.figures[cell] = (before.get(cell), done.figures.get(cell, (None, after.get(cell)))[1])
+    for cell in (one for one in cells if isinstance(one, str)):
+        done.figures[cell] = (before.get(cell), done.figures.get(cell, (None, after.get(cell)))[1])
 
 
 def _body(logged: str | None, name: str) -> Mapping[str, Any]:
     """Return the fields in what the log has of one of them, or of a whole object."""
     said = orjson.loads(logged or "null")
     return {name: said} if name else (said or {}).get("body", {})
+
+
+def _cells(body: Mapping[str, Any]) -> dict[int | str, object]:
+    return dict((*_amounts(body).items(), *_figures(body).items()))
+
+
+def _amounts(body: Mapping[str, Any]) -> Counter[int]:
+    asked: Counter[int] = Counter()
+    for one in body.get(MONEY) or ():
+        if one["stage"] == Stage.ASKED:
+            asked[one["year"]] += one["satang"]
+    return asked
 
 
 def _figures(body: Mapping[str, Any]) -> dict[str, Decimal]:

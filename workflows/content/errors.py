@@ -7,7 +7,7 @@ from workflows.errors import DomainError
 
 
 class PartHandedIn(NotAuthorized):
-    """Expected an office with a part still to write, but it has handed all in; the writers can give it again."""
+    """Expected a part that the office has still to write, but it has handed it in; the writers can give it again."""
 
     code = "part_handed_in"
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final, cast
 
@@ -30,17 +30,28 @@ class Share:
     within: frozenset[str]  # they and what is below them
     projects: frozenset[str] = frozenset()
     home: Link | None = None  # its one issue or guideline: new indicators stand below it, new projects serve it
+    handed_in: frozenset[str] = frozenset()  # its other parts, and the projects that it had through them
 
     @classmethod
-    def of(cls, session: Session, plan: Content, given: Mapping[str, Assigned]) -> Share:
+    def of(
+        cls, session: Session, plan: Content, given: Mapping[str, Assigned], handed_in: Collection[str] = ()
+    ) -> Share:
         """Return what some parts, at least one, come to; the plan may lack its chapters and activities."""
         unit = get_unit(session, split_group(min(one.position for one in given.values()))[1])
-        within = frozenset(one.uid for uid in given if uid in plan.items for one in plan.within(uid))
+        within = _within(plan, given)
         tops = (plan.items[uid] for uid in given if uid in plan.items and plan.items[uid].parent not in within)
         homes = [Link(kind=one.body.kind, uid=one.uid) for one in tops if one.body.kind in _HOMES]
         office = Party(name=unit.name_th, unit=unit.code)
         share = cls(office, frozenset(given), within, home=homes[0] if len(homes) == 1 else None)
-        return replace(share, projects=frozenset(one.uid for one in plan.every(Project) if share.owns(one)))
+        if handed_in:
+            share = replace(
+                share, handed_in=replace(share, within=_within(plan, handed_in)).projects_in(plan) | {*handed_in}
+            )
+        return replace(share, projects=share.projects_in(plan))
+
+    def projects_in(self, plan: Content) -> frozenset[str]:
+        """Return the projects of a plan that it owns."""
+        return frozenset(one.uid for one in plan.every(Project) if self.owns(one))
 
     def owns(self, project: Item[Project]) -> bool:
         """Tell whether a project, as it is or would be, is the office's."""
@@ -82,6 +93,10 @@ class Share:
             if is_offered or self.has(plan, item.uid) or (isinstance(item.body, ProjectSet) and item.uid in sets):
                 kept[item.uid] = item if item.parent in kept else replace(item, parent=None)
         return Content(plan.frame, kept.values())
+
+
+def _within(plan: Content, uids: Collection[str]) -> frozenset[str]:
+    return frozenset(one.uid for uid in uids if uid in plan.items for one in plan.within(uid))
 
 
 def _leads(project: Project) -> set[str]:

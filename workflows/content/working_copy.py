@@ -96,7 +96,8 @@ def writable_share(
             raise
     ensure_at_work(document)
     rows = rows_of(uow.session, document, ContentObject.kind.not_in((Kind.SECTION, Kind.ACTIVITY)))
-    return document, Share.of(uow.session, Content(frame_of(uow.session, document), map(item_of, rows)), at_work)
+    plan = Content(frame_of(uow.session, document), map(item_of, rows))
+    return document, Share.of(uow.session, plan, at_work, given.keys() - at_work.keys())
 
 
 @contextmanager
@@ -278,11 +279,15 @@ class WorkingCopy:
         return own
 
     def _ensure_reach(self, uid: str | None) -> None:
+        passed: set[str] = set()
         while self._only is not None and uid not in self._only:
             if uid is None or uid not in self._rows:
+                if self.share is not None and passed & self.share.handed_in:
+                    raise PartHandedIn("Expected a part to write, but this one is handed in.", act="write_content")
                 raise NotAuthorized(
                     "Expected a part that is given to this office, but got another.", act="write_content"
                 )
+            passed.add(uid)
             uid = self._rows[uid].parent
 
     def _ensure_may_leave(self, row: ContentObject) -> None:

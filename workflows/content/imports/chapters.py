@@ -76,6 +76,11 @@ class TextProposal:
         return [one for one in self.chapters if one.state in {State.NEW, State.CHANGED}]
 
     @property
+    def needs_home(self) -> bool:
+        """Whether none of its text has found a chapter, though one could be chosen for all of it."""
+        return bool(self.homes and (self.chapters or self.opening)) and all(one.item is None for one in self.chapters)
+
+    @property
     def is_whole(self) -> bool:
         """Whether all that the document says goes into the plan."""
         is_left = any(one.state is State.LEFT for one in self.chapters)

@@ -12,7 +12,7 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.content.codec import read
-from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Doubt, Line, Outcome
+from workflows.content.imports.lines import MONEY, TARGETS, TOTAL, VALUES, Doubt, Line, Outcome, compared
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.models import ContentChange
 from workflows.content.tree import Content, Item
@@ -89,7 +89,7 @@ class Edits:
 
 
 def sparing(line: Line, outcome: Outcome, edited: Mapping[str, str], anew: Callable[[Line], Outcome]) -> Outcome:
-    """Return what a line does without the cells that somebody has changed; each of them is a doubt."""
+    """Return what a line does without the cells that somebody has changed; each that differs is a doubt."""
     held = outcome.changed & edited.keys()
     if not held:
         return outcome
@@ -99,7 +99,10 @@ def sparing(line: Line, outcome: Outcome, edited: Mapping[str, str], anew: Calla
         dropped.add(TOTAL)
     cells = {name: value for name, value in line.cells.items() if name not in dropped}
     spared = anew(replace(line, cells=cells, area=None if "place" in held else line.area))
-    spared.doubts |= {name: (Doubt.EDITED, edited[name]) for name in sorted(held) if name in line.cells}
+    others = (
+        name for name in held & line.cells.keys() if compared(line.cells[name]) != compared(outcome.before.get(name))
+    )
+    spared.doubts |= {name: (Doubt.EDITED, edited[name]) for name in sorted(others)}
     return spared
 
 

@@ -10,7 +10,7 @@ from workflows.content.imports.lines import MONEY, TOTAL, Doubt, Line, Outcome, 
 from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Item
 from workflows.content.values import AMOUNTS, Money, Stage
-from workflows.lists.amounts import SATANG
+from workflows.lists.amounts import SATANG, SMALL
 
 SOURCE: Final = "source"
 EXPENSE: Final = "expense"
@@ -48,6 +48,8 @@ def with_money(
         if isinstance(value, int):
             new = Money(year=year, satang=value, source=source, expense=expense)
             kept.append(replace(of_year[0], satang=value) if of_year else new)
+            if 0 < value < SMALL:
+                outcome.doubts[name] = (Doubt.SMALL_AMOUNT, "")
         activity = replace(activity, money=tuple(sorted(kept, key=lambda one: one.year)))
         outcome.changed.add(name)
     if compared(source) != compared(outcome.before.get(SOURCE)):
