@@ -34,6 +34,13 @@ def bad_file(tmp_path: Path) -> Path:
     return path
 
 
+def _the_bar_of_places_shows_the_present_one(phone: Page) -> None:
+    here = phone.locator(".rail a[aria-current]:visible").bounding_box()
+    assert here is not None
+    assert here["x"] >= 0
+    assert here["x"] + here["width"] <= 360
+
+
 def test_every_page_is_accessible_quiet_and_within_its_width(
     office: Office, address: str, phone: Page, case: int, bad_file: Path
 ) -> None:
@@ -50,13 +57,17 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
         "/operations",
         f"/operations/{case}",
         "/operations/health",
-        "/rights",
     ):
         phone.goto(f"{address}{path}")
         for drawn in phone.locator("[data-diagram]").all():
             drawn.scroll_into_view_if_needed()
             expect(drawn).to_have_attribute("data-state", "ready")  # one has no drawing of its own: it is laid out
         findings[path] = flaws(phone)
+    phone.goto(f"{address}/rights")  # a thousand rows: opened once
+    _the_bar_of_places_shows_the_present_one(phone)
+    findings["/rights"] = flaws(phone)
+    phone.goto(f"{address}/tasks")
+    _the_bar_of_places_shows_the_present_one(phone)
     phone.goto(f"{address}/processes/deploy")
     phone.set_input_files("#files", bad_file)
     phone.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ลองดู")
@@ -119,13 +130,3 @@ def test_a_file_that_is_too_large_is_not_sent(office: Office, address: str, desk
 
     expect(desk.locator("#files-error")).to_contain_text("large.bpmn")
     expect(desk).to_have_url(f"{address}/processes/deploy")
-
-
-def test_on_a_phone_the_bar_of_places_shows_the_present_one(office: Office, address: str, phone: Page) -> None:
-    sign_in(phone, address, "ผู้ดูแล ระบบ")
-    for path in ("/rights", "/tasks"):
-        phone.goto(f"{address}{path}")
-        here = phone.locator(".rail a[aria-current]:visible").bounding_box()
-        assert here is not None
-        assert here["x"] >= 0
-        assert here["x"] + here["width"] <= 360

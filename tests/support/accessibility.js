@@ -35,8 +35,15 @@ async ([src, rules, inFull]) => {
   const unlessHidden = (element) => (hidden.has(element) ? NodeFilter.FILTER_REJECT : NodeFilter.FILTER_ACCEPT);
   document.createTreeWalker = (root, shown, filter) =>
     Document.prototype.createTreeWalker.call(document, root, shown, root === document.body && shown === NodeFilter.SHOW_ELEMENT ? unlessHidden : filter);
+  // As it begins, axe copies the tree for all its rules. It gets these without their content, unless others may refer to that.
+  const emptied = repeats.filter((row) => !row.querySelector("[id]")).flatMap((row) => (row.cells ? [...row.cells] : [row]));
   try {
-    const { violations } = await axe.run(document, { runOnly: rules, resultTypes: ["violations"], selectors: false, elementRef: true });
+    for (const element of emptied) Object.defineProperty(element, "childNodes", { value: [], configurable: true });
+    // Of the style sheets, which it would read beforehand, only an experimental rule asks.
+    const looking = axe.run(document, { runOnly: rules, resultTypes: ["violations"], selectors: false, elementRef: true, preload: { assets: ["media"] } });
+    for (const element of emptied) delete element.childNodes;
+    const { violations, incomplete } = await looking;
+    for (const { id, error } of incomplete) if (error) throw new Error(`Expected axe to finish ${id}, but: ${error.message}`);
     return violations.map(({ id, help, nodes }) => `${id}: ${help}: ${nodes.slice(0, 3).map(({ element }) => element?.outerHTML.slice(0, 160))}`);
   } finally {
     delete document.createTreeWalker;
