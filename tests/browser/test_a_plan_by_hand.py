@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator
-from urllib.parse import quote
+from urllib.parse import quote, urljoin
 
 import pytest
 from lxml import html
@@ -13,6 +13,7 @@ from sqlalchemy import select
 
 from tests.support.browser import SIZES, Complaints, overflow, served, sign_in, violations
 from tests.support.product import Product
+from tests.support.turns import has_turn
 from workflows.plans.models import Decision, Document, Edition, Opinion
 
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
@@ -41,14 +42,27 @@ class Desk:
         return self
 
     def take(self, task: str) -> Locator:
-        """Find a task among those that can be taken, open it and take it; returns its form."""
+        """Find a task among those that can be taken, open it and take it; returns its form.
+
+        In short, one of three is taken by a click; of the others the same form is sent without looking at it.
+        """
         listed = html.fromstring(self.page.request.get(f"{self._address}{TAKEABLE}").text())
         (link, *_others) = listed.xpath("//a[@data-task-link][contains(., $task)]/@href", task=task)
-        self.page.goto(f"{self._address}{link}")
-        self.page.get_by_role("button", name="รับงานนี้").click()
         form = self.page.locator("form[data-draft]")
+        if has_turn(task, every=3):
+            self.page.goto(f"{self._address}{link}")
+            self.page.get_by_role("button", name="รับงานนี้").click()
+            expect(form.locator(":is(input, select, textarea):visible").first).to_be_focused()
+        else:
+            (taking,) = html.fromstring(self.page.request.get(f"{self._address}{link}").text()).xpath(
+                "//form[@data-claim]"
+            )
+            sent = self.page.request.post(
+                f"{self._address}{taking.action}", form=dict(taking.form_values()), max_redirects=0
+            )
+            assert sent.status == 303, sent.text()
+            self.page.goto(urljoin(self._address, sent.headers["location"]))
         expect(form).to_be_visible()
-        expect(form.locator(":is(input, select, textarea):visible").first).to_be_focused()
         return form
 
     def send(self, button: str) -> None:

@@ -231,7 +231,7 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
 def _kinds(page: Page, site: str) -> dict[str, str]:
     """Return the links of a page, one of each kind."""
     found: dict[str, str] = {}
-    for address in page.eval_on_selector_all("a[href]", "found => found.map((one) => one.href)"):
+    for address in page.evaluate("[...document.querySelectorAll('a[href]')].map((one) => one.href)"):
         place = address.removeprefix(site).partition("#")[0]
         if address.startswith(site) and not re.match(r"/static|/sign|.*\.bpmn|.*/files/", place):
             found.setdefault(re.sub(r"\d+", "0", place.partition("?")[0]), place)
