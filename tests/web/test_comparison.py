@@ -121,8 +121,11 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     reasons = at(planner, f"/tasks/{task}/enclosures?v:edition=2", "//*[@hx-swap-oob]/*[@data-substance='changed']//li")
     assert reasons == [
         told[1],
-        "งบประมาณของโครงการเปลี่ยนไป 3.5 ล้านบาท คิดเป็นร้อยละ 46.7 เกินเกณฑ์ร้อยละ 10",
-        "เพิ่มหรือตัดโครงการ 1 โครงการ คิดเป็นร้อยละ 33.4 เกินเกณฑ์ร้อยละ 10",
+        (
+            "งบประมาณรายโครงการเพิ่มขึ้นรวม 3.5 ล้านบาท และลดลงรวม 2.5 ล้านบาท"
+            " ยอดที่มากกว่าเทียบกับงบประมาณรวมเดิม 7.5 ล้านบาท คิดเป็นร้อยละ 46.67 เกินเกณฑ์ร้อยละ 10"
+        ),
+        "เพิ่มหรือตัดโครงการ 1 โครงการ คิดเป็นร้อยละ 33.33 เกินเกณฑ์ร้อยละ 10",
     ]
     auditor = drafting.browser(drafting.holder("auditor@TH").actor.id)
     with drafting.engine.reading() as read:
@@ -151,6 +154,27 @@ def test_what_has_changed_is_told_to_writers_deciders_and_programs(drafting: Pro
     assert "ข้าวโพด [-8-]{+<b>12+} จุด" in command("content", "diff", f"{PLAN}@1", f"{PLAN}@2").output
     assert [command("content", "diff", one, PLAN).exit_code for one in (f"{PLAN}@9", f"{PLAN}@x", "none")] == [1, 2, 1]
     _a_year_later(drafting, dust, weir)
+
+
+def test_a_committee_that_has_seen_no_edition_compares_with_that_of_the_consultation(drafting: Product) -> None:
+    send(drafting.browser(PLANNER))
+    weir = write(drafting, "สร้างฝาย")
+    invite(drafting, PLAN)
+    drafting.act(PLAN, "sign_invitation", {}, "sign")
+    (work,) = content_of(drafting).parts(weir, Activity)
+    alter(drafting, work.uid, money=(Money(year=2029, satang=250_000_000),))
+    drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "opinions": [], "summary": "สรุป"})
+    planner, task = taken(drafting, PLAN, "amend_draft")
+    lacks = planner.get(f"/tasks/{task}/enclosures?v:edition=2").text
+    assert "รายงานการประชุม, รายงานผลการสำรวจ ซึ่งต้องมีเมื่อลงนามส่งแผน" in lacks
+    assert "จากหน้า “หนังสือและรายงานการประชุม”" in lacks
+    drafting.act(PLAN, "amend_draft", {"edition": 2, "note": "เลื่อนปี"})
+
+    secretary, task = taken(drafting, PLAN, "committee_resolution")
+
+    *told, line = at(secretary, f"/tasks/{task}", f"{SENTENCES} | //*[@data-change]")
+    assert "แก้ไขโครงการ “สร้างฝาย”" in told
+    assert "ย้ายงบประมาณระหว่างปี ยอดรวมคงเดิม 2,500,000 บาท" in line
 
 
 def _a_year_later(product: Product, remarked: str, dropped: str) -> None:

@@ -153,13 +153,16 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     minutes = {"held_on": meeting["meeting_date"], "summary": "เห็นด้วย", "uninvited": [{"name": "นายจร"}]}
     minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
     minutes["opinions"] = [{"sector": "civil", "speaker": "นายมา ประชุม", "on_what": "น้ำ", "text": "ขอเพิ่มฝาย"}]
+    minutes["opinions"].append({"sector": "business", "text": "ขอตลาด"})
     assert lacks(letter("minutes"), "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙", "สรุปผลการประชุม\n...") == []
     story.do("hold_meeting", minutes, unit=UNIT)
     people = "ผู้มาประชุม\n๑. นายมา ประชุม (ผู้แทน)\nผู้ไม่มาประชุม\n๑. นางขาด ประชุม\nผู้เข้าร่วมประชุม\n๑. นายจร"
     assert lacks(letter("minutes"), people, "เริ่มประชุมเวลา ๐๙.๓๐ น.", "นายมา ประชุม (น้ำ): ขอเพิ่มฝาย") == []
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\n-\n-") == []
-    (opinion,) = story.task("answer", UNIT).variables["unanswered"]
-    story.do("answer", {"answers": [{"id": opinion["id"], "disposition": "declined", "reason": "มีแล้ว"}]}, unit=UNIT)
+    assert lacks(letter("minutes"), "ภาคธุรกิจเอกชน: ขอตลาด") + lacks(letter("opinions"), "ภาคธุรกิจเอกชน\nขอตลาด") == []
+    unanswered = story.task("answer", UNIT).variables["unanswered"]
+    answers = [{"id": one["id"], "disposition": "declined", "reason": "มีแล้ว"} for one in unanswered]
+    story.do("answer", {"answers": answers}, unit=UNIT)
     assert lacks(letter("opinions"), "ขอเพิ่มฝาย\nไม่รับ\nมีแล้ว") == []
 
     resolved = story.do(

@@ -23,7 +23,7 @@ from web.plans.page import may_draft
 from web.plans.readable import readable_file
 from web.plans.workspace import content_address, place_of
 from web.text.content import ACT_WORDS, KINDS
-from workflows.content.comparison import Change, asked_for, done_to
+from workflows.content.comparison import Change, asked_for, done_to, has_other_years
 from workflows.content.errors import SealBroken
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of, file_of
@@ -85,6 +85,7 @@ class Became:
     is_compared: bool = True  # the earlier content may not be for this reader
     unread: tuple[int, int] = (0, 0)  # amounts that `before` and `after` leave out
     moved: tuple[str, str] | None = None  # below what it stood, and stands; both empty where only its order is another
+    other_years: bool = False  # its money is spread otherwise over the years
 
 
 @dataclass(frozen=True, slots=True)
@@ -111,6 +112,7 @@ def became(old: Content, new: Opened, uid: str, act: Act | None, *, is_moved: bo
         fields=_fields(old, new.content, uid) if act is Act.CHANGED else (),
         unread=(unread_amounts(old, uid) if was else 0, unread_amounts(new.content, uid) if now else 0),
         moved=_way(old, new.content, uid) if is_moved or act is Act.MOVED else None,
+        other_years=act is Act.CHANGED and has_other_years(old, new.content, uid),
     )  # fmt: skip
 
 

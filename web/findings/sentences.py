@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Sequence
-from decimal import Decimal
+from decimal import ROUND_HALF_UP, Decimal
 from typing import Final
 
 from flask_babel import gettext as _
@@ -28,7 +28,7 @@ _WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJ
 _MOST_KINDS: Final = 5
 _LONGEST_NAME: Final = 70
 _MILLION: Final = 10**8  # satang
-_FOURTH_PLACE: Final = 10**4
+_SECOND_PLACE: Final = 10**6
 
 
 def sentences(compared: Compared) -> list[str]:
@@ -49,8 +49,14 @@ def sentences(compared: Compared) -> list[str]:
 def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
     """Return what speaks for a change of substance; where nothing does, what was looked at."""
     money, projects = substance.money, substance.projects
+    shifted = _(
+        "Projects gain %(gained)s in all and lose %(lost)s; the larger sum is set against the earlier %(total)s",
+        gained=amount(substance.gained),
+        lost=amount(substance.lost),
+        total=amount(money.of),
+    )
     shares = {
-        _("Money of projects that has changed: %(amount)s", amount=amount(money.changed)): money,
+        shifted if money.changed else _("Money of projects that has changed: %(amount)s", amount=amount(0)): money,
         _("Projects that have come or gone: %(count)s", count=number(projects.changed)): projects,
     }
     if substance.has_changed:
@@ -62,8 +68,8 @@ def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) ->
 
 
 def amount(satang: int) -> str:
-    """Return money as it is spoken of: in millions where four places say it exactly."""
-    if satang < _MILLION or satang % _FOURTH_PLACE:
+    """Return money as it is spoken of: in millions where two places say it exactly."""
+    if satang < _MILLION or satang % _SECOND_PLACE:
         return str(_("%(baht)s baht", baht=baht(satang)))
     return str(_("%(millions)s million baht", millions=f"{(Decimal(satang) / _MILLION).normalize():,f}"))
 
@@ -121,11 +127,18 @@ def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[
 def _share(what: str, share: Share) -> str:
     if not share.of:
         return what
-    tenths = -(-1000 * share.changed // share.of)  # rounded up, so that what is over never reads as the threshold
-    facts = {"what": what, "share": f"{Decimal(tenths) / 10:,f}", "threshold": share.threshold}
+    facts = {"what": what, "share": f"{_per_cent(share).normalize():,f}", "threshold": share.threshold}
     if share.is_over:
         return str(_("%(what)s, or %(share)s per cent: over the threshold of %(threshold)s.", **facts))
     return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))
+
+
+def _per_cent(share: Share) -> Decimal:
+    """Round to two places; to more where what is over the threshold would read as the threshold."""
+    exact, place = Decimal(100 * share.changed) / share.of, Decimal("0.01")
+    while (shown := exact.quantize(place, ROUND_HALF_UP)) == share.threshold and share.is_over:
+        place /= 10
+    return shown
 
 
 def _name(change: Change) -> str:

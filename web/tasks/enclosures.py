@@ -173,6 +173,9 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole]) -> str:
             told += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
         else:
             told += [cost, _("To avoid that, add the files before you send.")]
+    if FileRole.MINUTES in roles:
+        page = _("Letters and minutes")
+        told.append(_("The writers can print recorded minutes on the plan's page “%(page)s” and add them.", page=page))
     return " ".join(told)
 
 

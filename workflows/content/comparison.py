@@ -76,6 +76,14 @@ def asked_for(content: Content, uid: str) -> int | None:
     return sum(content.money(uid).values()) if has_money else None
 
 
+def has_other_years(old: Content, new: Content, uid: str) -> bool:
+    """Tell whether an object of both asks for other sums by year; years that moved with the period are the same."""
+    if asked_for(new, uid) is None:
+        return False
+    was, now = ({year: satang for year, satang in one.money(uid).items() if satang} for one in (old, new))
+    return now not in (was, {year + years_later(old, new): satang for year, satang in was.items()})
+
+
 def _act(was: _Whole | None, now: _Whole | None, later: int, *, is_moved: bool) -> Act | None:
     if was == now or (later and was and [(above, moved(body, later)) for above, body in was] == now):
         return Act.MOVED if is_moved else None

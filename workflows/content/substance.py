@@ -57,6 +57,8 @@ class Substance:
     changes: Sequence[Change]  # of the kinds that count
     money: Share  # satang that projects have gained, or lost, whichever is more
     projects: Share  # that have come or gone
+    gained: int  # satang, of all projects that ask for more or have come
+    lost: int
 
     @property
     def has_changed(self) -> bool:
@@ -67,12 +69,14 @@ class Substance:
 def substance_of(compared: Compared, thresholds: Thresholds) -> Substance:
     """Return what the changes between two contents mean; results, sources, links, blanks and order are no substance."""
     changes = compared.changes
-    shifted = max(sum(max(sign * one.satang, 0) for one in changes) for sign in (1, -1))
+    gained, lost = (sum(max(sign * one.satang, 0) for one in changes) for sign in (1, -1))
     exchanged = [one for one in changes if isinstance(one.item.body, Project) and one.act in {Act.ADDED, Act.REMOVED}]
     return Substance(
         [one for one in changes if one.item.body.kind in thresholds.kinds and _counts(compared, one)],
-        Share(shifted, compared.before, thresholds.money),
+        Share(max(gained, lost), compared.before, thresholds.money),
         Share(len(exchanged), len(compared.old.every(Project)), thresholds.projects),
+        gained,
+        lost,
     )
 
 

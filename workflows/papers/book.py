@@ -24,6 +24,8 @@ _LETTERS: Final = "กข"
 _YEARS_AT_ONCE: Final = (5, 3)
 _LEGIBLE: Final = 0.8
 _ITS_PROJECTS: Final = "ประเด็นการพัฒนานี้มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
+_WITHOUT_ISSUE: Final = "โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น"
+_OTHER_PROJECTS: Final = "มีโครงการ {จำนวนโครงการ} โครงการ\nงบประมาณรวม {งบรวม} {บาท}"
 
 
 @dataclass(slots=True)
@@ -108,7 +110,16 @@ def _targets(words: Wording, layout: Layout) -> _Chapter:
 
 
 def _issues(words: Wording, layout: Layout) -> _Chapter:
-    return _each(layout, layout[keys.BOOK_ISSUES], [one for one, _projects in by_issue(words, layout) if one.item.uid])
+    """Return the issues of the plan, and by name the projects that serve none of them, so that all add up."""
+    issues = by_issue(words, layout)
+    made = _each(layout, layout[keys.BOOK_ISSUES], [one for one, _projects in issues if one.item.uid])
+    others = [project for one, projects in issues if not one.item.uid for project in projects]
+    if made.parts and others:
+        rest = Subject(words, projects=[one.item for one in others])
+        names = numbered([[Run(text=one.name)] for one in others], words.style)
+        total = _plain([told(_OTHER_PROJECTS, rest).replace("\n", " "), *left_out(rest)])
+        made.parts.append(_Chapter(_WITHOUT_ISSUE, [*total, *names], has_number=False))
+    return made
 
 
 def _each(layout: Layout, section: keys.Section, some: Sequence[Subject]) -> _Chapter:

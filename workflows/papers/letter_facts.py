@@ -35,7 +35,7 @@ from workflows.plans.models import Consultation, Cycle, Decision, Document, Obse
 from workflows.plans.queries.letters import called_in
 from workflows.plans.states import NATIONAL, Body, EditionState, Level, Outcome, Presence, Subject
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.values import day, lines, mapping, number, points_of, rows, text, time_of_day
+from workflows.plans.values import day, lines, mapping, number, points_of, rows, text, time_of_day, unless_dash
 from workflows.thai import BUDDHIST_ERA, MONTHS, canonical
 
 if TYPE_CHECKING:
@@ -43,6 +43,7 @@ if TYPE_CHECKING:
 
 BLANK: Final = "." * 20
 """Stands for what is not known yet, or is written in by hand."""
+_SECTORS: Final = {str(code): name for code, name in consultations.SECTOR_NAMES.items()}
 _PLAIN: Final = Style(digits=Digits.ARABIC)
 _MOST: Final = 5_000
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
@@ -195,7 +196,6 @@ def _invitation(read: UnitOfWork, it: Occasion) -> Found:
     invited: dict[str, str] = {}
     for row in rows(planned.get("invitations")):
         invited.setdefault(text(row, "name"), text(row, "sector"))
-    sectors = {str(code): name for code, name in consultations.SECTOR_NAMES.items()}
     on, hour = day(planned, "meeting_date"), time_of_day(planned, "meeting_time")
     when = f"วัน{_WEEKDAYS[on.weekday()] if on else ''}ที่ {_day(on)}"
     return {
@@ -205,7 +205,7 @@ def _invitation(read: UnitOfWork, it: Occasion) -> Found:
         "สถานที่": text(planned, "place") or BLANK,
         "วิธีประชุม": _CHANNELS.get(text(planned, "channel"), ""),
         "ผู้ประสานงาน": text(planned, "contact"),
-    }, [{"ชื่อ": name, "ภาคส่วน": sectors.get(sector, "")} for name, sector in invited.items() if name]
+    }, [{"ชื่อ": name, "ภาคส่วน": _SECTORS.get(sector, "")} for name, sector in invited.items() if name]
 
 
 def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]]:
@@ -226,16 +226,24 @@ def _minutes(read: UnitOfWork, it: Occasion) -> Found:
     came = [(invited.get(number(row, "id") or 0), text(row, "status")) for row in rows(it.given.get("attendance"))]
     there: Mapping[str, str] = {Presence.ATTENDED: "", Presence.REPRESENTED: " (ผู้แทน)"}
     written = (one for one in consultations.opinions_of(read.session, held) if one.channel != consultations.MEETING)
-    spoken = ([text(row, key) for key in ("speaker", "on_what", "text")] for row in rows(it.given.get("opinions")))
+    spoken = (
+        (_who(text(row, "speaker"), text(row, "sector")), text(row, "on_what"), text(row, "text"))
+        for row in rows(it.given.get("opinions"))
+    )
     return {
         **said,
         "ผู้มาประชุม": tuple(name + there[how] for name, how in came if name and how in there),
         "ผู้ไม่มาประชุม": tuple(name for name, how in came if name and how == Presence.ABSENT),
         "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(it.given.get("uninvited"))))),
-        "ความเห็นก่อนประชุม": tuple(_opinion(one.speaker, one.on_what, one.text) for one in written),
+        "ความเห็นก่อนประชุม": tuple(_opinion(_who(one.speaker, one.sector), one.on_what, one.text) for one in written),
         "ความเห็นในที่ประชุม": tuple(_opinion(*one) for one in spoken if one[-1]),
         "สรุปผล": text(it.given, "summary") or BLANK,
     }, ()
+
+
+def _who(speaker: str, sector: str) -> str:
+    """Return who gave an opinion; without a name, the sector."""
+    return unless_dash(speaker) or _SECTORS.get(sector, "")
 
 
 def _opinion(speaker: str, on_what: str, said: str) -> str:
@@ -250,7 +258,7 @@ def _opinions(read: UnitOfWork, it: Occasion) -> Found:
     def row(one: Opinion) -> Said:
         answer = mapping(answers.get(one.id))
         told = {"ผล": _WORDS.get(text(answer, "disposition"), ""), "คำชี้แจง": text(answer, "reason")}
-        return {"ชื่อ": one.speaker, "ความเห็น": _opinion("", one.on_what, one.text), **told}
+        return {"ชื่อ": _who(one.speaker, one.sector), "ความเห็น": _opinion("", one.on_what, one.text), **told}
 
     return said, [*map(row, consultations.opinions_of(read.session, held))]
 

@@ -167,10 +167,9 @@ def missing_at(
 def missing_ahead(session: Session, step: SendingStep, document: Document, edition: Edition) -> tuple[FileRole, ...]:
     """Return what the signature will ask for and an edition lacks, for the steps before it: told, never refused.
 
-    The papers of meetings come with the meetings, which are still ahead.
+    The papers of meetings come with the meetings, which are still ahead of the first draft.
     """
     if step not in SENDING_STEPS and step != SendingStep(signing_of(document).process_id, COMMITTEE):
         return ()
-    return tuple(
-        role for role in missing_at(session, signing_of(document), document, edition) if role not in NAMING_PEOPLE
-    )
+    to_come = NAMING_PEOPLE if step.element_id == "draft" else ()
+    return tuple(role for role in missing_at(session, signing_of(document), document, edition) if role not in to_come)

@@ -25,6 +25,7 @@ from workflows.content.tree import Content, Item
 from workflows.content.values import Block, Money, Run, YearValue
 
 AIMS = WHOLE[6].body.values
+SHIFTED = "งบประมาณรายโครงการเพิ่มขึ้นรวม 100,000.06 บาท และลดลงรวม 0 บาท ยอดที่มากกว่าเทียบกับงบประมาณรวมเดิม 1,000,000.50 บาท"
 
 
 def compared(old: Content, new: Content) -> Compared:
@@ -99,7 +100,7 @@ def test_paragraphs_are_paired_by_id_or_text_and_figures_tell_their_difference()
         (plan(target={"name": "เมืองนวัตกรรม"}), ["แก้ไขเป้าหมายการพัฒนา “เมืองนวัตกรรม”"]),
         (plan(indicator={"name": "ข้าว", "values": AIMS[:1]}), ["แก้ไขตัวชี้วัด “ข้าว”"]),
         (plan(Item(uid="b", body=Project())), ["เพิ่มหรือตัดโครงการ 1 โครงการ คิดเป็นร้อยละ 100 เกินเกณฑ์ร้อยละ 10"]),
-        (asking(110_000_056), ["งบประมาณของโครงการเปลี่ยนไป 100,000.06 บาท คิดเป็นร้อยละ 10.1 เกินเกณฑ์ร้อยละ 10"]),
+        (asking(110_000_056), [f"{SHIFTED} คิดเป็นร้อยละ 10.000001 เกินเกณฑ์ร้อยละ 10"]),
         (asking(110_000_055), None),
         (plan(target={"name": " เมือง น่าอยู่"}, issue={"alignments": ()}, chapter={"name": "บทนำ"}), None),
         (plan(indicator={"source": "สถิติ", "values": (replace(AIMS[0], actual=Decimal(1)), AIMS[1])}), None),
@@ -127,8 +128,8 @@ def test_thresholds_are_settings() -> None:
 
 def test_sentences_round_no_money_and_bars_share_one_scale() -> None:
     with speaking("th"):
-        assert [amount(one) for one in (4 * 10**9, 598_300_000, 598_300_100, 5_000_000)] == [
-            "40 ล้านบาท", "5.983 ล้านบาท", "5,983,001 บาท", "50,000 บาท",
+        assert [amount(one) for one in (4 * 10**9, 598_000_000, 598_300_000, 5_000_000)] == [
+            "40 ล้านบาท", "5.98 ล้านบาท", "5,983,000 บาท", "50,000 บาท",
         ]  # fmt: skip
         assert sentences(compared(plan(), plan())) == []
     nought, bars = drawn([Row("", None, 300), Row("", 150, 50), Row("", 5, 5)])

@@ -88,6 +88,13 @@ def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projec
     assert "ประเด็นการพัฒนานี้มีโครงการ ๑ โครงการ งบประมาณรวม ๑,๐๐๐,๐๐๐.๕๐ บาท" in text
 
 
+def test_projects_without_an_issue_are_named_after_the_issues() -> None:
+    text = said(laid_out(as_file(plan(Item(uid="b", body=kinds.Project(name="ขุดสระ")))), SEALED, Style()).passages)
+
+    total, name = text[text.index("โครงการที่ยังไม่อยู่ในประเด็นการพัฒนาข้างต้น") + 1 :][:2]
+    assert (total, name) == ("มีโครงการ ๑ โครงการ", "๑.ขุดสระ")
+
+
 def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
     wide = [" | ".join([name, *[cell] * 12]) for name, cell in (("อำเภอ", "ปี"), ("เถิน", "1,234,567"))]
 

@@ -44,7 +44,7 @@ from workflows.plans.queries.registers import DecisionView, decision_views, last
 from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
 from workflows.plans.reach import KNOWS_SPEAKERS, read_by, reader_of
 from workflows.plans.speakers import veil_of
-from workflows.plans.states import SIGNERS, Body, DocumentState, FileRole, Outcome, Presence, Subject
+from workflows.plans.states import Body, DocumentState, FileRole, Outcome, Presence, Subject
 
 MOST_OF_A_PLAN: Final = 500
 """So many rows of a register are read for each plan."""
@@ -184,9 +184,8 @@ def dossiers_of(
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
     unconsulted, left_out = why_unconsulted(session, documents), _left_out(session, documents, versions)
     asked = {level: asked_in_package(session, one) for level, one in {one.level: one for one in documents}.items()}
-    invited = (
-        _invited(session, [one.id for one in documents if signer_of(one) == body], body) if body in SIGNERS else {}
-    )
+    from_invitation = [one.id for one in documents if _begins_at_invitation(one, body, versions[one.id])]
+    invited = _invited(session, from_invitation, body) if from_invitation else {}
     also = stand_ins(session, (file for one in documents for file in files[one.id][editions[one.plan_key]]))
     found = []
     for document in documents:
@@ -308,7 +307,14 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     return found
 
 
-def _invited(session: Session, ids: Sequence[int], signer: str) -> dict[int, list[_Look]]:
+def _begins_at_invitation(document: Document, body: str, decisions: Sequence[Decision]) -> bool:
+    """Tell who compares with what went to the consultation: its signer, and a committee that has seen no edition."""
+    if body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
+        return all(one.body != body or one.outcome == Outcome.SKIPPED for one in decisions)
+    return body == signer_of(document)
+
+
+def _invited(session: Session, ids: Sequence[int], body: str) -> dict[int, list[_Look]]:
     """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
     by = (Consultation.id, Consultation.document_id, Consultation.edition_number)
     signed = select(*by, func.min(Invitation.invited_at)).join(Invitation, Invitation.consultation_id == by[0])
@@ -322,7 +328,7 @@ def _invited(session: Session, ids: Sequence[int], signer: str) -> dict[int, lis
     found: dict[int, list[_Look]] = defaultdict(list)
     for _round, document, edition, at in session.execute(signed.limit(MOST_OF_A_PLAN * len(ids))):
         if edition is not None:
-            found[document].append(_Look(at, signer, edition, by_invitation=True))
+            found[document].append(_Look(at, body, edition, by_invitation=True))
     return found
 
 
