@@ -60,9 +60,9 @@ def done_by_others(session: Session, document: Document, whole: Content, share: 
     project_of |= {uid: uid for uid in measures}
     was_named = (log.field == "parties") & log.old.contains(f'"{unit}"')
     wanted = select(log).where(here, log.id > began, ~is_own, log.field != "answers", ~log.act.startswith(Act.MOVED))
-    wanted = wanted.where(log.uid.in_(project_of) | (log.act == Act.REMOVED) | was_named)
+    wanted = wanted.where(log.uid.in_(project_of) | log.act.startswith(Act.REMOVED) | was_named)
     rows = session.scalars(wanted.order_by(log.id.desc()).limit(_MOST_READ)).all()
-    removed = {row.uid: orjson.loads(row.old or "{}") for row in rows if row.act == Act.REMOVED}
+    removed = {row.uid: orjson.loads(row.old or "{}") for row in rows if row.act.startswith(Act.REMOVED)}
     touched = {*share.projects, *(row.uid for row in rows)}
     names = {one.uid: one.body.name for one in whole.every(Project) if one.uid in touched} | measures
     for uid, entry in removed.items():
