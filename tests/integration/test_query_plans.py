@@ -59,6 +59,7 @@ def test_no_page_of_the_inbox_reads_a_whole_table(country: Country, tab: TaskLis
         plans = country.plans_of(lambda address=address: browser.get(address))  # type: ignore[misc]
 
         assert country.whole_tables(plans) == [], address
+        assert len(plans) < 36, f"{address}: something is asked for each of its rows"
 
 
 @pytest.mark.parametrize("address", ["/plans", "/plans?state=late", "/cycles", "/cycles/FY2571-NEW", "/notifications"])

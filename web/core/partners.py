@@ -62,10 +62,9 @@ def is_anothers_opinion(task: Task) -> bool:
     return is_opinion and not task.is_offered_to(current_user.person_id, current_user.all_groups)
 
 
-def hides_giver(read: Reading, task: Task) -> bool:
+def hides_giver(task: Task) -> bool:
     """Tell whether neither the person nor the office of a task is named: one partner looks at another's opinion."""
-    document = find_document(read.session, task.business_key or "") if is_anothers_opinion(task) else None
-    return document is not None and is_partner(document)
+    return is_anothers_opinion(task) and is_partner_under(task.business_key or "")
 
 
 def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
@@ -73,4 +72,4 @@ def is_hidden(read: Reading, element_id: str | None, task_id: object) -> bool:
     if element_id != OPINING[1] or task_id is None:
         return False
     found = read.tasks.named([str(task_id)])  # without the state of its run
-    return all(hides_giver(read, task) for task in found.values())
+    return all(hides_giver(task) for task in found.values())

@@ -242,7 +242,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
     doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
     asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
-    named = [task for task in tasks if task.assignee and not hides_giver(read, task)]
+    named = [task for task in tasks if task.assignee and not hides_giver(task)]
     onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable)
     dates = as_read(read, document, calendar_of(session, document.cycle_id, document.unit))
     waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)

@@ -55,7 +55,7 @@ def held_by(read: Reading, tasks: Sequence[Task], *, reader: SignedIn | None) ->
     groups = {group for some in able.values() for group in some[:NAMED]}
     titles = _titles(read, groups) if groups else {}
     held = {task.id: _holder(task, me, names, told_positions(able.get(task.id, ()), titles)) for task in tasks}
-    hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(read, task)}
+    hidden = {task.id for task in tasks if reader and task.ended_at is None and hides_giver(task)}
     held |= dict.fromkeys(hidden, an_invited_office()) | skipped_tasks(read, tasks)
     return {task: Holder(words, is_hidden=task in hidden) for task, words in held.items()}
 
