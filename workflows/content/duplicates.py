@@ -5,7 +5,6 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import logging
-import threading
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -14,14 +13,16 @@ from typing import TYPE_CHECKING, Final
 import orjson
 from sqlalchemy import delete, select, update
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
 from engine import DatabaseUnavailable
 from workflows.content.across import Near, Sited, likely_duplicates
 from workflows.content.models import DuplicateSearch
+from workflows.duties import OrderedWork
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
-    from engine import ProcessEngine, UnitOfWork
+    from engine import UnitOfWork
 
 log = logging.getLogger(__name__)
 _KEPT: Final = 3
@@ -80,28 +81,13 @@ def order_search(uow: UnitOfWork, question: Question) -> None:
         uow.session.add(DuplicateSearch(**said, asked=question.asked, due_at=uow.now, changed_at=uow.now))
 
 
-class Seeker:
+class Seeker(OrderedWork[Question]):
     """Does the searches that are ordered. They are short and always give the same, so none is leased."""
-
-    def __init__(self, engine: ProcessEngine) -> None:
-        self._engine = engine
-        self._thread: threading.Thread | None = None
-        self._stopping = threading.Event()
-
-    def __call__(self, _now: dt.datetime) -> None:
-        """Begin what is due in a thread of its own: no timer waits for a search."""
-        if (self._thread is None or not self._thread.is_alive()) and self._next(None) is not None:
-            self._thread = threading.Thread(target=self._run, name="seeker", daemon=True)
-            self._thread.start()
-
-    def stop(self) -> None:
-        """Take no further order; one that is cut off stays due."""
-        self._stopping.set()
 
     def seek_due(self, only: int | None = None) -> int:
         """Do the searches that are due, or `only` those of one plan; returns how many."""
         done = 0
-        while not self._stopping.is_set() and (question := self._next(only)) is not None:
+        for question in self._due(only):
             try:
                 found = _answer(question.asked)
             except Exception as error:  # whatever it is, people are shown it, and other plans do not wait behind it
@@ -111,13 +97,15 @@ class Seeker:
             done += 1
         return done
 
+    @override
     def _run(self) -> None:
         try:
             self.seek_due()
         except DatabaseUnavailable:  # the order stays due
             log.warning("duplicates_without_database")
 
-    def _next(self, only: int | None) -> Question | None:
+    @override
+    def _next(self, _now: dt.datetime, only: int | None) -> Question | None:
         due = select(DuplicateSearch.document_id, DuplicateSearch.asked, DuplicateSearch.sha256)
         due = due.where(DuplicateSearch.due_at.is_not(None)).order_by(DuplicateSearch.due_at).limit(1)
         with self._engine.reading() as read:

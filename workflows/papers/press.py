@@ -5,16 +5,17 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import logging
-import threading
 from contextlib import suppress
 from dataclasses import replace
 from typing import TYPE_CHECKING, ClassVar, Final
 
 import orjson
 from sqlalchemy import select, update
+from typing_extensions import override
 
 from engine import DatabaseUnavailable
 from workflows.content.errors import SealBroken
+from workflows.duties import OrderedWork
 from workflows.papers.errors import NotPrinted, Trouble
 from workflows.papers.forms import Format, paper_name
 from workflows.papers.manuscripts import Failed, manuscript_of
@@ -32,26 +33,20 @@ ATTEMPTS: Final = 3
 """An order that so many have taken and never ended has failed: it may be what ends them."""
 
 
-class Press:
+class Press(OrderedWork[tuple[int, int, int]]):
     """Makes the papers that are ordered; any number may work on one database."""
 
     job: ClassVar[type[Job]] = Printing
 
     def __init__(self, engine: ProcessEngine, *, site: str) -> None:
-        self._engine, self._site = engine, site
-        self._thread: threading.Thread | None = None
-        self._stopping = threading.Event()
+        super().__init__(engine)
+        self._site = site
         self._in_hand: tuple[int, int] | None = None
 
-    def __call__(self, now: dt.datetime) -> None:
-        """Begin what is due in a thread of its own: no timer waits for a printer."""
-        if (self._thread is None or not self._thread.is_alive()) and self._next(now, None) is not None:
-            self._thread = threading.Thread(target=self._run, name="press", daemon=True)
-            self._thread.start()
-
+    @override
     def stop(self) -> None:
         """Take no further order, and give back the one in hand."""
-        self._stopping.set()
+        super().stop()
         if (in_hand := self._in_hand) is not None:
             with suppress(DatabaseUnavailable):
                 due = {"state": PrintState.WAITING, "due_at": self._engine.clock.now(), "attempts": 0}
@@ -60,8 +55,7 @@ class Press:
     def print_due(self, only: int | None = None) -> int:
         """Make the papers that are due, or `only` those of one file; returns how many orders were taken."""
         taken = 0
-        while not self._stopping.is_set() and (found := self._next(self._engine.clock.now(), only)) is not None:
-            file_id, turn, attempts = found
+        for file_id, turn, attempts in self._due(only):
             due = {"state": PrintState.PRINTING, "due_at": self._engine.clock.now() + LEASE, "made": 0}
             if self._note(file_id, turn, turn=turn + 1, attempts=attempts + 1, **due):
                 self._in_hand = (file_id, turn + 1)
@@ -72,12 +66,14 @@ class Press:
                 taken += 1
         return taken
 
+    @override
     def _run(self) -> None:
         try:
             self.print_due()
         except DatabaseUnavailable:  # the order comes back when its time is over
             log.warning("printing_without_database")
 
+    @override
     def _next(self, now: dt.datetime, only: int | None) -> tuple[int, int, int] | None:
         due = select(self.job.file_id, self.job.turn, self.job.attempts).where(self.job.due_at <= now)
         due = due if only is None else due.where(self.job.file_id == only)
