@@ -10,6 +10,7 @@ from typing import Final
 from flask import url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
 
 from engine import HistoryEntry, HistoryFilter
 from web.audit.forms import Asked
@@ -20,6 +21,7 @@ from web.core.run_words import KINDS, TOLD_KINDS, element_names
 from web.processes.runs.history import RunLine, run_history
 from web.processes.text.run_data import words_in
 from web.text import labels
+from workflows.plans.models import Document
 from workflows.plans.papers import AUTHORITY, DECIDED, KEPT_CHANGED, LETTER_KEPT, PRINTED, SENT, SUPERSEDED_BY
 from workflows.plans.values import mapping, rows, text
 from workflows.plans.warrants import read_warrant
@@ -69,6 +71,8 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
         for entry in entries
     ]
     subjects = composition().panels.subjects(read, sorted(set(keys) - {""}))
+    plans = select(Document.plan_key, Document.level).where(Document.plan_key.in_(set(keys)))
+    levels = {row.plan_key: row.level for row in read.session.execute(plans)}
     found = []
     for entry, key in zip(entries, keys, strict=True):
         line, subject = lines[entry.instance_id, entry.seq], subjects.get(key)
@@ -85,7 +89,7 @@ def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
                 comment=line.comment,
                 more=line.more,
                 facts=list(_papers(entry)) if entry.kind in {SENT, DECIDED, KEPT_CHANGED} else (),
-                hashes=list(_hashes(entry.details)) if entry.kind in _OF_PAPERS else (),
+                hashes=list(_hashes(entry.details, levels.get(key, ""))) if entry.kind in _OF_PAPERS else (),
                 proof=f"{where} · SHA-256 {entry.hash}",
             )
         )
@@ -114,7 +118,7 @@ def _edition(details: Mapping[str, object]) -> str:
     return str(_("Edition %(number)s", number=details.get("edition")))
 
 
-def _hashes(details: Mapping[str, object]) -> Iterator[str]:
+def _hashes(details: Mapping[str, object], level: str) -> Iterator[str]:
     """Yield the edition and each of its files with their hashes."""
     if "hash" in details:
         yield f"{_edition(details)} · SHA-256 {text(details, 'hash')}"
@@ -124,7 +128,7 @@ def _hashes(details: Mapping[str, object]) -> Iterator[str]:
         ("kept", _("With the plan as a whole")),
     ):
         for file in rows(details.get(name)):
-            said = (text(file, "name"), labels.label(labels.FILE_ROLES, text(file, "role")), whose)
+            said = (text(file, "name"), labels.file_role(text(file, "role"), level), whose)
             gone = _("superseded by then") if SUPERSEDED_BY in file else ""
             yield " · ".join([*filter(None, (*said, gone)), f"SHA-256 {text(file, 'sha256')}"])
 

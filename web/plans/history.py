@@ -168,7 +168,7 @@ def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Seque
             comment=sending.reason if sending is not None else reason,
             edition=sending.edition if sending is not None else None,
             hash=sending.hash if sending is not None else "",
-            missing=_names(sending),
+            missing=_names(page, sending),
         )
         yield _as_checked(done, checked[step.task_id]) if step.task_id in checked else done
 
@@ -196,8 +196,8 @@ def _repairs(page: PlanPage) -> Iterator[Happening]:
             )
 
 
-def _names(sending: SendingView | None) -> str:
-    return ", ".join(labels.label(labels.FILE_ROLES, role) for role in sending.missing) if sending is not None else ""
+def _names(page: PlanPage, sending: SendingView | None) -> str:
+    return labels.file_roles(sending.missing, page.summary.level) if sending is not None else ""
 
 
 def _editions(page: PlanPage) -> Iterator[Happening]:
@@ -215,7 +215,7 @@ def _editions(page: PlanPage) -> Iterator[Happening]:
 def _submissions(page: PlanPage, submissions: Sequence[HandedIn]) -> Iterator[Happening]:
     for one in submissions:
         text = _("Handed in, letter %(number)s", number=one.letter) if one.letter else _("Handed in")
-        without = next((_names(sending) for sending in page.sendings if sending.at == one.at), "")
+        without = next((_names(page, sending) for sending in page.sendings if sending.at == one.at), "")
         yield Happening(at=one.at, icon="send", text=str(text), missing=without, weighty=True)
 
 

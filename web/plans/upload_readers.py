@@ -17,7 +17,7 @@ def told_readers(page: PlanPage, file_id: int) -> str:
     file = next((one for one in _files(page) if one.id == file_id), None)
     if file is None:
         return ""
-    kind = labels.label(labels.FILE_ROLES, file.role)
+    kind = labels.file_role(file.role, page.summary.level)
     if file.partners == "now":
         return str(_("It is kept as “%(kind)s”: partners can read it from now on.", kind=kind))
     if file.partners == "later":

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -71,7 +71,7 @@ def lacking_of(read: Reading, task: Task, form: BoundForm | None) -> Lacking | N
 
 def told_missing(missing: Mapping[FileRole, Demand], form: BoundForm | None, level: str) -> str:
     """Return which files are missing, and what to do: whoever signs adds none."""
-    facts = {"names": _names(missing, level), "field": reason_field(form)}
+    facts = {"names": labels.file_roles(missing, level), "field": reason_field(form)}
     writes = edition_choice(form) is not None
     if Demand.REQUIRED in missing.values():
         told = _("Still missing: %(names)s. Add the files, then send.", **facts)
@@ -170,23 +170,19 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     told = [
         _(
             "Not with this edition yet: %(names)s. They are asked for when the plan is signed.",
-            names=_names(roles, level),
+            names=labels.file_roles(roles, level),
         )
     ]
     if bound := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
         cost = _(
             "Adding %(names)s after the committee has resolved opens a new edition, which needs a new resolution.",
-            names=_names(bound, level),
+            names=labels.file_roles(bound, level),
         )
         if step.element_id == COMMITTEE:
             told += [cost, _("To avoid that, return the plan for the files before an approval is recorded.")]
         else:
             told += [cost, _("To avoid that, add the files before you send.")]
     return " ".join(told)
-
-
-def _names(roles: Iterable[FileRole], level: str) -> str:
-    return ", ".join(labels.file_role(role, level) for role in roles)
 
 
 def _newer(read: Reading, document: Document, edition: Edition) -> str:

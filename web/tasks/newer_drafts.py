@@ -18,7 +18,6 @@ from workflows.plans.models import Document, Edition
 from workflows.plans.reach import READS, Stage, reader_of
 from workflows.plans.sendings import left_behind
 from workflows.plans.showing import Shown, offered_of, read_shown, write_shown
-from workflows.plans.states import FileRole
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +27,7 @@ class NewerDraft:
     number: int
     edition: int
     is_chosen: bool = False  # the older one, by who sends it on
-    holds: tuple[FileRole, ...] = ()  # what the signature asks for, and the older one lacks
+    holds: str = ""  # the names of what the signature asks for, and the older one lacks
 
     @property
     def mark(self) -> str:
@@ -52,9 +51,8 @@ class NewerDraft:
             newer=self.number,
             number=self.edition,
         )
-        names = ", ".join(str(labels.label(labels.FILE_ROLES, role)) for role in self.holds)
-        holds = _("That draft holds what is missing in this edition: %(names)s.", names=names)
-        return f"{told} {holds}" if names else str(told)
+        holds = _("That draft holds what is missing in this edition: %(names)s.", names=self.holds)
+        return f"{told} {holds}" if self.holds else str(told)
 
 
 class NewerDraftUntold(DomainError):
@@ -77,7 +75,8 @@ def newer_than(read: Reading, document: Document, edition: Edition) -> NewerDraf
         missing_at(read.session, signing_of(document), document, one)
         for one in (edition, find_edition(read.session, document, newer))
     )
-    return NewerDraft(newer, edition.number, holds=tuple(role for role in lacks if role not in draft_lacks))
+    holds = labels.file_roles((role for role in lacks if role not in draft_lacks), document.level)
+    return NewerDraft(newer, edition.number, holds=holds)
 
 
 def newer_beside(read: Reading, task: Task, shown: Sequence[Shown]) -> NewerDraft | None:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from flask_babel import LazyString, ngettext
@@ -277,6 +277,11 @@ def label(table: dict[str, LazyString], code: object) -> str:
 def file_role(role: object, level: str) -> str:
     """Return what a kind of file is called in a plan of this level."""
     return label(_OF_A_CLUSTER if level == Level.CLUSTER else FILE_ROLES, role)
+
+
+def file_roles(roles: Iterable[object], level: str) -> str:
+    """Return the same of several, as one text."""
+    return ", ".join(file_role(role, level) for role in roles)
 
 
 def decision_word(decision: DecisionView) -> str:

@@ -54,7 +54,7 @@ def goes_unsigned(read: Reading, run: Instance, skipped: Collection[str]) -> lis
         return [_("It goes to the centre at once, unsigned and without a letter of submission.")]
     edition = find_edition(read.session, document, number)
     missing = missing_at(read.session, signing_of(document), document, edition)
-    names = ", ".join(labels.label(labels.FILE_ROLES, role) for role in missing)
+    names = labels.file_roles(missing, document.level)
     return [
         _("Edition %(number)s goes to the centre at once, unsigned and without a letter of submission.", number=number),
         *([_("These papers are missing, and it goes without them: %(names)s", names=names)] if names else []),
