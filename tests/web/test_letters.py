@@ -13,7 +13,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
-from tests.acceptance.story import LETTER, MEETING
+from tests.acceptance.story import A_PDF, LETTER, MEETING
 from tests.acceptance.test_papers_in_the_trail import exported
 from tests.support.bodies import Bodies, fields_of
 from tests.support.drafting import LAMPANG as DRAFTED
@@ -293,3 +293,18 @@ def test_a_wording_is_previewed_on_a_real_plan_by_both_and_holds_for_its_cycles(
     assert "ด้วยความเคารพ" not in said_in(file_at(planner, f"{letters}/data-request.docx")), (
         "its task was finished before"
     )
+    _a_cluster_has_forms_of_its_own(drafting)
+
+
+def _a_cluster_has_forms_of_its_own(product: Product) -> None:
+    key, office = DRAFTED.replace("TH-52", "NU1"), product.browser(product.holder("cluster_office@NU1").actor.id)
+    product.act(key, "close_gathering")
+    product.act(key, "consolidate", {"duplicates": "", "note": "รวมแล้ว"})
+    for role, proposed in (("plan", "forms"), ("forms", "plan")):
+        sent = {"role": role, "file": (io.BytesIO(A_PDF + role.encode()), f"{role}.pdf")}
+        office.post(f"/plans/{key}/files", sent, content_type="multipart/form-data")
+        page = html.fromstring(office.get(f"/plans/{key}?tab=documents").text)
+        assert page.xpath("//input[@name='proposed']/@value") == [proposed]
+    product.act(key, "draft", {"edition": 1, "substance_changed": True})
+    auditor = product.browser(product.holder("auditor@TH").actor.id)
+    assert "forms.pdf · แบบ กจ.1 และแบบ กจ.1-1" in auditor.get("/audit").text

@@ -15,7 +15,7 @@ from workflows.plans.models import Document
 from workflows.plans.queries.notice import MeetingNotice
 from workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
 from workflows.plans.queries.rounds import consultations_of
-from workflows.plans.states import Sector
+from workflows.plans.states import FileRole, Sector
 
 
 class Shortfalls(NamedTuple):
@@ -24,8 +24,8 @@ class Shortfalls(NamedTuple):
     short: Sequence[MeetingNotice]
     unheard: Mapping[int, Sequence[Sector]]
     waived: Sequence[tuple[SendingView, str]]  # with the posts of its sender
-    unsigned: Sequence[str]  # the papers without which it went on unsigned
-    lacks: Sequence[str]  # those that are missing while the reader is to sign
+    unsigned: Sequence[FileRole]  # the papers without which it went on unsigned
+    lacks: Sequence[FileRole]  # those that are missing while the reader is to sign
 
 
 def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deciding | None) -> Shortfalls:

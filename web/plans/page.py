@@ -121,7 +121,7 @@ class PlanView:
         """Return where an edition went on without files, with the reason."""
         return sent_without(self.page.sendings, edition)
 
-    def unsigned_without(self, edition: EditionView) -> tuple[str, ...]:
+    def unsigned_without(self, edition: EditionView) -> tuple[FileRole, ...]:
         """Return the papers without which an edition went on unsigned."""
         return edition.missing if went_unsigned(self.page.decisions, edition.number) else ()
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.package import NAMES
 from workflows.plans.queries import PlanPage
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, StepState
 
@@ -31,5 +30,5 @@ def usual_kind(page: PlanPage, step: str) -> FileRole:
     if draft is None or not any(file.role == FileRole.PLAN and not file.copied for file in draft.files):
         return FileRole.PLAN
     has_met = any(one.held_on for one in page.consultations)
-    missing = (role for role, name in NAMES.items() if name in draft.missing)
+    missing = (role for role in FileRole if role in draft.missing)
     return next((role for role in missing if has_met or role not in NAMING_PEOPLE), FileRole.PLAN)

@@ -28,7 +28,7 @@ from workflows.plans.enclosures import (
     missing_at,
 )
 from workflows.plans.models import Document, Edition
-from workflows.plans.package import ALSO_OF_THE_PLAN, NAMES
+from workflows.plans.package import ALSO_OF_THE_PLAN
 from workflows.plans.sendings import reason_asked, stays_in_consultation
 from workflows.plans.states import EditionState, FileRole
 from workflows.plans.unamended import unamended_in
@@ -159,7 +159,7 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[str
         lines += [told_reason(asked, form) if asked else _newer(read, document, edition), _doubles(read, edition)]
         ahead = missing_ahead(read.session, step, document, edition)
         lines.append(_ahead(step, [role for role in ahead if role not in missing], document.level))
-        lines.append(minutes_advice(NAMES[role] for role in (*missing, *ahead)))
+        lines.append(minutes_advice((*missing, *ahead)))
     return " ".join(filter(None, lines)), asked is not None or Demand.REASON in missing.values()
 
 

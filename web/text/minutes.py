@@ -2,17 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection
 
 from flask_babel import gettext as _
 
-from workflows.plans.package import NAMES
 from workflows.plans.states import FileRole
 
 
-def minutes_advice(missing: Iterable[str]) -> str:
-    """Return where to print the minutes, if they are among the names of what is missing."""
-    if NAMES[FileRole.MINUTES] not in missing:
+def minutes_advice(missing: Collection[FileRole]) -> str:
+    """Return where to print the minutes, if they are among what is missing."""
+    if FileRole.MINUTES not in missing:
         return ""
     page = _("Letters and minutes")
     return str(_("The writers can print recorded minutes on the plan's page “%(page)s” and add them.", page=page))

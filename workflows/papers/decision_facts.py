@@ -25,7 +25,7 @@ from workflows.papers.occasions import (
 from workflows.plans.documents import find_edition
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Consultation, Decision, Observation, Sending
-from workflows.plans.package import NAMES, package_of
+from workflows.plans.package import names_in, package_of
 from workflows.plans.printing import roles_among, stand_ins
 from workflows.plans.states import NATIONAL, Body, FileRole, Level, Outcome, Subject
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
@@ -73,13 +73,11 @@ def of_submission(read: UnitOfWork, it: Occasion) -> Found:
     files = [one for one in package_of(session, document, edition).files if one.uploaded_at <= it.at] if edition else []
     there = {FileRole.PLAN, *roles_among(files, stand_ins(session, files))}
     waived = _went_without(read, it)
-    names = {role: name for role, name in NAMES.items() if role in there and role not in waived}
+    names = {role: name for role, name in names_in(document.level).items() if role in there and role not in waived}
     names[FileRole.PLAN] += f" ฉบับที่ {wanted or BLANK}"
-    if FileRole.FORMS in names and document.level == Level.CLUSTER:
-        names[FileRole.FORMS] = names[FileRole.FORMS].replace(" จ.", " กจ.")
     if FileRole.MINUTES in names and said["วันรับฟัง"]:
         names[FileRole.MINUTES] = "รายงานการประชุมปรึกษาหารือ"
-    enclosed = [names[role] for role in NAMES if role in names]
+    enclosed = list(names.values())
     enclosed += [f"ใบแจ้งมติ {'ก.บ.ก.' if document.level == Level.CLUSTER else 'ก.บ.จ.'}"] * ("มติ" in said)
     listed = (f"{f'{at}. ' * (len(enclosed) > 1)}{one} จำนวน 1 ชุด" for at, one in enumerate(enclosed, 1))
     return {**said, "สิ่งที่ส่งมาด้วย": tuple(listed)}, ()

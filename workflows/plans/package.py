@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
 from sqlalchemy import select
@@ -14,7 +14,7 @@ from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.printing import StandIns, roles_among, stand_ins
 from workflows.plans.states import NAMING_PEOPLE, FileRole, Level
 
-NAMES = {
+_NAMES = {
     FileRole.PLAN: "เล่มแผน",
     FileRole.FORMS: "แบบ จ.1 และแบบ จ.1-1",
     FileRole.MINUTES: "รายงานการประชุม",
@@ -23,7 +23,7 @@ NAMES = {
     FileRole.OPINIONS: "แบบแสดงความคิดเห็นรายบุคคล",
     FileRole.ATTACHMENT: "เอกสารประกอบ",
 }
-_OF_A_CLUSTER = NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
+_OF_A_CLUSTER = _NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ กจ.1-1"}
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
 ALSO_OF_THE_PLAN = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
 """Members that may hang on the plan as a whole instead of on one edition."""
@@ -50,11 +50,15 @@ def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ..
     return tuple(role for role, rule in rules.items() if role is FileRole.PLAN or rule.demand is not Demand.FREE)
 
 
-def missing_of(asked: Iterable[FileRole], files: Iterable[PlanFile], also: StandIns, level: str) -> tuple[str, ...]:
-    """Return the names of what is asked for and not among the files, nor what they `also` count as."""
+def names_in(level: str) -> Mapping[FileRole, str]:
+    """Return what letters and processes call the members of the package of a plan of this level."""
+    return _OF_A_CLUSTER if level == Level.CLUSTER else _NAMES
+
+
+def missing_of(asked: Iterable[FileRole], files: Iterable[PlanFile], also: StandIns) -> tuple[FileRole, ...]:
+    """Return what is asked for and not among the files, nor what they `also` count as."""
     there = roles_among(files, also)
-    names = _OF_A_CLUSTER if level == Level.CLUSTER else NAMES
-    return tuple(names[role] for role in asked if role not in there)
+    return tuple(role for role in asked if role not in there)
 
 
 def package_of(session: Session, document: Document, edition: Edition) -> Package:
@@ -62,5 +66,6 @@ def package_of(session: Session, document: Document, edition: Edition) -> Packag
     own, kept = files_of(session, edition), kept_with(session, document)
     files = (*own, *(file for file in kept if file.role in ALSO_OF_THE_PLAN))
     also = stand_ins(session, own)
-    missing = missing_of(asked_in_package(session, document), (*own, *kept), also, document.level)
-    return Package(files, missing, FileRole.PLAN in roles_among(own, also))
+    missing = missing_of(asked_in_package(session, document), (*own, *kept), also)
+    names = tuple(names_in(document.level)[role] for role in missing)
+    return Package(files, names, FileRole.PLAN in roles_among(own, also))

@@ -123,7 +123,7 @@ class Dossier:
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
-    missing: tuple[str, ...]  # the members of the package that it lacks, in Thai
+    missing: tuple[FileRole, ...]  # the members of the package that it lacks
     unconsulted: Unconsulted  # says something only where there is no round
 
     @property
@@ -213,7 +213,7 @@ def dossiers_of(
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
                 rival_books=rival_books(own[number]),
-                missing=missing_of(asked[document.level], [*own[number], *own[None]], also, document.level),
+                missing=missing_of(asked[document.level], [*own[number], *own[None]], also),
                 unconsulted=unconsulted[document.id],
             )
         )

@@ -27,7 +27,7 @@ from workflows.plans.package import asked_in_package, kept_with, missing_of
 from workflows.plans.printing import stand_ins
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
 from workflows.plans.sendings import remarks_of, standing_return
-from workflows.plans.states import AGAINST, Body, DocumentState, InputState, Outcome, Subject
+from workflows.plans.states import AGAINST, Body, DocumentState, FileRole, InputState, Outcome, Subject
 from workflows.plans.values import points_of
 from workflows.plans.verdicts import Verdict, verdicts_on
 
@@ -53,7 +53,7 @@ class FileView(Upload):
 
 @dataclass(frozen=True, slots=True)
 class EditionView:
-    """One edition with its files; `missing` are the members of the package that it lacks, in Thai."""
+    """One edition with its files; `missing` are the members of the package that it lacks."""
 
     number: int
     state: str
@@ -64,7 +64,7 @@ class EditionView:
     created_by: str
     capacity: str
     files: tuple[FileView, ...]
-    missing: tuple[str, ...]
+    missing: tuple[FileRole, ...]
     rival_books: tuple[str, ...] = ()  # the names of its plan books, where one may have been meant to replace another
     sealed_at: dt.datetime | None = None
 
@@ -196,9 +196,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             created_by=edition.created_by,
             capacity=edition.capacity,
             files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
-            missing=missing_of(
-                asked, (file for file in files if file.edition_id in {edition.id, None}), also, document.level
-            ),
+            missing=missing_of(asked, (file for file in files if file.edition_id in {edition.id, None}), also),
             rival_books=rival_books(file for file in files if file.edition_id == edition.id),
         )
         for edition in found
