@@ -357,6 +357,9 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(side
 
     assert cluster.inputs() == [("ลำพูน", "ยังไม่ส่ง", []), ("ลำปาง", "ได้รับแล้ว", [FIRE])]
     assert (cluster.product.open(CLUSTER), cluster.product.engine.incidents()) == (["consolidate"], [])
+    lampang.offer(lampang.write(FIRE, "5206", 2_000))
+    states = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@class='data-rows']//@data-offer-state")
+    assert states == ["open", "late"], "a namesake has its own"
 
 
 def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_when_they_change(

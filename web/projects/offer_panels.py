@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping, Sequence
 from typing import Final
 
 from flask import url_for
@@ -18,14 +18,15 @@ from web.plans.workspace import place_of
 from web.projects.blueprint import blueprint
 from web.projects.offer_page import offers_title
 from workflows.content.models import Offer
-from workflows.content.offers.queries import VOID, Offered, counting, listed, offers_to, sealed_last, sent_by
+from workflows.content.offers.queries import VOID, Offered, State, counting, listed, offers_to, sealed_last, sent_by
 from workflows.plans.documents import find_document, get_document
 from workflows.plans.enclosures import SENDING_STEPS, SendingStep
 from workflows.plans.inputs import find_cluster, takes_only_addenda
-from workflows.plans.models import Document
+from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
 from workflows.plans.states import Level
 
+Line = tuple[str, Offered | None, int]
 _INPUT: Final = ("provincial-plan", "cluster_input")
 _SETTLING: Final = "settle_addendum"
 
@@ -64,19 +65,33 @@ def waiting_panel(read: Reading, task: Task) -> Panel | None:
 
 
 @blueprint.app_template_global()
-def lines_of_input(row: InputView) -> list[tuple[str, Offered | None, int]]:
-    """Return the lines of an input; for the cluster each with its offer, and the edition sealed before its answer."""
-    named: dict[str, list[tuple[Offered | None, int]]] = {}
+def lines_of_inputs(rows: Sequence[InputView]) -> list[list[Line]]:
+    """Return the lines of each input; for the cluster each with its offer, and the edition sealed before its answer."""
     with reading_at_hand() as read:
-        if row.to and is_own(cluster := get_document(read.session, row.to)):
-            offers = counting(offers_to(read.session, cluster, Offer.province == row.province)).values()
-            sealed = sealed_last(read.session, cluster) if offers else None
-            for one in (one for one in offers if one.state not in VOID):
-                at = one.row.answered_at
-                before = sealed.number if sealed and sealed.sealed_at and at and at > sealed.sealed_at else 0
-                named.setdefault(one.row.name, []).append((one, before))
-    lines = filter(str.strip, row.projects.splitlines())
-    return [(line, *(named.get(line.strip()) or [(None, 0)]).pop(0)) for line in lines]
+        had = {key: _had_by(read, key) for key in {row.to for row in rows if row.projects}}
+    return [list(_lines(row, *had[row.to])) if row.projects else [] for row in rows]
+
+
+def _had_by(read: Reading, plan_key: str) -> tuple[list[Offered], Edition | None]:
+    """Return the offers to a cluster's plan and the edition sealed last, to its own unit."""
+    cluster = get_document(read.session, plan_key)
+    offers = offers_to(read.session, cluster) if is_own(cluster) else []
+    return offers, sealed_last(read.session, cluster) if offers else None
+
+
+def _lines(row: InputView, offers: Sequence[Offered], sealed: Edition | None) -> Iterator[Line]:
+    """Only late offers know their input; any other input is typed text, which may name those that came in time."""
+    its = [one for one in offers if one.row.province == row.province]
+    came = [one for one in its if one.row.input_id == row.id] or [one for one in its if one.row.input_id is None]
+    standing = counting(its)
+    named: dict[str, list[Offered]] = {}
+    for key, one in counting(came).items():
+        if one.state is not State.WITHDRAWN and standing[key].state not in VOID:
+            named.setdefault(one.row.name, []).append(standing[key])
+    for line in filter(str.strip, row.projects.splitlines()):
+        offered = found.pop(0) if (found := named.get(line.strip())) else None
+        at = offered.row.answered_at if offered else None
+        yield line, offered, sealed.number if sealed and sealed.sealed_at and at and at > sealed.sealed_at else 0
 
 
 def _offered_now(read: Reading, task: Task) -> Mapping[str, object]:

@@ -163,6 +163,7 @@ class InputView:
     after_closing: bool = False  # it came when the cluster had closed its inputs, whatever its date
     joined_after_closing: bool = False  # the province was not in the cycle then
     to: str = ""  # the key of the cluster's plan, where something came
+    id: int | None = None  # of what came
 
     @property
     def in_time_but_closed(self) -> bool:
@@ -293,7 +294,7 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
             InputView(
                 member.unit, member.name, row.received_at, row.late, row.state, row.projects, row.summary, row.comment,
                 after_closing=closed is not None and row.state != InputState.RECEIVED and row.received_at >= closed,
-                joined_after_closing=joined, to=document.plan_key,
+                joined_after_closing=joined, to=document.plan_key, id=row.id,
             )
             for row in came
         ]  # fmt: skip
