@@ -208,7 +208,10 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/...", "ฉบับที่ ๒") == []
-    story.do("sign_submission", LETTER, "sign", unit=UNIT)
+    story.do("sign_submission", {**LETTER, "document_number": "๙๐๑"}, "sign", unit=UNIT)
+    plan = f"/plans/{story.key(UNIT)}"
+    assert planner.get(f"{plan}?tab=history").text.count("ลป 0017.2/901") == 2, "in the head and in the history"
+    assert "ลป 0017.2/ว 812" in planner.get(f"{plan}?tab=consultations").text
     assert lacks(letter("submission"), "๒๐ มิถุนายน ๒๕๖๘", "ฉบับที่ ๒", "ครั้งที่ ๓/๒๕๖๘", "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙") == []
     assert (
         lacks(

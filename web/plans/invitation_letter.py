@@ -20,11 +20,12 @@ from web.core.skipped_tasks import skipped_tasks
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
+from workflows.papers.letter_facts import printed_number
 from workflows.papers.letter_kinds import LetterKind
 from workflows.papers.letters import wording_of
 from workflows.papers.occasions import Occasion
 from workflows.plans.cycles import plan_key
-from workflows.plans.documents import find_document
+from workflows.plans.documents import find_document, get_document
 from workflows.plans.enclosures import INVITING, MEETING, MINUTES
 from workflows.plans.models import Step
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
@@ -56,6 +57,18 @@ def invitation_of(round_: ConsultationView) -> Called | None:
         return None
     with reading_at_hand() as read:
         return called_in(read, round_.instance_id)
+
+
+@blueprint.app_template_global()
+def invitation_number(key: str, round_: ConsultationView) -> str:
+    """Return the number of a round's letter as it is printed."""
+    if not round_.letter_number:
+        return ""
+    with reading_at_hand() as read:
+        document = get_document(read.session, key)
+        task = invitation_signed_in(read, document, round_.round)
+        at = task.ended_at if task is not None and task.ended_at else round_.opened_at
+        return printed_number(read.session, document, LetterKind.INVITATION, round_.letter_number, at)
 
 
 def letter_panel(read: Reading, task: Task) -> Panel | None:

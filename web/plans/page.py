@@ -36,6 +36,8 @@ from workflows.deadlines import Outlook, forecast_plan
 from workflows.organization.authority import is_head_of
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.roles import split_group
+from workflows.papers.letter_facts import printed_number
+from workflows.papers.letter_kinds import LetterKind
 from workflows.plans.answerers import answerers_in
 from workflows.plans.concerning import editions_before
 from workflows.plans.copies import edition_in_force
@@ -248,7 +250,10 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
     return PlanView(
         page=page,
-        submissions=handed_in(read, page),
+        submissions=[
+            replace(one, letter=printed_number(session, document, LetterKind.SUBMISSION, one.letter, one.at))
+            for one in handed_in(read, page)
+        ],
         now=read.now,
         sentence=sentence_of(page, waits, now=read.now),
         waits=waits,

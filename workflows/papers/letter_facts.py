@@ -8,6 +8,7 @@ from collections.abc import Callable, Mapping
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
 from workflows.content.sealing import file_of
@@ -19,6 +20,7 @@ from workflows.organization.titles import position_title, position_titles
 from workflows.papers.decision_facts import after_decision, of_answers, of_resolution, of_submission
 from workflows.papers.letter_kinds import LetterKind, Said
 from workflows.papers.letter_layout import Facts
+from workflows.papers.letterheads import letterhead_of
 from workflows.papers.meeting_facts import of_invitation, of_minutes, of_opinions
 from workflows.papers.models import Letterhead
 from workflows.papers.occasions import (
@@ -37,7 +39,7 @@ from workflows.plans.cycles import due_row
 from workflows.plans.documents import find_edition
 from workflows.plans.enclosures import INVITING, SIGNINGS
 from workflows.plans.known_parties import KnownParties
-from workflows.plans.models import Cycle, Step
+from workflows.plans.models import Cycle, Document, Step
 from workflows.plans.states import Body, EditionState, Level
 from workflows.plans.values import day, lines, text
 from workflows.thai import canonical
@@ -76,6 +78,11 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
     counted = [{"ลำดับ": str(place), **row} for place, row in enumerate(listed, 1)]
     emblem = b"" if it.is_national else head.emblem
     return Facts(kind=it.kind, said={**said, **own}, rows=counted, day=dated, is_draft=it.is_draft, emblem=emblem)
+
+
+def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
+    """Return what was typed as a letter's number as the letterhead of its day prints it; nothing stays nothing."""
+    return typed and number_of(typed, letterhead_of(session, document, at).prefix, is_circular=kind in _CIRCULARS)
 
 
 def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
