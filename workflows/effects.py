@@ -19,6 +19,7 @@ from sqlalchemy import select
 import engine
 from engine import TaskFilter
 from workflows.calendar import end_of
+from workflows.content.offers.queries import counting, offers_to
 from workflows.organization.models import Holding, Position
 from workflows.organization.roles import unit_of
 from workflows.organization.units import get_unit
@@ -47,6 +48,7 @@ class Fate(StrEnum):
     OVER = "over"  # a plan is not presented again in its cycle
     ENDS = "ends"  # an open task is over, unfinished
     CLOSED = "closed"  # what was still awaited from others is awaited no longer
+    UNANSWERED = "unanswered"  # an offer has no answer when its cluster closes the intake
     LATER = "later"  # a plan that is not there goes into a further bundle
     CARRIED = "carried"  # a remark on a plan, or an input to it, is left to the next edition
     LEAVES = "leaves"  # somebody holds a position no longer
@@ -246,6 +248,19 @@ def _owed(uow: UnitOfWork, cycle: Cycle, plan: Document) -> tuple[Owed, dt.datet
     return Owed.SENDING, usual.due if usual else None
 
 
+def _of_closed_gathering(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
+    """Yield the provinces that a cluster closes its intake without, and the offers that it has not answered."""
+    cluster = find_document(uow.session, event.business_key or "")
+    if cluster is None:
+        return
+    key, cycle = cluster.plan_key, uow.session.get_one(Cycle, cluster.cycle_id)
+    for member in missing_of(uow.session, cycle, cluster):
+        yield Effect(fate=Fate.CLOSED, name=cluster.title, unit=member.unit, subject=key, key=key)
+    for one in counting(offers_to(uow.session, cluster)).values():
+        if one.waits:
+            yield Effect(fate=Fate.UNANSWERED, name=one.row.name, unit=one.row.province, key=f"offer:{one.row.id}")
+
+
 def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Iterator[Effect]:
     """Yield a plan that its unit lets end, with the unit's own tasks and all that is left to the next edition."""
     plan = find_document(uow.session, event.business_key or "")
@@ -262,6 +277,7 @@ def _of_ended_plan(uow: UnitOfWork, event: engine.events.TaskCompleted) -> Itera
 
 _BY_STEP: Final[Mapping[tuple[str, str], Callable[..., Iterable[Effect]]]] = {
     ("national-review", "close_intake"): _left_out_of_bundle,
+    ("cluster-plan", "close_gathering"): _of_closed_gathering,
     ("provincial-plan", ANSWERS_REJECTION): _of_ended_plan,
     ("cluster-plan", ANSWERS_REJECTION): _of_ended_plan,
 }

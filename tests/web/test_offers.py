@@ -351,7 +351,12 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(side
     cluster, lampang, lamphun = sides
     lampang.offer(lampang.write(FIRE, "5208", 1_000_000))
     lamphun.send(f"{lamphun.offers}/{lamphun.offer(lamphun.write(ROAD, '5104', 9_000))}/withdraw", {})
-    cluster.product.act(CLUSTER, "close_gathering")
+    closing = f"/tasks/{cluster.product.task(CLUSTER, 'close_gathering').id}"
+    cluster.browser.post(f"{closing}/claim")
+    asked = cluster.browser.post(f"{closing}/complete", form_in(cluster.browser.get(closing), "/complete"))
+    assert [one in asked.text for one in ("จะไม่รอข้อมูล 1 รายการ", "ยังไม่ได้พิจารณา 1 โครงการ")] == [True, True]
+    assert cluster.product.open(CLUSTER) == ["close_gathering"]
+    cluster.browser.post(f"{closing}/complete", form_in(asked, "/complete"))
 
     cluster.product.act(LAMPANG, "cluster_input", {"projects": FIRE, "summary": "ไฟข้ามจังหวัด"})
 

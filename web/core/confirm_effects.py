@@ -41,6 +41,7 @@ _BECOMES: Final[Mapping[Fate, LazyString]] = {
     Fate.CARRIED: _l("is left to the next edition"),
     Fate.ENDS: _l("ends unfinished"),
     Fate.CLOSED: _l("is not waited for any more"),
+    Fate.UNANSWERED: _l("has no answer yet"),
     Fate.LATER: _l("goes into a further bundle"),
     Fate.LEAVES: _l("holds the position no longer"),
     Fate.ALONE: _l("has nobody who does it"),
@@ -65,6 +66,7 @@ _SUMS: Final[Mapping[Fate, Callable[[int], object]]] = {
     Fate.CLOSED: lambda n: ngettext(
         "%(num)d input is not waited for any more.", "%(num)d inputs are not waited for any more.", n
     ),
+    Fate.UNANSWERED: lambda n: _("Offers without an answer: %(count)s. They can still be answered.", count=n),
     Fate.LATER: lambda n: ngettext(
         "%(num)d plan goes into a further bundle.", "%(num)d plans go into a further bundle.", n
     ),
