@@ -205,6 +205,9 @@ def finding_words(finding: Finding) -> str:
         words = _IN_MEASURE
     elif finding.code is Code.OTHER_PROVINCE and finding.kind:
         words = _IN_TITLE
+    if finding.stated:
+        both = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
+        return f"{str(words) % facts} ({both})"
     if finding.computed is None or finding.difference is None:
         return str(words) % facts
     stated, computed = baht(finding.computed + finding.difference), baht(finding.computed)

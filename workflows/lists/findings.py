@@ -59,3 +59,5 @@ class Finding:
     text: str = ""
     difference: int | None = None  # written less computed, in satang
     computed: int | None = None
+    stated: str = ""  # of a total that is no money: as it is written, and the sum of its rows
+    summed: str = ""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
@@ -24,7 +25,7 @@ def odd_values(lines: Sequence[Series]) -> Iterator[Finding]:
     for line in lines:
         for figure in jumps({one: one.value for one in line}):
             jumped.add(figure)
-            yield _finding(Code.JUMP, figure, str(figure.value and f"{figure.value.normalize():,f}"))
+            yield _finding(Code.JUMP, figure, str(figure.value and _shown(figure.value)))
     parts: dict[tuple[object, ...], list[Figure]] = {}
     for figure in (figure for line in lines for figure in line):
         area = figure.area or ""
@@ -39,7 +40,12 @@ def odd_values(lines: Sequence[Series]) -> Iterator[Finding]:
             difference = total.value - sum(values)
             finest = min(Decimal(1).scaleb(min(int(one.normalize().as_tuple().exponent), 0)) for one in values)
             if total.value > max(values) and abs(difference) > finest * len(values) / 2:
-                yield _finding(Code.TOTAL_MISMATCH, total, f"{difference.normalize():,f}")
+                found = _finding(Code.TOTAL_MISMATCH, total, _shown(difference))
+                yield replace(found, stated=_shown(total.value), summed=_shown(total.value - difference))
+
+
+def _shown(value: Decimal) -> str:
+    return f"{value.normalize():,f}"
 
 
 def _finding(code: Code, figure: Figure, text: str) -> Finding:
