@@ -7,6 +7,7 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.content.redline import words_of
+from workflows.organization.geography import provinces
 
 EDGE: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
@@ -15,6 +16,7 @@ _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังห�
 _PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|เวลา \d+\.\d+ น\."
 _WHOLE: Final = rf"{_PLACE}|{_PHRASE}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
+_PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
 _FOLLOWS: Final = frozenset("ๆฯ")
 
 
@@ -30,9 +32,12 @@ def _mark(found: re.Match[str]) -> str:
 @lru_cache(maxsize=10_000)
 def _in_words(stretch: str) -> str:
     words: list[str] = []
+    within = {at for name in _PROVINCE.finditer(stretch) for at in range(name.start() + 1, name.end())}
+    at = 0
     for word in words_of(stretch):
-        if words and word in _FOLLOWS:
+        if words and (word in _FOLLOWS or at in within):
             words[-1] += word
         else:
             words.append(word)
+        at += len(word)
     return "".join(f"{EDGE}{word}{EDGE}" for word in words)

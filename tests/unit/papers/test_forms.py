@@ -20,6 +20,7 @@ from workflows.content import kinds
 from workflows.content.codec import dumps, plain
 from workflows.content.tree import Content, Item
 from workflows.content.values import Alignment, Kind, Link, Money, Typed
+from workflows.organization.geography import provinces
 from workflows.papers import pdf
 from workflows.papers.breaks import EDGE, marked
 from workflows.papers.errors import FontRefused, NotPrinted, Trouble
@@ -110,6 +111,8 @@ def test_the_forms_say_only_what_there_is_and_keep_words_together() -> None:
     assert forms.summary[1].tables[1].rows[-2][2].text == "แผนแม่บทฯ ประเด็นที่\u00a0๓"
     words = marked("ประสิทธิภาพในโรงเรือนต่างๆ หมู่ที่ 1 ตำบลตาลชุม", places=True).split(EDGE)[1::2]
     assert words == ["ประสิทธิภาพ", "ใน", "โรงเรือน", "ต่างๆ", "หมู่ที่ 1", "ตำบลตาลชุม"]
+    for name in (one.name_th for one in provinces().values()):
+        assert [name in marked(f"สำนักงานจังหวัด{name}ได้", places=places) for places in (False, True)] == [True, True]
 
 
 @pytest.mark.parametrize("imprint", [DRAFT, SEALED], ids=["draft", "sealed"])
