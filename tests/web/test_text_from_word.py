@@ -92,6 +92,11 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     assert texts_of(drafting, general) == [*lines[1:4], "ฝนน้อย", *lines[5:]]
     assert said(taken, "//*[@data-replaced]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
 
+    titles = ("บทที่หนึ่ง ข้อมูลเพื่อการพัฒนา", "(๒) ข้อมูลเชิงเปรียบเทียบ", "ก. บทวิเคราะห์", "2) ประเด็นการพัฒนา")
+    before = outline(drafting)
+    take(planner, upload(planner, *(one for title in titles for one in (p(title, style=1), p("เติม")))).location)
+    assert (outline(drafting), texts_of(drafting, began["2.1 บทวิเคราะห์"])) == (before, ["เติม"])
+
     listed = upload_list(planner, workbook(HEADS, ("ฝาย", "", "", 5000))).location
     crossed = (listed.replace("/import/", "/import/text/"), again.replace("/text", ""))
     assert [planner.get(one).status_code for one in crossed] == [404, 404]

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import re
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import dataclass, field, replace
@@ -29,6 +30,8 @@ from workflows.lists.documents.passages import LOSSES, Passage, Text
 _DEEPEST_NEW: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""
 _SHORTEST_BEGINNING: Final = 8
+_COUNTED: Final = re.compile(r"\(?(?:\d+(?:\.\d+)*|[ก-ฮ])[.)]|(?:บท|ส่วน|ตอน)ที่(?:หนึ่ง|สอง|สาม|สี่|ห้า)")
+"""Ways to count that make no heading by themselves, and so stay in its title."""
 
 AsPrinted = Callable[[Item[Section], Printed], Sequence[Block] | None]
 """Finds the text that a chapter had when a book was printed."""
@@ -166,6 +169,8 @@ class _Places:
             return
         if len(self._named[key]) == 1 and (parent is None or key in self._standard):
             yield from self._named[key]
+        if (counted := _COUNTED.match(key)) and key[counted.end() :] in self._standard - self._headings.keys():
+            yield from self._named[key[counted.end() :]]
         for name in sorted(self._standard - self._headings.keys() if len(key) >= _SHORTEST_BEGINNING else ()):
             if name.startswith(key) or (key.startswith(name) and not any(map(str.isdecimal, key[len(name) :]))):
                 yield from (one for one in self._named[name] if one.parent == parent or (one.parent and not parent))
