@@ -97,6 +97,9 @@ def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(draf
     take(planner, upload(planner, *(one for title in titles for one in (p(title, style=1), p("เติม")))).location)
     assert (outline(drafting), texts_of(drafting, began["2.1 บทวิเคราะห์"])) == (before, ["เติม"])
 
+    take(planner, upload(planner, p("ข้อมูลเพื่อการพัฒนา", style=1), p("ประชากร", style=2), p("เจ็ดแสนคน")).location)
+    assert "1.4 ประชากร" in outline(drafting), "behind what has text, before the two that are still empty"
+
     listed = upload_list(planner, workbook(HEADS, ("ฝาย", "", "", 5000))).location
     crossed = (listed.replace("/import/", "/import/text/"), again.replace("/text", ""))
     assert [planner.get(one).status_code for one in crossed] == [404, 404]

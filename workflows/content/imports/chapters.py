@@ -229,8 +229,17 @@ def _text(
 
 
 def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
-    """A new chapter stands before the next of the document that the plan has, else last; its parts bring it along."""
+    """A new chapter stands before the next of the document that the plan has, else last; its parts bring it along.
+
+    Within a chapter, last is before the parts at its end that are still empty, so the document's numbers stay.
+    """
+    parts, meant = by_parent(content.every(Section)), {one.item.uid for one in chapters if one.item}
     following: dict[str | None, str] = {}
+    for parent in filter(None, parts):
+        for part in reversed(parts[parent]):
+            if part.body.blocks or part.uid in meant or part.uid in parts:
+                break
+            following[parent] = part.uid
     needed: set[str | None] = set()
     for one in reversed(chapters):
         if one.item is not None and one.item.revision:
@@ -238,7 +247,6 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> None:
         elif one.item is not None and (one.state is State.NEW or one.item.uid in needed):
             one.state, one.before = State.NEW, following.get(one.item.parent)
             needed.add(one.item.parent)
-    parts = by_parent(content.every(Section))
     for one in chapters:
         if one.item is not None and one.state is State.NEW:
             beside = parts[one.item.parent]
