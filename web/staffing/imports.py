@@ -150,7 +150,9 @@ def list_returned(province: str, list_id: int) -> Response:
             lines, reasons = content_of(kept).lines, dict(enumerate(outcome_of(kept)["reasons"]))
     name = _("not taken %(province)s", province=area_name(province))
     content = io.BytesIO(as_workbook(lines, reasons, language=language()))
-    return send_file(content, mimetype=WORKBOOK, as_attachment=True, download_name=f"{name}.xlsx")
+    answer = send_file(content, mimetype=WORKBOOK, as_attachment=True, download_name=f"{name}.xlsx")
+    answer.headers["Cache-Control"] = "no-store"
+    return answer
 
 
 def _choose(uow: UnitOfWork, kept: KeptList) -> tuple[Choice, Choice]:
