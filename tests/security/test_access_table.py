@@ -1,4 +1,7 @@
-"""S1: every address, method and object of the access table, asked as everybody; the answers are exactly the table's."""
+"""S1: every address, method and object of the access table, asked as everybody; the answers are exactly the table's.
+
+Each answer has its headers, and nothing is written by a refusal or by reading.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +14,9 @@ import pytest
 from flask import Flask
 from werkzeug.test import TestResponse
 
-from tests.support.identities import ANONYMOUS, ELSEWHERE, NO_POSITION, Identity, identities
-from tests.support.turns import in_turn
+from tests.security.test_headers import check_headers
+from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identities
+from tests.support.turns import in_turn, one_of_each
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
 from web.core.access_terms import EVERYBODY, SEES, Answer, Line, Route, Thing
@@ -20,11 +24,9 @@ from web.core.route_guards import Kind, access_of
 from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
-ALWAYS = {"far-province_strategy", "far-governor", "far-cluster_office", "far-regional_subcommittee"}
-APART = {ANONYMOUS, NO_POSITION, ELSEWHERE, "system_admin"}  # no other standing speaks for these
 NOT_THERE = {Thing.UNKNOWN, Thing.UNKNOWN_PLAN}
 _Case = TypeVar("_Case")
-FEW = 6  # where no more are let in, each of them is asked
+FEW = 6  # where no more are let in to the first object, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
 _REFERENCE = re.compile(r"\b[0-9a-f]{16}\b")
 _TOKEN = re.compile(r'(csrf[-_]token" (?:content|value)=")[^"]+')
@@ -77,37 +79,37 @@ def role_now(who: Identity) -> str:
 
 
 def taking_part(route: Route) -> list[Identity]:
-    """Return somebody of each standing; in short, many who stand alike take turns."""
-    alike: dict[str, list[Identity]] = {}
-    for who in identities():
-        is_one_of_many = who.standing in {ANONYMOUS, NO_POSITION, ELSEWHERE} and who.name not in ALWAYS
-        alike.setdefault(who.standing if is_one_of_many else who.name, []).append(who)
-    return [who for some in alike.values() for who in in_turn(some, route.method + route.endpoint, every=6)]
+    """Return somebody of each standing; of outsiders one for each answer that their role would get at home."""
+    first = route.lines[0]
+    return one_of_each(
+        identities(), route.method + route.endpoint, kind=lambda who: (who.standing, first.answer(who.role))
+    )
 
 
-def speakers(walls: Walls, route: Route, chosen: list[Identity]) -> set[Identity]:
-    """Return one for all who have the same objects and are answered alike; in full each speaks for themselves."""
-    alike: dict[tuple[object, ...], list[Identity]] = {}
-    rule = rule_of(walls.product.app, route)
-    for who in chosen:
-        answers = [address_of(walls, who, rule, line.thing) and line.answer(who.standing) for line in route.lines]
-        alike.setdefault((who.standing if who.standing in APART else "", *answers), []).append(who)
-    return {who for some in alike.values() for who in in_turn(some, route.endpoint + route.method, every=len(some))}
+def speakers(walls: Walls, route: Route, line: Line, chosen: list[Identity]) -> list[Identity]:
+    """Return one for all who are answered alike, both here and for the first object; in full all."""
+    rule, first = rule_of(walls.product.app, route), route.lines[0]
+    return one_of_each(
+        (who for who in chosen if address_of(walls, who, rule, line.thing)),
+        route.endpoint + route.method,
+        kind=lambda who: (line.answer(who.standing), first.answer(who.standing), is_kept_out(walls, route, who)),
+    )
 
 
 def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
     """Yield who asks for what. In short: for the first object each standing that is refused, for the others speakers."""
     chosen, first = taking_part(route), route.lines[0]
-    speaking = speakers(walls, route, chosen)
-    for line in route.lines:
-        let_in = [who for who in chosen if line.answer(who.standing) is Answer.YES]
-        wanted = (
-            set(chosen) - resting_of(let_in, route.endpoint + line.thing, every=8) if line is first else set(speaking)
-        )
-        if len(let_in) <= FEW:
-            wanted |= set(let_in)
-        if line.thing in NOT_THERE:  # what they were told of the first is compared with this
-            wanted |= {who for who in chosen if first.answer(who.standing) is Answer.UNKNOWN}
+    let_in = [who for who in chosen if first.answer(who.standing) is Answer.YES]
+    resting = resting_of(let_in, route.endpoint + first.thing, every=8) if len(let_in) > FEW else set()
+    told_nothing: set[Identity] = set()
+    for line in sorted(route.lines, key=lambda line: line.thing in NOT_THERE):
+        wanted = set(speakers(walls, route, line, chosen))
+        if line is first:
+            wanted |= set(chosen) - resting
+        if line.thing in NOT_THERE:  # what they were told of the others is compared with this
+            wanted |= told_nothing
+        else:
+            told_nothing |= {who for who in wanted if line.answer(who.standing) is Answer.UNKNOWN}
         yield from ((line, who) for who in chosen if who in wanted)
 
 
@@ -169,6 +171,7 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
         answer = ask(walls, route, line, who)
         if answer is None:
             continue
+        check_headers(answer, secure=False)
         got, expected = answered(route, answer), line.answer(who.standing)
         if got is Answer.FORBIDDEN:
             refused.add(role_now(who))

@@ -38,6 +38,7 @@ STATEMENT = "SELECT password_hash FROM web_account WHERE login = 'buatong'"
 CANARIES = (NAME, CARD, TYPED, SECRET, "password_hash", "buatong")
 SAID = f"{NAME} {CARD} {TYPED} {SECRET} {STATEMENT}"
 TRACES = re.compile(r"Traceback|site-packages|\.py\b|line \d+, in|sqlalchemy|psycopg|sqlite3|SELECT |RuntimeError")
+LOG_FORMS = ("json", "text")
 ACCEPTS = {"page": {"Accept": "text/html"}, "part": {"HX-Request": "true"}, "machine": {"Accept": "application/json"}}
 
 
@@ -62,7 +63,7 @@ def product(prepared: Path, tmp_path: Path) -> Iterator[Product]:
     product.close()
 
 
-@pytest.fixture(params=["json", "text"])
+@pytest.fixture(params=LOG_FORMS)
 def written(request: pytest.FixtureRequest) -> Iterator[io.StringIO]:
     """What the product writes to its log, in each of its forms."""
     stream = io.StringIO()
@@ -122,6 +123,7 @@ def _log_is_clean(text: str) -> None:
     assert not [canary for canary in CANARIES if canary in text]
 
 
+@pytest.mark.parametrize("written", in_turn(LOG_FORMS, "view", every=2), indirect=True)
 def test_an_accident_in_any_view_is_told_by_a_page_of_the_house(
     product: Product, planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -169,6 +171,7 @@ def _pages(browser: Browser, most: int = 30) -> list[str]:
     return opened
 
 
+@pytest.mark.parametrize("written", in_turn(LOG_FORMS[::-1], "view", every=2), indirect=True)  # the other one
 def test_an_accident_in_any_template_is_told_by_a_page_of_the_house(
     planner: Browser, written: io.StringIO, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -211,7 +214,15 @@ def _failing(kind: type[Exception]) -> Exception:
     return kind(STATEMENT, parameters, ValueError(SAID))  # type: ignore[call-arg]
 
 
-@pytest.mark.parametrize(("kind", "status"), [(Accident, 500), (ProgrammingError, 500), (OperationalError, 503)])
+@pytest.mark.parametrize(
+    ("kind", "status", "written"),
+    [
+        (kind, status, form)
+        for kind, status in ((Accident, 500), (ProgrammingError, 500), (OperationalError, 503))
+        for form in in_turn(LOG_FORMS, kind.__name__, every=2)
+    ],
+    indirect=["written"],
+)
 def test_an_accident_in_any_statement_is_told_by_a_page_of_the_house(
     product: Product, planner: Browser, written: io.StringIO, kind: type[Exception], status: int
 ) -> None:

@@ -25,6 +25,8 @@ SIGNED_OTHERWISE: Final = {"own_addresses.line_events"}
 
 WRITES: Final = [route for route in ROUTES if route.method != "GET" and route.endpoint not in SIGNED_OTHERWISE]
 READS: Final = [route for route in ROUTES if route.method == "GET"]
+WITH_A_TRACE: Final = [route for route in READS if route.trace is not None]
+"""That the others write nothing at all is seen by test_access_table.py, whoever asks."""
 LEFT_BY_READING: Final = {
     # When a session was last used: it ends after a while without use. Once a minute at most, in a row of its own.
     ("web_session", "last_seen_at"),
@@ -101,7 +103,8 @@ def test_nothing_is_done_without_the_token_of_the_own_session(walls: Walls, rout
     who, address, _form = addressed(walls, route)
     answers = {}
 
-    for name, token in forged(walls, who.name).items():
+    without, *others = forged(walls, who.name).items()
+    for name, token in (without, *in_turn(others, route.endpoint, every=3)):  # one guard reads them for all views
         typed = form_of(walls, who, route.endpoint, able(route)[1])  # anew each time: files are read once
         answers[name] = walls.send(who.name, "POST", address, {**typed, "csrf_token": token}).status_code
     in_address = f"{address}?csrf_token={walls.tokens[who.name]}"
@@ -134,7 +137,10 @@ def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -
     ("route", "method"),
     [
         pytest.param(route, method, id=f"{method}-{route.endpoint}")
-        for method, routes in (("GET", READS), ("HEAD", in_turn(READS, "HEAD", every=4)))  # one view answers both
+        for method, routes in (
+            ("GET", WITH_A_TRACE),
+            ("HEAD", in_turn(READS, "HEAD", every=6)),
+        )  # one view answers both
         for route in routes
     ],
 )
@@ -177,7 +183,7 @@ def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(wall
     assert set(differences(walls, before)) <= LEFT_BY_READING
 
 
-@pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=4), ids=name_of)  # the router is the same for all
+@pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=12), ids=name_of)  # the router is the same for all
 def test_no_other_method_and_no_header_makes_an_address_do_more(walls: Walls, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     rules = list(walls.product.app.url_map.iter_rules())

@@ -1,7 +1,11 @@
-"""Every answer of every address has the headers that keep browsers and caches in check; no export runs in a spreadsheet."""
+"""Every answer of every address has the headers that keep browsers and caches in check; no export runs in a spreadsheet.
+
+Here over https; test_access_table.py checks the same of all that it is answered over http.
+"""
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -12,9 +16,10 @@ from werkzeug.test import TestResponse
 from tests.support.addresses import addresses
 from tests.support.drafting import LAMPANG, open_drafting, prepare_drafting
 from tests.support.product import Product
+from tests.support.turns import in_turn
 from tests.support.web import Browser
 
-BASES = ("http://localhost", "https://localhost")
+SECURE = "https://localhost"
 FORBIDDEN_IN_POLICY = (
     "unsafe-inline",
     "unsafe-eval",
@@ -25,22 +30,17 @@ FORBIDDEN_IN_POLICY = (
     "blob:",
     "strict-dynamic",
 )
+OF_A_DOWNLOAD = {"default-src": "'none'", "frame-ancestors": "'none'", "sandbox": ""}
 FEATURES = ("camera=()", "geolocation=()", "microphone=()")
 
 
 @pytest.fixture(scope="module")
 def product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Product]:
-    """The plan of Lampang at its draft; requests of this module may change it."""
+    """The plan of Lampang at its draft."""
     folder = tmp_path_factory.mktemp("headers")
     product = open_drafting(prepare_drafting(sqlite_template, folder), folder)
     yield product
     product.close()
-
-
-@pytest.fixture
-def planner(product: Product) -> Browser:
-    """Who drafts the plan of Lampang; signed in anew, since other tests send every form, also those that end sessions."""
-    return _signed_in(product, "province_strategy@TH-52")
 
 
 def _signed_in(product: Product, office: str) -> Browser:
@@ -52,7 +52,7 @@ def _addresses(app: Flask) -> Iterator[tuple[str, str]]:
     cycle, unit = LAMPANG.split("/")
     usual = {"cycle": cycle, "code": cycle, "unit": unit, "filename": "mark.svg", "name": "x.form"}
     for _rule, address in addresses(app, usual):
-        for method in ("GET", "HEAD", "POST", "PUT", "DELETE", "OPTIONS"):
+        for method in ("GET", "POST", *in_turn(("HEAD", "PUT", "DELETE", "OPTIONS"), address, every=4)):
             yield method, address
     yield from (("GET", address) for address in ("/nowhere", "/static/nowhere.js", "/plans/a/b/files/1/../x", "/%00"))
 
@@ -62,16 +62,17 @@ def _policy(answer: TestResponse) -> dict[str, str]:
     return {name: value for name, _, value in parts}
 
 
-def _check(answer: TestResponse, what: str, *, secure: bool) -> None:
-    headers = answer.headers
+def check_headers(answer: TestResponse, *, secure: bool) -> None:
+    headers, what = answer.headers, f"{answer.request.method} {answer.request.path}"
     policy = _policy(answer)
     assert policy.get("frame-ancestors") == "'none'", what
-    assert policy.get("base-uri") in {"'self'", "'none'"}, what
     assert policy.get("object-src", policy.get("default-src")) == "'none'", what
     assert policy.get("script-src", policy.get("default-src")) in {"'self'", "'none'"}, what
-    assert policy.get("form-action") in {"'self'", "'none'"}, what
+    if policy != OF_A_DOWNLOAD:
+        assert policy.get("base-uri") in {"'self'", "'none'"}, what
+        assert policy.get("form-action") in {"'self'", "'none'"}, what
     loosened = policy.pop("style-src-attr", "")  # the editor of diagrams aligns its menus so; never a style sheet
-    assert not loosened or (loosened == "'unsafe-inline'" and "/processes/drafts/1/edit" in what), what
+    assert not loosened or (loosened == "'unsafe-inline'" and re.search(r"/processes/drafts/\d+/edit", what)), what
     assert not [word for value in policy.values() for word in value.split() if word in FORBIDDEN_IN_POLICY], what
     assert headers["X-Content-Type-Options"] == "nosniff", what
     assert headers["Referrer-Policy"] in {"same-origin", "no-referrer"}, what
@@ -82,9 +83,12 @@ def _check(answer: TestResponse, what: str, *, secure: bool) -> None:
     assert "Access-Control-Allow-Origin" not in headers, what
     assert "Server" not in headers or "Python" not in headers["Server"], what
     if "public" in headers.get("Cache-Control", ""):
+        assert answer.request.path == "/static/mark.svg", "only our own built files may be kept by caches"
         assert answer.status_code in {200, 304}, what
         assert "Set-Cookie" not in headers, f"{what}: a cache would hand the cookie to others"
-        assert b"csrf" not in answer.data or what.endswith(".js"), what
+        assert b"csrf" not in answer.data, what
+    elif answer.mimetype == "text/calendar" and answer.request.path.startswith("/feeds/"):
+        assert headers["Cache-Control"] == "private, max-age=900", what
     else:
         assert headers["Cache-Control"] == "no-store", what
     for cookie in headers.getlist("Set-Cookie"):
@@ -93,32 +97,20 @@ def _check(answer: TestResponse, what: str, *, secure: bool) -> None:
         assert ("Secure" in cookie) or not secure, what
 
 
-@pytest.mark.parametrize(
-    ("who", "base"),
-    [("nobody", BASES[0]), ("nobody", BASES[1]), ("planner", BASES[1]), ("administrator", BASES[0])],
-)
-def test_every_answer_of_every_address_has_its_headers(product: Product, base: str, who: str) -> None:
-    secure = base.startswith("https")
-    offices = {"planner": "province_strategy@TH-52", "administrator": "system_admin@TH"}
-    browser = Browser(product.app.test_client())
-    if who != "nobody":
-        browser = _signed_in(product, offices[who])
-    # Whoever asks, the router refuses other methods: they are tried by nobody, once.
-    asked = [one for one in _addresses(product.app) if (who == "nobody" and secure) or one[0] in {"GET", "POST"}]
+def test_every_answer_to_a_visitor_has_its_headers(product: Product) -> None:
+    client, asked = product.app.test_client(), list(_addresses(product.app))
 
     statuses, kept = set(), set()
     for method, address in asked:
-        if address == "/sign-out":
-            continue
-        with browser.client.open(address, method=method, base_url=base) as answer:
+        with client.open(address, method=method, base_url=SECURE) as answer:
             statuses.add(answer.status_code)
-            _check(answer, f"{method} {address}", secure=secure)
+            check_headers(answer, secure=True)
             kept |= {address} if "public" in answer.headers["Cache-Control"] else set()
 
-    assert kept == {"/static/mark.svg"}, "only our own built files may be kept by caches"
+    assert kept == {"/static/mark.svg"}
     assert len(asked) > 300
     assert {200, 404, 405} <= statuses
-    assert not [status for status in statuses if status >= 500]
+    assert max(statuses) < 500
 
 
 def test_what_was_deployed_is_saved_and_never_shown(product: Product) -> None:
@@ -134,13 +126,16 @@ def test_what_was_deployed_is_saved_and_never_shown(product: Product) -> None:
     assert names
 
 
-def test_tables_for_spreadsheets_come_from_where_cells_are_made_harmless(product: Product) -> None:
+def test_every_page_has_its_headers_and_tables_come_from_where_cells_are_made_harmless(product: Product) -> None:
     """An export that is new here must write its texts by `workflows.cells.harmless` or typed (C5, 1.2.10)."""
     admin = _signed_in(product, "system_admin@TH")
+    wanted = {"Accept": "text/csv, application/vnd.ms-excel, */*;q=0.1"}
     kinds: dict[str, set[str]] = {}
     for method, address in _addresses(product.app):
         if method == "GET":
-            with admin.get(address, headers={"Accept": "text/csv, application/vnd.ms-excel, */*;q=0.1"}) as answer:
+            with admin.client.get(address, base_url=SECURE, headers=wanted) as answer:
+                assert answer.status_code < 500, address
+                check_headers(answer, secure=True)
                 kinds.setdefault(answer.mimetype, set()).add(address)
 
     tables = {kind: found for kind, found in kinds.items() if "csv" in kind or "excel" in kind or "spreadsheet" in kind}

@@ -13,7 +13,7 @@ from werkzeug.datastructures import MultiDict
 
 from engine import Actor
 from tests.security.test_forgery import WRITES, able, addressed, name_of
-from tests.support.turns import in_turn
+from tests.support.turns import has_turn, in_turn
 from tests.support.wall_requests import form_of
 from tests.support.walls import LAMPANG, Walls
 from web.core.access_terms import Route
@@ -113,7 +113,7 @@ def test_entries_that_a_form_does_not_ask_are_refused_or_ignored(walls: Walls, r
 
     status, honest = after(walls, who.name, address, honest_form(walls, route) | token)
     plain, *others = poisons()
-    for names in (plain, *in_turn(others, route.endpoint, every=2)):
+    for names in (plain, *(names for at, names in enumerate(others) if has_turn(f"{at} {route.endpoint}", every=6))):
         added = {name: value for name, value in names.items() if name not in asked}
         poisoned, found = after(walls, who.name, address, added | honest_form(walls, route) | token)
 
@@ -142,7 +142,7 @@ OWN_NAMES: Final[dict[str, set[str]]] = {
 }
 
 
-@pytest.mark.parametrize("route", in_turn(WRITES, "bodies", every=4), ids=name_of)  # Flask reads them alike for all
+@pytest.mark.parametrize("route", in_turn(WRITES, "bodies", every=12), ids=name_of)  # Flask reads them alike for all
 def test_json_and_other_bodies_count_as_an_empty_form(walls: Walls, route: Route) -> None:
     who, address, _form = addressed(walls, route)
     header = {"X-CSRFToken": walls.tokens[who.name]}

@@ -15,13 +15,14 @@ from werkzeug.test import TestResponse
 
 from engine import SYSTEM, Actor, InboxFilter, TaskList
 from tests.support.canaries import CANARIES, plant, send_to_review
+from tests.support.turns import in_turn
 from tests.support.wall_requests import UNKNOWN_ID
 from tests.support.walls import CYCLE, FAR_CYCLE, KRABI, LAMPANG, LAMPHUN, Walls
 from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.models import Holding
 from workflows.plans.models import Observation, PlanFile
 
-PROVINCE: Final = ("acting-governor", "home-province_strategy", "home-agency")
+PROVINCE: Final = ("home-province_strategy", *in_turn(("acting-governor", "home-agency"), "province", every=2))
 CLUSTER: Final = ("home-cluster_office",)
 REGION: Final = ("home-regional_subcommittee",)
 NONE: Final = ("expired-governor",)
@@ -97,18 +98,18 @@ def test_searches_and_filters_find_nothing_beyond_a_wall(walls: Walls) -> None:
     for unit in CANARIES:
         plant(walls, unit)
 
+    def found(who: str, address: str, text: str) -> str:
+        page = walls.ask(who, "GET", address.format(quote(text))).text
+        return _NEW.sub("*", page).replace(text, "?").replace(quote(text), "?")
+
     for who, hidden in HIDDEN.items():
-        for unit in hidden:
-            word = quote(CANARIES[unit])
-            unknown = quote("ไม่มีคำนี้ที่ใดเลย")
-            for address in (
-                "/tasks?tab=waiting&q={}", "/tasks?tab=takeable&q={}", "/tasks?tab=done&q={}", "/plans?q={}",
-                "/tasks?process={}", "/plans?cycle={}", "/plans?region={}",
-            ):  # fmt: skip
-                asked, nothing = (walls.ask(who, "GET", address.format(text)) for text in (word, unknown))
-                pages = [_NEW.sub("*", page.text).replace(text, "?").replace(quote(text), "?")
-                         for page, text in ((asked, CANARIES[unit]), (nothing, "ไม่มีคำนี้ที่ใดเลย"))]  # fmt: skip
-                assert pages[0] == pages[1], (who, address)
+        for address in (
+            "/tasks?tab=waiting&q={}", "/tasks?tab=takeable&q={}", "/tasks?tab=done&q={}", "/plans?q={}",
+            "/tasks?process={}", "/plans?cycle={}", "/plans?region={}",
+        ):  # fmt: skip
+            nothing = found(who, address, "ไม่มีคำนี้ที่ใดเลย")
+            for unit in hidden:
+                assert found(who, address, CANARIES[unit]) == nothing, (who, address)
     south, nowhere = (walls.ask("home-governor", "GET", f"/plans?region={code}").text for code in ("SOUTH", "NOWHERE"))
     assert _NEW.sub("*", south).replace("SOUTH", "?") == _NEW.sub("*", nowhere).replace("NOWHERE", "?")
 

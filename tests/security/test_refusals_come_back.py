@@ -11,6 +11,7 @@ from lxml import html
 from tests.security.test_access_table import rule_of
 from tests.security.test_refused_commands import sender
 from tests.support.identities import identities
+from tests.support.turns import one_of_each
 from tests.support.wall_requests import address_of
 from tests.support.walls import Walls
 from web.core.access_terms import Route
@@ -42,7 +43,8 @@ def somebody(walls: Walls, route: Route) -> tuple[str, str]:
 
 def test_no_refused_command_ends_on_the_page_of_errors(walls: Walls, monkeypatch: pytest.MonkeyPatch) -> None:
     views, wrong = walls.product.app.view_functions, {}
-    for route in (one for one in ROUTES if one.method == "POST"):
+    commands = (one for one in ROUTES if one.method == "POST")
+    for route in one_of_each(commands, "refused", kind=lambda one: one.endpoint.rpartition(".")[0]):  # of each room
         who, address = somebody(walls, route)
 
         @wraps(views[route.endpoint])

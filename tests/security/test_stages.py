@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 import io
+import re
 from collections.abc import Callable, Iterable
 from functools import partial
 from http import HTTPStatus
@@ -17,7 +18,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
-from tests.support.turns import in_turn
+from tests.support.turns import in_turn, one_of_each
 from tests.support.walls import CYCLE, LAMPANG, PDF, Walls
 from workflows.clocks.shipped_ladders import DEFAULT
 from workflows.organization.authority import Authority
@@ -38,6 +39,7 @@ WHO: Final = {
     LAMPANG: {"its unit": ("province_strategy", "governor"), "partners": ("agency", "business", "cluster_office")},
     CLUSTER: {"its unit": ("cluster_office", "cluster_head"), "partners": ("province_strategy", "governor")},
 }
+_OF_A_RECORD: Final = re.compile(r"(?<=[/=])\d+\b|(?<=step=)\w+")  # links that differ in no more take turns
 SPEAKER: Final = "นางสาวผู้พูด สมมติ"
 DATA: Final = "ผลผลิตครั่ง"
 OF_PROVINCES: Final = "other offices' typed data; the analysis, once handed in"  # a cluster asks no offices
@@ -227,7 +229,9 @@ def closed_doors(walls: Walls, role: str, pages: Iterable[str]) -> dict[str, int
     for page in pages:
         answer = walls.ask(f"home-{role}", "GET", page)
         content = html.fromstring(answer.text).xpath("//main")[0]
-        for address in sorted({page, *content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")}):
+        known[page] = answer.status_code
+        links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
+        for address in (page, *one_of_each(links, role, kind=partial(_OF_A_RECORD.sub, "*"))):
             asked = address.partition("#")[0]
             if not asked.startswith("/"):
                 continue
