@@ -1,13 +1,13 @@
-"""R9, R11, R12, R13 and R14 in short: damaged uploads, a large inbox, versions, a backup under load, tampered history.
+"""R9, R11, R12 and R14 in short: damaged uploads, a large inbox, versions, tampered history.
 
-R10 in short are the random models of tests/unit/interpreter.
+R10 in short are the random models of tests/unit/interpreter, R13 the backup while people work of tests/integration/operations.
 """
 
 from __future__ import annotations
 
 import pytest
 
-from tests.soak import r09_fuzz, r11_inbox, r12_versions, r13_backup, r14_chain
+from tests.soak import r09_fuzz, r11_inbox, r12_versions, r14_chain
 
 pytestmark = pytest.mark.timeout(1_200)  # on a machine that is busy; alone they take seconds
 
@@ -22,10 +22,6 @@ def test_the_inbox_shows_what_counting_by_hand_says(short_form) -> None:
 
 def test_runs_end_on_the_version_that_they_began_on(short_form) -> None:
     short_form(r12_versions)
-
-
-def test_a_backup_under_load_comes_back_sound(short_form) -> None:
-    short_form(r13_backup)
 
 
 def test_every_tampering_is_found(short_form) -> None:

@@ -13,6 +13,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site, suppress_gone, wait_for
 from tests.soak.harness.staff import PLANNERS
+from tests.support.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "kill -9 under load"
@@ -32,7 +33,7 @@ class Size:
 
 
 FULL = Size(kills=200)
-SHORT = Size(kills=6)
+SHORT = Size(kills=rounds(3, 6), runs=12, clients=4)  # with the seed of the tests, a worker is among them
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:

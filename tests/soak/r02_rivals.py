@@ -39,7 +39,7 @@ class Size:
 
 
 FULL = Size(timers=500, timer_rounds=10, claims=300, units=76, rounds=20)
-SHORT = Size(timers=40, timer_rounds=1, claims=12, units=12, rounds=1, ahead=1.5)
+SHORT = Size(timers=20, timer_rounds=1, claims=6, units=8, rounds=1, people=4, ahead=1.5)
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:

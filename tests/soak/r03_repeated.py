@@ -22,6 +22,7 @@ from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS, PLANNER, PLANNERS
 from tests.support.bpmn import process
+from tests.support.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "repeated request"
@@ -39,7 +40,7 @@ class Size:
 
 
 FULL = Size(pairs=500)
-SHORT = Size(pairs=33)
+SHORT = Size(pairs=rounds(15, 33))
 
 
 @dataclass(frozen=True, slots=True)

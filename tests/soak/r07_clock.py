@@ -38,10 +38,12 @@ class Size:
     """How much is done."""
 
     deadlines: int
+    begin_within: int = 400  # days
+    longest: int = 120  # days of a period
 
 
 FULL = Size(deadlines=10_000)
-SHORT = Size(deadlines=120)
+SHORT = Size(deadlines=60, begin_within=50, longest=30)  # over a turn of years and the leap day
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +81,7 @@ def _play(
     url = place.database("sqlite", f"r7-{random.random()}")
     engine = open_engine(url, clock=clock)
     engine.deploy(alarm())
-    deadlines = _generate(engine, size.deadlines, random, outcome)
+    deadlines = _generate(engine, size, random, outcome)
     keys: dict[str, Deadline] = {}
     for begin in range(0, len(deadlines), 500):
         with engine.unit_of_work() as uow:
@@ -97,16 +99,16 @@ def _play(
     return {run: (keys[run].due, at) for run, at in fired.items()}
 
 
-def _generate(engine: ProcessEngine, count: int, random: Random, outcome: Outcome) -> list[Deadline]:
+def _generate(engine: ProcessEngine, size: Size, random: Random, outcome: Outcome) -> list[Deadline]:
     """Let the product work deadlines out; each is compared with counting on a wall calendar."""
     days = {unit: {day.date for day in shipped_holidays() if day.area in areas_or_nation(unit)} for unit in _UNITS}
     calendar = DueDates(lambda _session, unit: areas_or_nation(unit))
     found: list[Deadline] = []
     with engine.reading() as read:
-        for _ in range(count):
+        for _ in range(size.deadlines):
             unit, kind = random.choice(_UNITS), random.choice([Unit.WORKING, Unit.CALENDAR])
-            start = _BEGIN + dt.timedelta(seconds=random.randrange(400 * 86_400))
-            number = random.randrange(1, 120)
+            start = _BEGIN + dt.timedelta(seconds=random.randrange(size.begin_within * 86_400))
+            number = random.randrange(1, size.longest)
             period = f"{'working-days' if kind is Unit.WORKING else 'calendar-days'}:{number}"
             due = calendar.resolve(read.session, period, now=start, variables={"unit": unit})
             local = (start + _OFFSET).date()

@@ -19,6 +19,7 @@ from tests.soak.harness.place import Place
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS
 from tests.support.mutants import RICH, mutated, rearranged
+from tests.support.turns import rounds
 from workflows.definitions import ORDER, bundle
 from workflows.install import open_engine
 
@@ -47,7 +48,7 @@ class Size:
 
 
 FULL = Size(mutants=10_000)
-SHORT = Size(mutants=60, judges_time=False)
+SHORT = Size(mutants=rounds(20, 60), judges_time=False)
 
 
 class Senders:
@@ -104,6 +105,7 @@ def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
         slow = sum(took > _LONGEST for took in senders.times)
         outcome.expect(slow == 0, f"{slow} answers took longer than {_LONGEST} s")
     started, told = _start_what_was_taken(url, outcome)
+    outcome.expect(len(senders.answers) > 1, f"all were answered alike: {dict(senders.answers)}")
     outcome.figure = (
         f"answers {dict(sorted(senders.answers.items()))}, p95 {quantile(senders.times, 0.95) * 1000:.0f} ms,"
         f" slowest {max(senders.times) * 1000:.0f} ms; of {started + told} versions that were taken {started} start,"

@@ -13,6 +13,7 @@ import pytest
 
 from engine import open_database
 from tests.integration.operations.conftest import Installation
+from tests.soak.harness.oracle import examine
 from web.core.config.databases import make_folder
 from workflows.install import open_engine
 
@@ -68,6 +69,7 @@ def test_everything_comes_back_in_an_empty_place(installation: Installation, oth
     before.close()
 
 
+@pytest.mark.repeats_sql
 def test_the_manifest_tells_what_is_in_it(installation: Installation, backup: Path) -> None:
     told, rows = manifest(backup), installation.rows()
     audit = json.loads(installation("audit", "verify", "--json").stdout)
@@ -89,19 +91,22 @@ def test_a_backup_made_while_people_work_is_of_one_moment(
 ) -> None:
     runs = installation.work(30)
     engine = installation.open()
-    stop = threading.Event()
+    at_work, stop = threading.Event(), threading.Event()
     done: list[str] = []
 
     def go_on() -> None:
-        while not stop.is_set():
+        while not stop.wait(0.02):
             run = engine.start("p", {"n": len(done)}).id
             (task,) = engine.tasks(instance_id=run)
             engine.complete(task.id, {}, "somchai")
-            done.append(run)
+            done.append(task.id)
+            at_work.set()
 
     people = threading.Thread(target=go_on)
     people.start()
     try:
+        assert at_work.wait(60)
+        acknowledged = list(done)
         made = installation("backup", str(tmp_path / "busy.backup"))
     finally:
         stop.set()
@@ -112,6 +117,7 @@ def test_a_backup_made_while_people_work_is_of_one_moment(
     assert other("restore", str(tmp_path / "busy.backup")).exit_code == 0
     restored = other.open()
     assert restored.verify_audit().verified
+    assert examine(restored, acknowledged).faults() == []
     assert len(runs) <= restored.verify_audit().instances <= len(runs) + len(done)
     restored.close()
 
@@ -255,6 +261,7 @@ def test_a_backup_of_the_other_kind_of_database_is_refused(backup: Path, tmp_pat
     assert (refused.exit_code, f"it is one of {wrong}" in refused.stderr) == (1, True)
 
 
+@pytest.mark.repeats_sql
 def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tmp_path: Path) -> None:
     installation.work(1)
     path = installation.upload(b"%PDF-1.7 one")
@@ -267,6 +274,7 @@ def test_an_altered_and_a_missing_upload_are_told(installation: Installation, tm
     assert (tmp_path / "a.backup").exists()
 
 
+@pytest.mark.repeats_sql
 def test_a_backup_never_overwrites_and_leaves_nothing_when_it_fails(
     installation: Installation, backup: Path, tmp_path: Path
 ) -> None:
