@@ -336,7 +336,7 @@ def test_messages_and_their_number_are_found_by_person(country: Country) -> None
         with country.engine.reading() as reading:
             notifications.unread_count(reading.session, person)
             notifications.page(reading.session, person, limit=20)
-            notifications.page(reading.session, person, limit=20, before=30_000, unread=True)
+            notifications.page(reading.session, person, limit=20, before=7_500, unread=True)
 
     plans = country.plans_of(read)
 

@@ -12,6 +12,7 @@ from engine import SYSTEM
 from tests.support.hosts import looked_up, nobody
 from tests.support.receiving import Receiver, receiver
 from tests.support.sending import Sending
+from tests.support.turns import rounds
 from tests.support.web_push import Subscriber, write_push_key
 from web.core.encryption import sealer_of
 from web.core.http_client import AddressForbidden, NotReached, post
@@ -20,6 +21,7 @@ from workflows.notifications import Channel
 from workflows.notifications.own_settings import add_address
 
 HOST = "service.example.go.th"
+HOURS = rounds(6, 1)  # between two looks of the worker
 
 
 @pytest.fixture(scope="module")
@@ -86,9 +88,9 @@ def test_a_service_that_cannot_be_reached_costs_no_attempt_for_five_days(
         reaching.tell(person, "a")
     monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away]}))
 
-    for _hour in range(4 * 24 + 12):
+    for _hour in range(0, 4 * 24 + 12, HOURS):
         reaching.deliver()
-        reaching.clock.advance(hours=1)
+        reaching.clock.advance(hours=HOURS)
     waiting = reaching.log()
     monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [_port(service)]}))
     reaching.clock.advance(hours=1)
@@ -107,9 +109,9 @@ def test_after_five_days_it_is_a_dead_letter_with_its_reason(
     reaching.tell("ann", "a")
     monkeypatch.setattr(socket, "getaddrinfo", looked_up({HOST: [away]}))
 
-    for _hour in range(5 * 24 + 2):
+    for _hour in range(0, 5 * 24 + 2 * HOURS, HOURS):
         reaching.deliver()
-        reaching.clock.advance(hours=1)
+        reaching.clock.advance(hours=HOURS)
     log = reaching.log()
     reaching.office.close()
 

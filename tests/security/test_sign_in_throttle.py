@@ -34,6 +34,7 @@ def fail(office: Accounts, login: str = "somchai", *, times: int = 1, address: s
 # -- guessing is slow -------------------------------------------------------------------------------------------------
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("most", [1, 3, 8])
 def test_after_so_many_failures_even_the_right_password_must_wait(office: Accounts, most: int) -> None:
     office.configure(sign_in_failures=most)
@@ -44,19 +45,14 @@ def test_after_so_many_failures_even_the_right_password_must_wait(office: Accoun
     assert attempt(office.visitor(), "somchai").status_code == 303
 
 
-@pytest.mark.parametrize("beyond", range(len(WAITS)))
-def test_each_further_failure_makes_the_next_wait_longer_up_to_a_quarter_of_an_hour(
-    office: Accounts, beyond: int
-) -> None:
+def test_each_further_failure_makes_the_next_wait_longer_up_to_a_quarter_of_an_hour(office: Accounts) -> None:
     fail(office, times=8)
-    for minutes in WAITS[:beyond]:
-        office.clock.advance(minutes=minutes)
-        assert fail(office) == [422]
 
-    office.clock.advance(minutes=WAITS[beyond], seconds=-1)
-    assert fail(office) == [429]
-    office.clock.advance(seconds=1)
-    assert fail(office) == [422]
+    for minutes in WAITS:
+        office.clock.advance(minutes=minutes, seconds=-1)
+        assert fail(office) == [429], minutes
+        office.clock.advance(seconds=1)
+        assert fail(office) == [422], minutes
 
 
 def test_what_is_sent_while_waiting_counts_for_nothing_so_nobody_is_locked_out_for_good(office: Accounts) -> None:
@@ -79,6 +75,7 @@ def test_failures_are_forgiven_with_time_and_by_success(office: Accounts) -> Non
     assert fail(office, times=8) == [422] * 8
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("name", ["somchai", "SOMCHAI", " somchai ", "Somchai\u200b", "som\x07chai"])
 def test_another_spelling_of_a_name_is_the_same_name(office: Accounts, name: str) -> None:
     fail(office, times=8)
@@ -101,6 +98,7 @@ def test_a_known_address_is_no_licence_to_guess(office: Accounts) -> None:
     assert fail(office, times=9, address=HERE) == [422] * 8 + [429]
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("most", [5, 20])
 def test_one_address_that_tries_many_names_must_wait_and_others_need_not(office: Accounts, most: int) -> None:
     office.configure(sign_in_failures_address=most)
@@ -134,6 +132,7 @@ def test_an_own_account_helps_nobody_to_guess_at_others(office: Accounts) -> Non
     assert answers[-1] == 429
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("one", "other", "same"),
     [
@@ -154,6 +153,7 @@ def test_of_ipv6_a_subscribers_network_is_one_address(office: Accounts, one: str
     assert attempt(office.visitor(other), "pim").status_code == (429 if same else 303)
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize(
     ("proxies", "header", "counted"),
     [
@@ -212,6 +212,7 @@ def test_of_many_guesses_at_once_no_more_are_compared_than_may_be(office: Accoun
     assert len(office.hasher.verified) == 8
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("limits", [{}, {"sign_in_failures": 0, "sign_in_failures_address": 0}])
 @pytest.mark.parametrize("behind", [dt.timedelta(milliseconds=1), dt.timedelta(seconds=3)])
 def test_who_signs_in_a_moment_after_a_colleague_by_an_earlier_clock_is_let_in(
@@ -223,6 +224,7 @@ def test_who_signs_in_a_moment_after_a_colleague_by_an_earlier_clock_is_let_in(
         office.clock.advance(seconds=-behind.total_seconds())
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("behind", [1, 3])
 def test_an_earlier_clock_lets_nobody_guess_sooner(office: Accounts, behind: int) -> None:
     fail(office, times=8)
@@ -274,6 +276,7 @@ def test_administrators_let_an_address_try_again(office: Accounts) -> None:
     assert attempt(office.visitor(ELSEWHERE), "somchai").status_code == 303
 
 
+@pytest.mark.cases_repeat_sql
 @pytest.mark.parametrize("path", ["/users", "/users/1", "/users/waiting/clear", "/users/1/waiting/clear"])
 def test_nobody_else_sees_who_must_wait(office: Accounts, path: str) -> None:
     browser = office.sign_in("pim")

@@ -180,9 +180,9 @@ def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan:
             document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
             stage(uow.session, document, uow.now)
 
-    asked = WHO[plan] | {  # in short, each of those above asks for one of the two plans
+    asked = {  # in short, those of a column take turns
         who: roles if what == OF_PROVINCES else in_turn(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
-        for who, roles in _ABOVE.items()
+        for who, roles in (WHO[plan] | _ABOVE).items()
     }
 
     found = {who: {sees(walls, role, plan) for role in roles} for who, roles in asked.items()}

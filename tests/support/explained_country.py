@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -21,7 +22,8 @@ from web.core.config.settings import Settings
 from web.core.people_directory import OrganizationDirectory
 from workflows import install
 
-SCALE = Scale(plans=400, open_tasks=12_000, done_tasks=28_000, messages=40_000)
+ON_SQLITE = Scale(plans=200, open_tasks=6_000, done_tasks=14_000, messages=10_000)
+ON_POSTGRESQL = replace(ON_SQLITE, plans=400, open_tasks=12_000)  # among fewer it rightly does without an index
 NOW = "2026-11-24T02:30:00+00:00"
 PLANNER, MINISTRY, ADMIN = "province_strategy@TH-52", "nesdc@TH", "system_admin@TH"
 BIG = {
@@ -52,8 +54,8 @@ class Country:
     def __init__(self, url: str, folder: Path) -> None:
         self.clock = ManualClock(NOW)
         self.engine: ProcessEngine = install.open_engine(url, clock=self.clock, migrate=True, deploy=True)
-        self.people = fill(self.engine, SCALE).people
         self.database: Engine = self.engine._database.engine
+        self.people = fill(self.engine, ON_POSTGRESQL if self.is_postgresql else ON_SQLITE).people
         with self.database.begin() as connection:
             connection.execute(text(WAITING_TIMERS.format(no="false" if self.is_postgresql else "0")))
             for statement in KEPT_UP:

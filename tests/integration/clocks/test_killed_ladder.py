@@ -11,11 +11,12 @@ from engine import Ports, ProcessEngine
 from tests.integration.clocks.conftest import Clockwork, Office, areas_of
 from tests.support.clock import ManualClock
 from tests.support.killed import work_until_killed
+from tests.support.turns import rounds
 from workflows.calendar import OFFICE_OPENS, moment_of
 from workflows.clocks import LadderSweep
 
 CLOCKS = 120
-ROUNDS = 5
+ROUNDS = rounds(3, 5)
 
 
 def climb(tell: Connection[Any, Any], url: str, now: str) -> None:

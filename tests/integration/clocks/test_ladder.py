@@ -350,8 +350,9 @@ def test_the_sweep_costs_what_is_due_not_what_is_waiting(clockwork: Clockwork) -
 def test_two_workers_tell_each_rung_to_each_person_exactly_once(clockwork: Clockwork) -> None:
     clocks = 150
     clockwork.deploy()
-    for number in range(clocks):
-        clockwork.driver.start("p", {"unit": "TH-52"}, f"run {number}")
+    with clockwork.driver.engine.unit_of_work() as uow:
+        for number in range(clocks):
+            uow.instances.start("p", {"unit": "TH-52"}, f"run {number}")
     clockwork.driver.clock.set(moment_of(PLUS_3, OPENS))
     ports = clockwork.driver.ports
     workers = [ProcessEngine.open(clockwork.driver.url, clock=clockwork.driver.clock, ports=ports) for _ in range(2)]

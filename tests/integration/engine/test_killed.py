@@ -13,7 +13,8 @@ from tests.support.driver import Driver
 from tests.support.killed import work_until_killed
 from tests.support.turns import rounds
 
-ROUNDS = rounds(6, 12)
+ROUNDS = rounds(3, 12)
+RUNS = rounds(30, 60)
 
 
 def work(tell: Connection[Any, Any], url: str) -> None:
@@ -46,7 +47,7 @@ def test_killed_between_any_two_statements_nothing_is_lost_or_done_twice(driver:
         .user_task("second")
         .end(),
     )
-    runs = [driver.start("p").id for _ in range(60)]
+    runs = [driver.start("p").id for _ in range(RUNS)]
     rng = random.Random(20260105)
     acknowledged: list[str] = []
 

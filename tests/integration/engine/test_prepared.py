@@ -9,7 +9,7 @@ import pytest
 from sqlalchemy import Connection, bindparam, event, func, insert, select, text, update
 from sqlalchemy.exc import IntegrityError
 
-from engine import open_database, upgrade
+from engine import open_database
 from engine.store import OutboxRow
 from engine.store.prepared import Prepared, PreparedOfSome, first_rows
 
@@ -26,7 +26,6 @@ _AT = dt.datetime(2026, 2, 3, 4, 5, 6, 7, tzinfo=dt.timezone(dt.timedelta(hours=
 @pytest.fixture(params=["prepared", "watched"])
 def connection(request: pytest.FixtureRequest, database_url: str) -> Iterator[Connection]:
     engine = open_database(database_url)
-    upgrade(engine)
     if request.param == "watched":  # somebody listens: the same statements go SQLAlchemy's way
         event.listen(engine, "before_cursor_execute", lambda *_: None)
     with engine.connect() as opened:

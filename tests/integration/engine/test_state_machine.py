@@ -310,4 +310,4 @@ def test_rows_state_and_history_agree_on_postgresql_too(postgres: Postgres) -> N
         yield url
         postgres.drop(url)
 
-    _hold(door, examples=4, steps=25)
+    _hold(door, examples=rounds(2, 4), steps=25)

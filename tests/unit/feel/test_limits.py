@@ -7,6 +7,7 @@ import threading
 import time
 from decimal import Decimal
 from typing import Any
+from unittest.mock import patch
 
 import pytest
 from hypothesis import example, given, settings
@@ -194,7 +195,8 @@ VARIABLES: dict[str, Any] = {
 def test_any_text_gives_a_value_or_a_feel_error(text: str) -> None:
     for compile_ in (compile_expression, compile_unary_tests):
         try:
-            value = compile_(text).evaluate(VARIABLES, now=NOW, zone=BANGKOK)
+            with patch.object(environment, "MAX_STEPS", rounds(20_000, environment.MAX_STEPS)):
+                value = compile_(text).evaluate(VARIABLES, now=NOW, zone=BANGKOK)
             codec.dumps(value)
         except (FeelError, InvalidVariables):
             pass

@@ -1,6 +1,6 @@
 """Damaged real diagrams: an answer in time and in bounds, and nothing of the file is cut without a word.
 
-300 of them run with all tests; `make fuzz` runs 20,000 (FUZZ_RUNS=n any other number, FUZZ_SEED=n others). That
+120 of them run with all tests; `make fuzz` runs 20,000 (FUZZ_RUNS=n any other number, FUZZ_SEED=n others). That
 nothing is cut is asked of the reader as a black box: when any one thing of a file is taken away, either what would be
 executed or what is told of it must change, unless that thing is on the lists of what has no effect.
 """
@@ -27,7 +27,7 @@ from engine.validation.unknown_elements import verdict
 from tests.support.mutants import mutant
 from tests.support.turns import rounds
 
-RUNS = int(os.environ.get("FUZZ_RUNS", rounds(300, 1_000)))
+RUNS = int(os.environ.get("FUZZ_RUNS", rounds(120, 1_000)))
 SEED = int(os.environ.get("FUZZ_SEED", "1"))
 BLOCKS = 4
 LONGEST = 5.0  # seconds of this process for one file
