@@ -87,9 +87,14 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
         return answer.status_code, answer.text
 
     story.do("decide_review", MEETING, "no_change", unit="TH-50", comment="แผนยังเหมาะสม")
-    story.do("sign_unchanged", LETTER, unit="TH-50")
+    story.do("sign_unchanged", {**LETTER, "document_number": "55"}, unit="TH-50")
+    story.clock.advance(minutes=1)
+    story.browser("province_strategy@TH-50").post(
+        f"/plans/{story.key('TH-50')}/letterhead", {"address": "ศาลากลางจังหวัดเชียงใหม่", "prefix": "ชม 0017.2/"}
+    )
     unchanged = file_at(story.browser("nesdc@TH"), f"/plans/{story.key('TH-50')}/letters/unchanged.docx")
     assert lacks(unchanged, "ครั้งที่ ๑/๒๕๖๘", "มีมติไม่ทบทวนแผน เนื่องจาก แผนยังเหมาะสม", "ศาลากลางจังหวัดเชียงใหม่") == []
+    assert said_in(unchanged).startswith("ที่ ๕๕\n"), "not even the first letterhead changes a number"
 
     status, refused = change_head(b"no picture", contact="โทร. 0 5426")
     assert (status, "ไม่ใช่รูปภาพ" in refused, "โทร. 0 5426" in refused, change_head(address="")[0]) == (
@@ -201,8 +206,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     amended = {"edition": story.upload(UNIT), "substance_changed": False, "document_number": "900"}
     assert "v:document_number" in fields_of(story.page(story.task("amend", UNIT)))
     story.do("amend", amended | {"remark_answers": answers}, unit=UNIT)
-    writer = story.product.holder(PLANNER).name
-    assert lacks(letter("answers"), "ที่ ลป ๐๐๑๗.๒/๙๐๐", "อ้างถึง มติคณะกรรมการ", f"({writer})") == []
+    assert lacks(letter("answers"), "ที่ ลป ๐๐๑๗.๒/๙๐๐", "อ้างถึง มติคณะกรรมการ", "(นายรอง ลงนาม) รองผู้ว่าราชการจังหวัด") == []
     assert lacks(letter("answers"), "เรียน ประธานคณะกรรมการ", "ฉบับที่ ๒", "ชี้แจงแล้ว\nหน้า 12") == []
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
     for_all = ["agenda", "invitation", "data-request"]
@@ -221,6 +225,12 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     )
     enclosed = ("๒. แบบ จ.๑ และแบบ จ.๑-๑", "๓. รายงานการประชุมปรึกษาหารือ", "๔. รายงานผลการสำรวจ", "๕. ใบแจ้งมติ ก.บ.จ.")
     assert lacks(letter("submission"), *enclosed) == []
+    story.clock.advance(minutes=1)
+    change_head(prefix="ลป 0017.3/", owner="กลุ่มงานใหม่")
+    for form in html.fromstring(planner.get(letters).text).xpath("//li//form"):
+        if form.fields["kind"] in {"submission", "invited"}:
+            planner.post(letters, dict(form.form_values()))
+    assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/๙๐๑", "กลุ่มงานใหม่") + lacks(letter("invited"), "๐๐๑๗.๒/ว ๘๑๒") == []
 
     while "screen" in story.open():
         story.do("screen", {}, "approve")

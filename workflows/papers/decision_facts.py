@@ -18,7 +18,6 @@ from workflows.papers.occasions import (
     committee_of,
     day_words,
     edition_of,
-    signature_lines,
     time_words,
     when_words,
 )
@@ -125,16 +124,14 @@ def _heard(read: UnitOfWork, it: Occasion) -> str:
 
 
 def of_answers(read: UnitOfWork, it: Occasion) -> Found:
-    """Return each observation with its answer; to its own committee the writer signs."""
+    """Return each observation with its answer."""
     given = {number(row, "id"): row for row in rows(it.given.get("remark_answers")) if it.is_draft or text(row, "how")}
     wanted = select(Observation).where(Observation.id.in_(given), Observation.unit == it.document.unit)
     remarks = read.session.scalars(wanted.order_by(Observation.id)).all()
     is_postponed = it.task.element_id == ANSWERS_POSTPONEMENT
     goes_up = is_postponed or any(one.body in NATIONAL for one in remarks)
     raised = select(Decision).where(Decision.id.in_({one.decision_id for one in remarks})).order_by(Decision.id)
-    signer = {} if goes_up else dict(zip(("ผู้ลงนาม", "ตำแหน่ง"), signature_lines(read, it.by, it.at), strict=True))
     return {
-        **signer,
         "มติที่อ้างถึง": tuple(dict.fromkeys(map(_cited, read.session.scalars(raised)))),
         "ผู้รับ": _CENTRE if goes_up else f"ประธาน{BODIES[committee_of(it.document)]}",
         "เหตุผล": text(it.given, "comment") if is_postponed else "",

@@ -20,7 +20,7 @@ from workflows.organization.titles import position_title, position_titles
 from workflows.papers.decision_facts import after_decision, of_answers, of_resolution, of_submission
 from workflows.papers.letter_kinds import LetterKind, Said
 from workflows.papers.letter_layout import Facts
-from workflows.papers.letterheads import letterhead_of
+from workflows.papers.letterheads import prefix_of
 from workflows.papers.meeting_facts import of_invitation, of_minutes, of_opinions
 from workflows.papers.models import Letterhead
 from workflows.papers.occasions import (
@@ -52,7 +52,7 @@ _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, L
 
 
 def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
-    """Return all that a letter may name."""
+    """Return all that a letter may name; its number is that of its day, whatever the `head`."""
     session, document = read.session, it.document
     cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(it.given, "document_date")
     dated, is_open = typed_day or day_of(it.at), it.is_draft and it.task.ended_at is None
@@ -60,12 +60,13 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
     signs_here = it.by is not None and it.task.element_id in {INVITING, *SIGNINGS}
     signer = writer if signs_here else _signatory(read, it, head)
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
+    prefix = prefix_of(session, document, it.at)
     said = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
         "คณะกรรมการ": BODIES[committee_of(document)],
-        "เลขที่": number_of(text(it.given, "document_number"), head.prefix, is_circular=it.kind in _CIRCULARS),
+        "เลขที่": number_of(text(it.given, "document_number"), prefix, is_circular=it.kind in _CIRCULARS),
         "วันที่": day_words(typed_day if is_open else dated),
         "ส่วนราชการ": head.address,
         "เจ้าของเรื่อง": head.owner,
@@ -82,7 +83,7 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
 
 def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
     """Return what was typed as a letter's number as the letterhead of its day prints it; nothing stays nothing."""
-    return typed and number_of(typed, letterhead_of(session, document, at).prefix, is_circular=kind in _CIRCULARS)
+    return typed and number_of(typed, prefix_of(session, document, at), is_circular=kind in _CIRCULARS)
 
 
 def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
