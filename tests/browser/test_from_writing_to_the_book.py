@@ -11,11 +11,12 @@ from playwright.sync_api import Page, expect
 from tests.support.browser import Complaints, look, served, sign_in
 from tests.support.drafting import CYCLE, LAMPANG
 from tests.support.letters import said_in
+from tests.support.offers import Side
 from tests.support.pdf_text import bare, bare_text_of
 from tests.support.product import Product
 from tests.support.writing import DESK, WRITERS, added, chapter, content_of, save, texts_of, type_after
 from tests.web.test_comparison import alter, consulted_and_returned, page_of
-from tests.web.test_offers import CLUSTER, FIRE, ROAD, Side
+from tests.web.test_offers import CLUSTER, FIRE, ROAD
 from tests.web.test_writing_together import AGRI, two
 from workflows.content.kinds import Activity, Issue, Project
 from workflows.content.values import Money, Party

@@ -6,10 +6,11 @@ import pytest
 from lxml import html
 
 from tests.support.drafting import CYCLE, LAMPANG
+from tests.support.offers import Side
 from tests.support.product import Product
 from tests.web.test_audit_report import LETTER
 from tests.web.test_findings import at, taken
-from tests.web.test_offers import CLUSTER, Side
+from tests.web.test_offers import CLUSTER
 from tests.web.test_plan_files import send
 from workflows.papers import forms
 

@@ -11,8 +11,8 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
+from tests.support.offers import SEEKING, Side
 from tests.support.product import Product
-from tests.support.web import Browser
 from tests.support.writing import form_in
 from tests.unit.papers.test_forms import SEALED
 from tests.web.test_findings import at
@@ -20,7 +20,7 @@ from workflows.content import commands, duplicates, queries
 from workflows.content.duplicates import Seeker
 from workflows.content.findings import findings_of
 from workflows.content.kinds import Activity, Project
-from workflows.content.models import ContentChange, Offer
+from workflows.content.models import ContentChange
 from workflows.content.rows import file_of_items
 from workflows.content.tree import Content
 from workflows.content.values import Money, Place
@@ -31,72 +31,8 @@ from workflows.plans.models import Document, Edition
 CYCLE = "FY2571-NEW"
 CLUSTER, LAMPANG, LAMPHUN = (f"{CYCLE}/{unit}" for unit in ("NU1", "TH-52", "TH-51"))
 FIRE, ROAD = "โครงการจัดทำแนวกันไฟป่าโดยชุมชน", "โครงการถนนเชื่อมแหล่งท่องเที่ยว"
-SEEKING = "//@data-seeking"
 OFFERING = "เสนอโครงการแล้ว และยังเสนอเพิ่มได้"
 STATES, SUMMARY = "//*[@data-offers]//@data-offer-state", "//*[@data-error-summary]"
-
-
-class Side:
-    """The writers of one plan."""
-
-    def __init__(self, product: Product, key: str, role: str) -> None:
-        self.product, self.key, self.offers = product, key, f"/plans/{key}/offers"
-        self.actor = product.holder(f"{role}@{key.partition('/')[2]}").actor
-        self.browser: Browser = product.browser(self.actor.id, self.actor.capacity)
-
-    def write(self, name: str, area: str, baht: int, source: str = "") -> str:
-        with self.product.engine.unit_of_work(self.actor) as uow:
-            uid = commands.add(uow, self.key, Project(name=name, places=(Place(area=area),))).item.uid
-            money = (Money(year=2028, satang=baht * 100, source=source),)
-            commands.add(uow, self.key, Activity(name="งาน", money=money), parent=uid)
-        return uid
-
-    def content(self) -> Content:
-        with self.product.engine.reading() as read:
-            return queries.working_copy(read, self.key)
-
-    def ask_for(self, uid: str, baht: int) -> None:
-        (one,) = self.content().parts(uid, Activity)
-        with self.product.engine.unit_of_work(self.actor) as uow:
-            body = replace(one.body, money=(Money(year=2028, satang=baht * 100),))
-            commands.change(uow, self.key, one.uid, body, revision=one.revision)
-
-    def offer(self, *uids: str, **typed: object) -> int:
-        """Return the id of the newest offer."""
-        assert self.send(self.offers, {"uid": list(uids), "note": "ไฟข้ามจังหวัด", **typed})[0] == 303
-        with self.product.engine.reading() as read:
-            return max(read.session.scalars(select(Offer.id)))
-
-    def answer(self, offer: int, outcome: str, reason: str = "ตามมติ", **typed: str) -> tuple[int, str]:
-        address = f"{self.offers}/{offer}"
-        shown = form_in(self.browser.get(address), address)
-        return self.send(address, shown | {"outcome": outcome, "reason": reason, **typed})
-
-    def send(self, address: str, form: dict) -> tuple[int, str]:
-        """Return the status, and the page of a refusal."""
-        answer = self.browser.post(address, {"proof_from": address.removesuffix("/withdraw"), **form})
-        return answer.status_code, answer.text
-
-    def reads(self, path: str, below: object = "") -> list[str]:
-        """Return what a page says; one that is asked for its search orders the search for duplicates, as its script does."""
-        address = f"{self.offers}/{below}".rstrip("/")
-        found = at(self.browser, address, path)
-        for order in (
-            at(self.browser, address, "//*[@id='seeking']//@hx-post") if "hx-get" in path or SEEKING in path else ()
-        ):
-            assert self.browser.post(order, {}, headers={"HX-Request": "true"}).status_code == 204
-        return found
-
-    def inputs(self) -> list[tuple[str, str, list[str]]]:
-        """Return what a cluster's page says that each province has sent."""
-        page = html.fromstring(self.browser.get(f"/plans/{self.key}?tab=data").text)
-        return [
-            (one[0].text.strip().removeprefix("จังหวัด"), one[0][0].text_content().strip(), one.xpath("ul/li/text()"))
-            for one in page.xpath("//*[@class='data-rows']/li")
-        ]
-
-    def told(self) -> str:
-        return " ".join(at(self.browser, "/notifications", "//main"))
 
 
 def refusal(answer: tuple[int, str]) -> tuple[int, str]:
@@ -222,14 +158,35 @@ def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) 
     assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
     cluster.answer(offer, "merged", into=shared)
     assert (lamphun.reads("//*[@data-bare]"), stands()[0]) == ([], {2028: 300_000_000})
+    whole, other = stands(), cluster.write(ROAD, "5206", 0)
+    for outcome, into, with_parts, expected in (
+        ("merged", shared, "", (before[0], whole[1])), ("merged", shared, "", (before[0], whole[1])),
+        ("merged", shared, "1", whole), ("merged", shared, "1", whole), ("merged", other, "", before),
+        ("merged", other, "1", (whole[0], before[1])), ("merged", shared, "", (before[0], whole[1])),
+        ("taken", "", "1", (whole[0], before[1])),
+    ):  # fmt: skip
+        cluster.product.clock.advance(seconds=5)
+        said = {"outcome": outcome, "reason": "ทบทวน", "into": into, "with_parts": with_parts}
+        said = {name: value for name, value in said.items() if value}
+        turn = form_in(cluster.browser.get(address), address)["turn"]
+        assert (cluster.browser.post(address, said | {"turn": turn}).location, stands()) == (cluster.offers, expected)
+        opens = form_in(cluster.browser.get(address), address)
+        assert {name: opens[name] for name in ("outcome", "reason", "into", "with_parts") if opens.get(name)} == said
+        assert (cluster.reads("//*[@data-again]", offer), len(lamphun.reads("//*[@data-bare]"))) == ([], not with_parts)
+    for project in cluster.content().every(Project)[1:]:
+        _remove(cluster, project.uid)
+    assert (cluster.answer(offer, "merged", into=shared)[0], stands()) == (303, whole)
     assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
     cluster.answer(offer, "merged", into=shared)
     its = cluster.content().parts(shared, Activity)[1]
     with cluster.product.engine.unit_of_work(cluster.actor) as uow:
         commands.change(uow, CLUSTER, its.uid, replace(its.body, name="งานที่แก้"), revision=its.revision)
-    declined = form_in(cluster.browser.get(address), address) | {"outcome": "declined", "reason": "ตามมติ"}
-    shown = cluster.browser.post(address, declined).location
-    assert at(cluster.browser, shown, "//*[@data-left]//*[self::a or self::li]") == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
+    assert cluster.answer(offer, "merged", "แก้เพียงเหตุผล")[0] == 303
+    for outcome in ("merged", "declined"):
+        unticked = form_in(cluster.browser.get(address), address) | {"outcome": outcome}
+        del unticked["with_parts"]
+        left = at(cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]")  # fmt: skip
+        assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
 
 
 def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:

@@ -187,7 +187,9 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
     first = [*filter(None, [home]), *(one.uid for one, _near in alike if one.uid in content.items)]
     tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
     made, own = copies_in(content).get(offered.key), content.of_projects(summary_of)
+    replaces = home and offered.state not in IN_THE_PLAN and (made or parts_from(content, home, row, every))
     return {
+        "replaces": bool(replaces),
         "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
         "duplicates": duplicates, "own_copy": made, "left": _left(content, request.args.get("left", ""), row, every),
         "projects": {uid: _choice(own[uid]) for uid in (*first, *own) if made is None or uid != made.uid},
@@ -204,8 +206,8 @@ def _choice(project: Summary) -> tuple[str, str]:
 
 
 def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> dict[str, Any] | None:
-    """Return what of an offer stays in a project that it has left."""
-    if uid == row.into or uid not in content.of_projects(summary_of):
+    """Return what of an offer stays in a project that it has left, or that is to be without its parts."""
+    if uid not in content.of_projects(summary_of):
         return None
     parts, provinces = left_in(content, uid, row, offers)
     named = [(name_of(one), sum(content.money(one.uid).values())) for one in parts]

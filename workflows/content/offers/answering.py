@@ -59,8 +59,8 @@ class Reply:
 def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
     """Answer an offer, or answer it anew, and tell its province.
 
-    What it has brought into another project leaves that, where it is unchanged and the plan is not signed. Returns
-    the uid of that project if something of the offer stays in it.
+    What a merge has brought and the new answer does not bring leaves, where it is unchanged and the plan is not signed.
+    Returns the uid of the project in which something of that stays. The same answer again changes only its reason.
 
     Raises:
         NotAuthorized: The actor is none of the writers of the cluster's plan.
@@ -87,25 +87,38 @@ def answer(uow: UnitOfWork, plan_key: str, offer_id: int, reply: Reply) -> str:
         if made and reply.outcome != State.TAKEN and (reply.outcome == State.MERGED or offered.state is State.TAKEN):
             raise OfferInThePlan(uid=made.uid)
         before = next((one.row for one in reversed(every) if one.state in IN_THE_PLAN), None)
+        with_parts, repeats = reply.with_parts or reply.outcome == State.TAKEN, False
+        left = before.into if before is not None and (before.into != into or not with_parts) else ""
+        around = [*every, *offers_to(uow.session, copy.document, Offer.into == before.into)] if before else every
         if reply.outcome != State.DECLINED:
             if is_signed(copy.document):
                 raise InputTooLate
             if not offered.is_admitted:
                 raise OfferNotAdmitted
+            repeats = _repeats(uow, content, offered, every, replace(reply, into=into or ""))
+        # To decline a later offer leaves the earlier one as it is; its parts in the same project are replaced in place.
+        is_undone = not repeats and (before is row or bool(left and reply.outcome != State.DECLINED))
+        if before and before.state == State.MERGED and is_undone and not is_signed(copy.document):
+            take_out(uow.session, copy, before, around)
+        if reply.outcome != State.DECLINED and not repeats:
             source = province_of(uow.session, copy.document, row)
             origin = Origin(plan=source.plan_key, edition=row.edition, uid=row.uid, offer=row.sha256)
-            with_parts = reply.with_parts or reply.outcome == State.TAKEN
             into = _work_in(uow, copy, row, origin, every, into=into, with_parts=with_parts)
-        left = before.into if before is not None and before.into != into else ""
-        around = [*every, *offers_to(uow.session, copy.document, Offer.into == left)] if left else every
-        is_undone = before is row or into is not None  # to decline a later offer leaves the earlier one as it is
-        if before and left and before.state == State.MERGED and is_undone and not is_signed(copy.document):
-            take_out(uow.session, copy, before, around)
         is_bare = (
             into is not None and reply.outcome == State.MERGED and not parts_from(copy.part(into), into, row, every)
         )
-        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare)
+        _keep(uow, copy, row, State(reply.outcome), reason=reason, into=into, is_bare=is_bare, repeats=repeats)
         return left if left and any(left_in(copy.part(left), left, row, around)) else ""
+
+
+def _repeats(uow: UnitOfWork, content: Content, offered: Offered, every: Sequence[Offered], reply: Reply) -> bool:
+    """Tell whether the plan has an offer as a reply would put it there, whatever was written in it since."""
+    row = offered.row
+    if (offered.state, row.into) != (reply.outcome, reply.into):
+        return False
+    has = {one.derived_from.uid for one in parts_from(content, row.into, row, every) if one.derived_from}
+    wanted = {one.uid for one in sealed_with(uow.session, row).within(row.uid)[1:] if reply.with_parts}
+    return offered.state is State.TAKEN or has == wanted
 
 
 def derive(uow: UnitOfWork, plan_key: str, origin: Origin) -> str:
@@ -170,11 +183,13 @@ def _keep(
     reason: str,
     into: str | None,
     is_bare: bool = False,
+    repeats: bool = False,
 ) -> None:
     project = copy.find(into) if into is not None else None
     row.state, row.reason, row.turn = outcome, reason, row.turn + 1
     row.into, row.into_name = (project.uid, " ".join(project.body.name.split())) if project else ("", "")
-    row.answered_at, row.answered_by = uow.now, uow.actor.id
+    if not repeats:  # by this moment it is known what the answer has brought, and into which edition
+        row.answered_at, row.answered_by = uow.now, uow.actor.id
     uow.session.flush()
     copy.leaving.forget()
     tell_of_offers(uow.session, province_of(uow.session, copy.document, row), [row], now=uow.now, is_bare=is_bare)

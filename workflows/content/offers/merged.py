@@ -32,8 +32,9 @@ def parts_from(content: Content, into: str, row: Offer, offers: Sequence[Offered
 
 
 def left_in(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> tuple[list[Item[Body]], set[str]]:
-    """Return the parts and the provinces that a project still has of an offer."""
-    return parts_from(content, into, row, offers), _provinces_from(content, into, row, offers)
+    """Return the parts and provinces that a project still has of an offer; of the one that holds it, the parts."""
+    provinces = _provinces_from(content, into, row, offers) if into != row.into else set()
+    return parts_from(content, into, row, offers), provinces
 
 
 def _provinces_from(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> set[str]:
