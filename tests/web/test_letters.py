@@ -37,6 +37,7 @@ from workflows.plans.recorded import recorded_in
 
 UNIT = "TH-52"
 PLANNER, GOVERNOR = f"province_strategy@{UNIT}", f"governor@{UNIT}"
+SITE = "https://plan52.example"
 HEAD = {"address": "ศาลากลางจังหวัดลำปาง\r\nถนนวชิราวุธดำเนิน", "prefix": "ลป 0017.2/", "owner": "สำนักงานจังหวัด"}
 
 
@@ -48,7 +49,7 @@ def _without_typesetter(monkeypatch: pytest.MonkeyPatch) -> None:
 
 @pytest.fixture
 def story(database_url: str, tmp_path: Path) -> Iterator[Bodies]:
-    product = Product(database_url, tmp_path)
+    product = Product(database_url, tmp_path, site_url=SITE)
     yield Bodies(product, tmp_path / "files")
     product.close()
 
@@ -126,7 +127,9 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     (theirs,) = html.fromstring(story.page(owed).text).xpath("//*[@data-letter-kind]//a[@download]/@href")
     agency = story.browser(owed.candidate_groups[0])
     request, due = file_at(agency, theirs), Style().day(owed.due_at.date())
-    assert lacks(request, "๑. ผลผลิตปี 2568\n๒. น้ำท่วม", f"ภายในวันที่ {due}", f"({governor})", "ถนนวชิราวุธดำเนิน") == []
+    assert (
+        lacks(request, "๑. ผลผลิตปี 2568\n๒. น้ำท่วม", f"ที่ {SITE} ภายในวันที่ {due}", f"({governor})", "ถนนวชิราวุธดำเนิน") == []
+    )
     assert (letter("data-request"), is_marked(request)) == (request, False)
     page = planner.get(letters)
     assert hashlib.sha256(request).hexdigest() in page.text
@@ -164,6 +167,8 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     assert lacks(letter("invitation"), "ที่ ลป ๐๐๑๗.๒/ว ๘๑๒", f"{when} ณ หอประชุม และผ่านสื่อ", f"({governor})") == []
     assert lacks(letter("invitation"), "เรียน ผู้แทนภาคประชาสังคม (ตามบัญชี", "ซึ่งเข้าร่วมได้ทาง https://meet.example/1") == []
     assert lacks(letter("agenda"), when, "ฉบับที่ ๑") + lacks(letter("invited"), "๒\nนางขาด ประชุม\nภาคประชาสังคม") == []
+    assert lacks(letter("agenda"), "ณ หอประชุม และผ่านสื่อ") + lacks(letter("minutes"), "ณ หอประชุม และผ่านสื่อ") == []
+    assert "ครั้งที่" not in said_in(letter("minutes")), "nobody numbers a consultative meeting"
     came = zip(story.task("hold_meeting", UNIT).variables["invited"], ("represented", "absent"), strict=True)
     minutes = {"held_on": meeting["meeting_date"], "summary": "เห็นด้วย", "uninvited": [{"name": "นายจร"}]}
     minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
@@ -189,26 +194,30 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     secretary = story.task("committee_resolution", UNIT)
     assert "หัวหนังสือ" not in story.page(secretary).text
     assert "ผู้กำหนดหัวหนังสือคือ" in story.browser(secretary.candidate_groups[0]).get(letters).text
+    assert lacks(letter("committee-agenda"), "รับรองรายงานการประชุม\nระเบียบวาระที่ ๓", "ฉบับที่ ๑\nระเบียบวาระที่ ๕") == []
     resolved = story.do(
         "committee_resolution",
-        MEETING | {"observations": "เพิ่มแผนที่", "meeting_time": "13:30", "place": "ห้องเวียงละกอน"},
+        MEETING | {"observations": "1. เพิ่มแผนที่", "meeting_time": "13:30", "place": "ห้องเวียงละกอน"},
         "return",
         unit=UNIT,
         comment="ขาด",
     )
-    assert lacks(letter("resolution"), "มติ ส่งกลับแก้ไข", "๑. เพิ่มแผนที่", "ฉบับที่ ๑") == []
+    assert lacks(letter("resolution"), "มติ ส่งกลับแก้ไข", "1. เพิ่มแผนที่", "ฉบับที่ ๑") == []
     with story.engine.unit_of_work(story.actor(resolved)) as uow:
-        said = MEETING | {"meeting_no": "2/2568", "outcome": "return", "comment": "ขาด", "observations": "เพิ่มแผนที่"}
+        said = MEETING | {"meeting_no": "2/2568", "outcome": "return", "comment": "ขาด", "observations": "1. เพิ่มแผนที่"}
         correct(uow, resolved, recorded_in(uow.session, resolved.id)[0].standing.id, said, why="พิมพ์ผิด")
     assert lacks(letter("resolution"), "ครั้งที่ ๒/๒๕๖๘", "เนื่องจาก พิมพ์ผิด") == []
-    assert lacks(letter("answers"), "เพิ่มแผนที่") == []
+    assert lacks(letter("answers"), "๑\nเพิ่มแผนที่") == []
     answers = [{"id": 1, "how": "answered", "proof": "หน้า 12"}]
     amended = {"edition": story.upload(UNIT), "substance_changed": False, "document_number": "900"}
     assert "v:document_number" in fields_of(story.page(story.task("amend", UNIT)))
     story.do("amend", amended | {"remark_answers": answers}, unit=UNIT)
     assert lacks(letter("answers"), "ที่ ลป ๐๐๑๗.๒/๙๐๐", "อ้างถึง มติคณะกรรมการ", "(นายรอง ลงนาม) รองผู้ว่าราชการจังหวัด") == []
     assert lacks(letter("answers"), "เรียน ประธานคณะกรรมการ", "ฉบับที่ ๒", "ชี้แจงแล้ว\nหน้า 12") == []
+    _the_second_agenda_goes_out_ahead(story, f"{letters}/committee-agenda.docx")
     story.do("committee_resolution", MEETING | {"meeting_no": "3/2568"}, "approve", unit=UNIT)
+    assert [planner.get(letters).text.count(f"ใบแจ้งมติ · ประชุมครั้งที่ {one}/2568<") for one in (2, 3)] == [2, 2]
+    assert "ส่งกลับแก้ไข" not in said_in(letter("committee-agenda", f"?task={resolved.id}"))
     for_all = ["agenda", "invitation", "data-request"]
     assert kinds(story.browser("nesdc@TH").get(letters).text) == for_all
     assert lacks(letter("submission"), "ที่ ลป ๐๐๑๗.๒/...", "ฉบับที่ ๒") == []
@@ -255,6 +264,18 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     unknown = ("minutes.pdf", "invited.pdf", "agenda.odt", "memo.pdf", "agenda.pdf?task=x")
     assert {agency.get(f"{letters}/{one}").status_code for one in unknown} == {404}
     assert "รายงานการประชุม.docx" in planner.get(f"/plans/{story.key(UNIT)}/files/readers").text
+
+
+def _the_second_agenda_goes_out_ahead(story: Bodies, address: str) -> None:
+    task = story.task("committee_resolution", UNIT)
+    secretary, before = story.browser(task.candidate_groups[0]), "ครั้งที่ ๒/๒๕๖๘ เมื่อวันที่ ๒๐ มิถุนายน ๒๕๖๘"
+    story.post(task, "/claim", {})
+    assert is_marked(file_at(secretary, address))
+    ahead = {"v:meeting_date:day": "20", "v:meeting_date:month": "4", "v:meeting_date:year": "2569"}
+    story.post(task, "/draft", fields_of(story.page(task)) | ahead)
+    agenda = file_at(secretary, address)
+    told = (f"รับรองรายงานการประชุม\nรายงานการประชุม {before}", f"ส่งกลับแก้ไขในการประชุม{before} โดยมีข้อสังเกต ๑ ข้อ")
+    assert (is_marked(agenda), lacks(agenda, "๒๐ เมษายน ๒๕๖๙", *told)) == (False, [])
 
 
 def test_a_wording_is_previewed_on_a_real_plan_by_both_and_holds_for_its_cycles(

@@ -71,9 +71,11 @@ class Row:
     kept: KeptLetter | None
 
     @property
-    def name(self) -> LazyString:
-        """What it is called."""
-        return NAMES[self.letter.kind]
+    def name(self) -> str:
+        """What it is called; that of a body with the number of its meeting."""
+        name, decision = str(NAMES[self.letter.kind]), self.letter.decision
+        met = decision.meeting_no if decision is not None else ""
+        return f"{name} · {_('meeting %(number)s', number=met)}" if met else name
 
     def address(self, suffix: str, *, show: bool = False) -> str:
         """Return that of one of its files."""

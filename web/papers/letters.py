@@ -94,10 +94,10 @@ def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasi
 
 def _answer_draft(it: Occasion, suffix: str) -> Response:
     with reading() as read:
-        order = order_of(read, _as_typed(read, it))
+        order = order_of(read, _as_typed(read, it), site=composition().settings.site_on_paper)
     with ONE_AT_A_TIME:
         made = order.print(suffix)[0][suffix]
-    return answer_letter(it.document, it.kind, suffix, made, is_draft=True)
+    return answer_letter(it.document, it.kind, suffix, made, is_draft=order.facts.is_draft)
 
 
 def _as_typed(read: Reading, it: Occasion) -> Occasion:
@@ -114,7 +114,7 @@ def _as_typed(read: Reading, it: Occasion) -> Occasion:
 
 def _print(it: Occasion, *, replaces: int | None = None) -> int:
     with reading() as read:
-        order = order_of(read, it, anew=replaces is not None)
+        order = order_of(read, it, anew=replaces is not None, site=composition().settings.site_on_paper)
     with ONE_AT_A_TIME:
         files, style = order.print(*SUFFIXES)
     return transact(lambda uow: keep_letter(uow, it, files, (style.version, order.letterhead), replaces=replaces))

@@ -14,7 +14,7 @@ from flask_login import current_user
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, composition, reading
 from web.papers.letter_page import NAMES, answer_letter, readable_letters
 from web.papers.page import FORMATS
 from web.papers.views import ONE_AT_A_TIME, answer_paper
@@ -76,9 +76,9 @@ def _of_letter(style: Style, plan: str, kind: LetterKind, suffix: str) -> Respon
         document = visible_document(read, current_user, plan)
         if not (found := readable_letters(read, document, kind)):
             return str(_("This plan has no such letter yet. Choose another plan or letter."))
-        facts = replace(order_of(read, found[-1], anew=True).facts, is_draft=True)
+        order = order_of(read, found[-1], anew=True, site=composition().settings.site_on_paper)
     with ONE_AT_A_TIME:
-        made = printed_letter(suffix, facts, style)
+        made = printed_letter(suffix, replace(order.facts, is_draft=True), style)
     return answer_letter(document, kind, suffix, made, is_draft=True)
 
 

@@ -24,11 +24,12 @@ from workflows.papers.occasions import (
 from workflows.plans.documents import find_edition
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Consultation, Decision, Observation, Sending
+from workflows.plans.models.decision import STANDS
 from workflows.plans.package import names_in, package_of
 from workflows.plans.printing import roles_among, stand_ins
 from workflows.plans.states import NATIONAL, Body, FileRole, Level, Outcome, Subject
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.values import day, lines, number, points_of, rows, text, time_of_day
+from workflows.plans.values import day, lines, number, points_of, rows, text, time_of_day, without_marker
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
 if TYPE_CHECKING:
@@ -61,7 +62,25 @@ def of_resolution(read: UnitOfWork, it: Occasion) -> Found:
     if it.task.element_id == REVIEWING:
         return {**said, "เรื่อง": f"การพิจารณาทบทวน{it.document.title}"}, ()
     put = f"{'' if it.is_national else 'ร่าง'}{it.document.title} ฉบับที่ {edition_of(read, it) or BLANK}"
-    return {**said, "เรื่อง": put, "วันรับฟัง": _heard(read, it)}, ()
+    return {**said, "เรื่อง": put, "วันรับฟัง": _heard(read, it), **_met_before(read, it)}, ()
+
+
+def _met_before(read: UnitOfWork, it: Occasion) -> dict[str, str]:
+    """Return for an agenda the last meeting in which the committee had the plan, and whether that returned it."""
+    if it.kind is not LetterKind.COMMITTEE_AGENDA:
+        return {}
+    its = (Decision.document_id == it.document.id, Decision.body == committee_of(it.document), STANDS)
+    before = (Decision.subject == Subject.PLAN, Decision.task_id != it.task.id, Decision.at <= it.at)
+    wanted = select(Decision).where(*its, *before, Decision.outcome.in_(WORDS))
+    if (last := read.session.scalar(wanted.order_by(Decision.id.desc()).limit(1))) is None:
+        return {}
+    is_same = last.meeting_no == (
+        it.decision.meeting_no if it.decision else meeting_number(text(it.given, "meeting_no"))
+    )
+    said = {"การประชุมครั้งก่อน": "" if is_same else _meeting(last)}
+    if last.outcome == Outcome.RETURN:
+        said |= {"การประชุมที่ส่งกลับ": _meeting(last), "จำนวนข้อสังเกต": str(len(points_of(last.remarks)) or "")}
+    return said
 
 
 def of_submission(read: UnitOfWork, it: Occasion) -> Found:
@@ -110,9 +129,13 @@ def _decided(one: Decision) -> dict[str, str]:
     return {**met, "มติ": one.word or usual, "เหตุผล": one.comment}
 
 
+def _meeting(one: Decision) -> str:
+    number_ = f"ครั้งที่ {one.meeting_no} " if one.meeting_no else ""
+    return f"{number_}เมื่อวันที่ {day_words(one.meeting_date or day_of(one.at))}"
+
+
 def _cited(one: Decision) -> str:
-    number_ = f" ครั้งที่ {one.meeting_no}" if one.meeting_no else ""
-    return f"มติ{BODIES.get(one.body, '')}{number_} เมื่อวันที่ {day_words(one.meeting_date or day_of(one.at))}"
+    return f"มติ{BODIES.get(one.body, '')} {_meeting(one)}"
 
 
 def _heard(read: UnitOfWork, it: Occasion) -> str:
@@ -138,7 +161,7 @@ def of_answers(read: UnitOfWork, it: Occasion) -> Found:
     }, [
         {
             "ชื่อ": BODIES.get(one.body, ""),
-            "ความเห็น": one.text,
+            "ความเห็น": without_marker(one.text),
             "ผล": WORDS.get(text(given[one.id], "how"), ""),
             "คำชี้แจง": text(given[one.id], "proof"),
         }

@@ -51,7 +51,7 @@ _MOST: Final = 5_000
 _CIRCULARS: Final = frozenset({LetterKind.DATA_REQUEST, LetterKind.INVITATION, LetterKind.INVITED})
 
 
-def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
+def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Facts:
     """Return all that a letter may name; its number is that of its day, whatever the `head`."""
     session, document = read.session, it.document
     cycle, typed_day = session.get_one(Cycle, document.cycle_id), day(it.given, "document_date")
@@ -73,12 +73,15 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead) -> Facts:
         "ติดต่อ": head.contact,
         **dict(zip(("ผู้ลงนาม", "ตำแหน่ง", "ผู้บันทึก", "ตำแหน่งผู้บันทึก"), (*signer, *writer), strict=True)),
         "หนังสือเวียน": f"{canonical(cycle.circular_number)}{circular_date}" if cycle.circular_number else "",
+        "ที่อยู่ระบบ": site,
         **_of_edition(read, it),
     }
     own, listed = _FINDERS[it.kind](read, it)
     counted = [{"ลำดับ": str(place), **row} for place, row in enumerate(listed, 1)]
     emblem = b"" if it.is_national else head.emblem
-    return Facts(kind=it.kind, said={**said, **own}, rows=counted, day=dated, is_draft=it.is_draft, emblem=emblem)
+    is_called = it.kind is LetterKind.COMMITTEE_AGENDA and day(it.given, "meeting_date") is not None
+    is_draft = it.is_draft and not is_called  # an agenda goes out before its meeting
+    return Facts(kind=it.kind, said={**said, **own}, rows=counted, day=dated, is_draft=is_draft, emblem=emblem)
 
 
 def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:

@@ -155,11 +155,11 @@ def reads_letter(reader: Reader, it: Occasion) -> bool:
     return reader is Reader.REVIEWER and (has_gone_up or (handed_in is not None and it.at <= handed_in))
 
 
-def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False) -> LetterOrder:
+def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False, site: str = "") -> LetterOrder:
     """Return what a letter is printed from: in the version and letterhead of its day, or `anew` of today."""
     at = read.now if anew else it.at
     head = letterhead_of(read.session, it.document, at)
-    return LetterOrder(facts_of(read, it, head), styles_for(read.session, it.document, at=at), head.id)
+    return LetterOrder(facts_of(read, it, head, site), styles_for(read.session, it.document, at=at), head.id)
 
 
 def wording_of(read: UnitOfWork, it: Occasion) -> tuple[Said, list[Block]]:

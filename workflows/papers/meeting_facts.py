@@ -74,6 +74,7 @@ def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]
         "วันประชุม": day_words(met),
         "เวลาประชุม": time_words(time_of_day(it.given, "began_at") or called),
         "สถานที่": held.place or BLANK,
+        "วิธีประชุม": _CHANNELS.get(held.channel, ""),
     }
 
 

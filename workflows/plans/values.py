@@ -115,6 +115,12 @@ def has_marker(point: str) -> bool:
     return any(mark.match(point.lstrip()) for mark in (_NUMBER, _BULLET))
 
 
+def without_marker(point: str) -> str:
+    """Return a point without its own number or bullet, for a table that counts its rows."""
+    found = _NUMBER.match(point) or _BULLET.match(point)
+    return point[found.end() :].lstrip(".) ") if found else point
+
+
 def _is_below(line: str, point: str) -> bool:
     """Tell whether a line begins a sub-point of a numbered point: 2.5 below 1 is an amount."""
     found = _SUB_POINT.match(line)
