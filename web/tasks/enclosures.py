@@ -167,10 +167,11 @@ def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     """Return what the signature will ask for, and what it costs to add late what only an edition can hold."""
     if not roles:
         return ""
+    heard = _("Minutes of the consultative meeting")  # a committee has minutes of its own
     told = [
         _(
             "Not with this edition yet: %(names)s. They are asked for when the plan is signed.",
-            names=labels.file_roles(roles, level),
+            names=", ".join(heard if role is FileRole.MINUTES else labels.file_role(role, level) for role in roles),
         )
     ]
     if bound := [role for role in roles if role not in ALSO_OF_THE_PLAN]:
