@@ -11,7 +11,7 @@ from typing import Final
 
 from workflows.thai import BUDDHIST_ERA, MONTHS
 
-SHIPPED: Final = "2571.9"
+SHIPPED: Final = "2571.10"
 """The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
