@@ -19,12 +19,27 @@ from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identitie
 from tests.support.turns import in_turn, one_of_each
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
-from web.core.access_terms import EVERYBODY, SEES, Answer, Line, Route, Thing
+from web.core.access_terms import (
+    CYCLE_DESK,
+    EVERYBODY,
+    GUESTS,
+    NATION,
+    OVERSEERS,
+    REGION,
+    SEES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+)
 from web.core.route_guards import Kind, access_of
 from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
+CIRCLES = dict.fromkeys(GUESTS, "partners") | dict.fromkeys((NATION | REGION) - OVERSEERS - CYCLE_DESK, "bodies")
+"""Roles that take turns where they are answered alike; every other standing is a circle of its own."""
 NOT_THERE = {Thing.UNKNOWN, Thing.UNKNOWN_PLAN}
+LET_IN = {Answer.YES, Answer.CHECKED}
 _Case = TypeVar("_Case")
 FEW = 6  # where no more are let in to the first object, each of them is asked
 _ASKED = re.compile(r"(?<![\w-])[\w-]*(?:TH-\d\d|NU1|FY\d{4}-NEW)[\w-]*|\b\d+\b")
@@ -79,25 +94,31 @@ def role_now(who: Identity) -> str:
 
 
 def taking_part(route: Route) -> list[Identity]:
-    """Return somebody of each standing; of outsiders one for each answer that their role would get at home."""
-    first = route.lines[0]
-    return one_of_each(
-        identities(), route.method + route.endpoint, kind=lambda who: (who.standing, first.answer(who.role))
-    )
+    """Return somebody of each circle for each row of answers; of outsiders one for each answer to their role at home."""
+
+    def kind(who: Identity) -> tuple[object, ...]:
+        answers = (line.answer(who.standing) for line in route.lines)
+        return CIRCLES.get(who.standing, who.standing), route.lines[0].answer(who.role), *answers
+
+    return one_of_each(identities(), route.method + route.endpoint, kind=kind)
 
 
 def speakers(walls: Walls, route: Route, line: Line, chosen: list[Identity]) -> list[Identity]:
-    """Return one for all who are answered alike, both here and for the first object; in full all."""
+    """Return for each answer one who is let in to the first object, and one who is not; in full all."""
     rule, first = rule_of(walls.product.app, route), route.lines[0]
     return one_of_each(
         (who for who in chosen if address_of(walls, who, rule, line.thing)),
         route.endpoint + route.method,
-        kind=lambda who: (line.answer(who.standing), first.answer(who.standing), is_kept_out(walls, route, who)),
+        kind=lambda who: (
+            line.answer(who.standing),
+            first.answer(who.standing) in LET_IN,
+            is_kept_out(walls, route, who),
+        ),
     )
 
 
 def asking(walls: Walls, route: Route) -> Iterator[tuple[Line, Identity]]:
-    """Yield who asks for what. In short: for the first object each standing that is refused, for the others speakers."""
+    """Yield who asks for what. In short: for the first object each circle that is refused, for the others speakers."""
     chosen, first = taking_part(route), route.lines[0]
     let_in = [who for who in chosen if first.answer(who.standing) is Answer.YES]
     resting = resting_of(let_in, route.endpoint + first.thing, every=8) if len(let_in) > FEW else set()
@@ -163,9 +184,10 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
     ]
     unknown: dict[str, object] = {}
     foreign: list[tuple[Identity, Thing, object]] = []
+    asked = list(asking(walls, route))
     # A declaration refuses roles whatever they ask for, wherever they are: those of these who ask take turns.
-    refused = resting_of(sorted({role_now(who) for who in kept_out}), route.method + route.endpoint, every=6)
-    for line, who in asking(walls, route):
+    refused = resting_of(sorted({role_now(who) for _, who in asked if who in kept_out}), route.endpoint, every=6)
+    for line, who in asked:
         if who in kept_out and role_now(who) in refused:
             continue
         answer = ask(walls, route, line, who)
@@ -179,7 +201,7 @@ def test_the_answers_are_those_of_the_table(walls: Walls, route: Route) -> None:
             wrong.append(f"{line.thing} as {who.name}: {got} ({answer.status_code}) instead of {expected}")
         if walls.has_changed():
             walls.restore()
-            if (route.method == "GET" and route.trace is None) or got not in {Answer.YES, Answer.CHECKED}:
+            if (route.method == "GET" and route.trace is None) or got not in LET_IN:
                 allowed = got is Answer.CONFLICT and route.endpoint == "tasks.complete"  # keeps what was typed
                 if not allowed:
                     wrong.append(f"{line.thing} as {who.name}: {got}, and yet something was written")
