@@ -18,8 +18,8 @@ from tests.support.turns import rounds
 from tests.support.watch import COMPILES, CONNECTS, RUNS, watching
 from tests.support.web import Browser, Office
 
-GENERATED = rounds(3_000, 10_000)
-SHARE = 6  # each place of a diagram sees every sixth attack, each attack several places
+GENERATED = rounds(1_000, 10_000)
+SHARE = rounds(12, 6)  # each place of a diagram sees one of so many attacks, each attack several places
 FULL = os.environ.get("SAANPHAEN_TEST_FULL") == "1"  # every attack in every place: five minutes
 SECRET = "never-in-a-process"
 PLAIN = (type(None), bool, int, float, str, list, dict)

@@ -33,7 +33,8 @@ class Size:
 
 
 FULL = Size(kills=200)
-SHORT = Size(kills=rounds(3, 6), runs=12, clients=4)  # with the seed of the tests, a worker is among them
+# With the seed of the tests, a worker is among the killed. PostgreSQL has tests/integration/engine/test_killed.py.
+SHORT = Size(kills=rounds(3, 6), runs=12, clients=4, stores=STORES[: rounds(1, 2)])
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:

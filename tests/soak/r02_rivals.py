@@ -20,6 +20,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
+from tests.support.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "two workers, two schedulers, rival people"
@@ -36,26 +37,30 @@ class Size:
     rounds: int
     people: int = 8
     ahead: float = 4.0  # seconds in which the timers are made, before they fall due
+    stores: tuple[str, ...] = STORES
 
 
 FULL = Size(timers=500, timer_rounds=10, claims=300, units=76, rounds=20)
-SHORT = Size(timers=20, timer_rounds=1, claims=6, units=8, rounds=1, people=4, ahead=1.5)
+# SQLite lets one write at a time; its rivals are those of R1 and R3.
+SHORT = Size(
+    timers=20, timer_rounds=1, claims=6, units=8, rounds=1, people=4, ahead=1.5, stores=STORES[-rounds(1, 2) :]
+)
 
 
 def run(place: Place, size: Size, seed: int, tell: Tell = silent) -> Outcome:
     """Let rivals at the same work, on each store."""
     outcome = Outcome(
         f"{size.timers} timers × {size.timer_rounds}, {size.claims} claims by {size.people},"
-        f" {size.units} units × {size.rounds} by {size.people}, on {len(STORES)} stores",
+        f" {size.units} units × {size.rounds} by {size.people}, on {len(size.stores)} stores",
         "",
     )
     figures = []
     steps = size.timer_rounds + 1 + size.rounds
-    for number, store in enumerate(STORES):
+    for number, store in enumerate(size.stores):
         url = place.database(store, f"r2-{store}")
 
         def told(done: int, before: int = number * steps) -> None:
-            tell(before + done, len(STORES) * steps)
+            tell(before + done, len(size.stores) * steps)
 
         with Site(url, place.home(f"r2-{store}")) as site:
             rivals = Rivals(site, size, outcome, store)
