@@ -15,12 +15,14 @@ from sqlalchemy.orm import Session
 from engine import Variables
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
+from tests.support.driven_once import know_engine, known_ways
 from tests.support.made_once import fill_once
 from workflows.calendar import end_of, read_period
 from workflows.install import deploy_definitions, open_with
 from workflows.plans.parties import Party
 from workflows.plans.values import as_day
 
+__all__ = ["known_ways"]
 ROLES = (
     "agency",
     "cabinet",
@@ -72,6 +74,8 @@ def begun_story(database_url: str, folder: Path, **parts: Any) -> Iterator[Story
 
     fill_once(database_url, "story", deploy)
     engine = open_engine()
+    if parts.keys() == {"calendar", "working_days"} and isinstance(parts["calendar"], EveryDayWorks):
+        know_engine(engine, database_url, parts["working_days"])
     yield Story(engine, clock, folder / "files")
     engine.close()
 

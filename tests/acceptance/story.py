@@ -11,6 +11,7 @@ from sqlalchemy import func, select
 
 from engine import Actor, ProcessEngine, Task
 from tests.support.clock import ManualClock
+from tests.support.driven_once import driven_once
 from workflows.files.store import DirectoryStore
 from workflows.papers.press import Press
 from workflows.plans import commands
@@ -40,9 +41,11 @@ class Story:
     def __init__(self, engine: ProcessEngine, clock: ManualClock, files: Path) -> None:
         self.engine = engine
         self.clock = clock
+        self.files = files
         self.store = DirectoryStore(files)
         self.cycle = ""
 
+    @driven_once
     def open_cycle(self, *units: str, kind: CycleKind = CycleKind.REVISION, year: int = 2570) -> str:
         """Open a cycle for these units of NU1 and bring it to the circular."""
         self.cycle = self.begin_cycle(year, *units, kind=kind)
@@ -126,6 +129,7 @@ class Story:
             read.session.expunge(found)
             return found
 
+    @driven_once
     def to_draft(self, unit: str) -> None:
         """Bring a revised edition of a province to its draft task."""
         self.do("decide_review", MEETING, "revise", unit=unit)
@@ -135,17 +139,20 @@ class Story:
         self.do("analysis", {"summary": "วิเคราะห์"}, unit=unit)
         self.do("survey", {"respondents": 10, "summary": "สำรวจ"}, unit=unit)
 
+    @driven_once
     def to_committee(self, unit: str) -> None:
         """Bring a revised edition without change of substance to the committee."""
         self.to_draft(unit)
         self.do("draft", {"edition": self.upload(unit), "substance_changed": False}, unit=unit)
 
+    @driven_once
     def to_review(self, unit: str) -> None:
         """Bring a province's plan to the national review."""
         self.to_committee(unit)
         self.do("committee_resolution", MEETING, "approve", unit=unit)
         self.do("sign_submission", LETTER, "sign", unit=unit)
 
+    @driven_once
     def consult(self, unit: str, *, disposition: str = "declined") -> None:
         """Hold a consultation with one opinion."""
         invitations = [{"sector": "civil", "name": "เครือข่ายลุ่มน้ำ"}]

@@ -13,6 +13,7 @@ from sqlalchemy import delete
 
 from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
+from tests.support.driven_once import driven_once, know_engine
 from tests.support.made_once import fill_once
 from tests.support.web import Browser
 from web import create_app
@@ -58,6 +59,8 @@ class Product:
         if not prepared:
             fill_once(database_url, ("product", morning), lambda: _prepare(database_url, self.clock))
         self.engine = install.open_engine(database_url, clock=self.clock)
+        self.files = data_dir / "files"
+        know_engine(self.engine, database_url, Product)
         settings = Settings(database_url=database_url, data_dir=data_dir, secret_key="k" * 40, demo=True, **given)
         self.app: Flask = create_app(settings, engine=self.engine, people=OrganizationDirectory())
 
@@ -81,6 +84,7 @@ class Product:
         assert answer.status_code == 303, answer.text
         return browser
 
+    @driven_once
     def open_cycle(self, units: Sequence[str], *, fiscal_year: int = 2571) -> str:
         """Open a cycle of new plans and bring it to the circular; returns its code."""
         with self.engine.unit_of_work(self.holder(NESDC).actor) as uow:

@@ -12,8 +12,11 @@ from flask_babel import Babel
 from engine import Task
 from tests.support.bpmn import process
 from tests.support.drafting import open_drafting, prepare_drafting
+from tests.support.driven_once import known_ways
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
+
+__all__ = ["known_ways"]
 
 
 @pytest.fixture

@@ -13,6 +13,7 @@ from lxml import html
 from openpyxl import load_workbook
 
 import web
+from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.task_forms import form, typed
 from tests.web.test_acts_that_others_feel import LAMPHUN, PLANNER, begin, filled
@@ -24,6 +25,7 @@ from web.core.spreadsheet_writer import Sheet, as_file
 GOVERNOR = f"governor@{LAMPHUN}"
 
 
+@driven_once
 def to_the_meeting(product: Product) -> str:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

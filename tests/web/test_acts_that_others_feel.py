@@ -10,6 +10,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.test_shown_editions import to_the_draft
@@ -52,6 +53,7 @@ def begin(product: Product, key: str, element: str, position: str) -> tuple[Brow
     return browser, task
 
 
+@driven_once
 def to_the_minutes(product: Product) -> str:
     """Return a plan whose meeting is in ten days, with nobody invited."""
     key = to_the_draft(product)

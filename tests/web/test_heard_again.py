@@ -9,6 +9,7 @@ from lxml import html
 
 from tests.acceptance.story import A_PDF, LETTER
 from tests.support.bodies import MEETING, Bodies, fields_of
+from tests.support.driven_once import driven_once
 from tests.support.product import NESDC
 from tests.web.test_agendas import about, bodies
 from tests.web.test_what_bodies_record import BOTH, text_of
@@ -21,6 +22,7 @@ SUMMARY = "//*[@data-error-summary]"
 BY_19_MARCH = {"v:fix_by:day": "19", "v:fix_by:month": "3", "v:fix_by:year": "2569"}
 
 
+@driven_once
 def before_cabinet(bodies: Bodies, *more: str) -> None:
     bodies.open_cycle(*more, *BOTH)
     for unit in BOTH:

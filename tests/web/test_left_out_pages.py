@@ -7,6 +7,7 @@ from lxml import html
 
 from engine import ObstacleCode, RepairAct, RepairPlan, RepairStep
 from tests.support.drafting import LAMPANG
+from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.repairs import WHY, hidden
 from tests.web.for_two.test_authority_for_two import AUDITOR
@@ -67,6 +68,7 @@ def _token(product: Product, run: str, element: str) -> str:
     return next(one.id for one in product.engine.tokens(run) if one.element_id == element)
 
 
+@driven_once
 def _to_invitation(product: Product) -> str:
     """Bring the plan to the signature of its invitation; return the run of the plan."""
     run = product.task(LAMPANG, "draft").instance_id

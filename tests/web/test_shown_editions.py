@@ -9,6 +9,7 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.driven_once import driven_once
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.plans.documents import get_document, get_edition, seal
@@ -40,6 +41,7 @@ def upload(product: Product, key: str, name: str) -> None:
     assert answer.status_code == 303
 
 
+@driven_once
 def to_the_draft(product: Product) -> str:
     """Bring a revised plan to where its first edition can be sent on; returns its key."""
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"

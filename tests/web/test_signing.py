@@ -13,6 +13,7 @@ from lxml import html
 from sqlalchemy import update
 
 from engine import SYSTEM, Actor, TaskState
+from tests.support.driven_once import driven_once
 from tests.support.letters import letters_of_all
 from tests.support.product import Product
 from tests.web.test_data_and_invitation import at, words
@@ -50,6 +51,7 @@ def plan_meeting(product: Product, key: str, days: int, place: str = "หอป�
     product.act(key, "plan_meeting", meeting)
 
 
+@driven_once
 def to_the_signature(product: Product) -> str:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

@@ -14,6 +14,7 @@ from engine import Task
 from tests.acceptance.story import LETTER
 from tests.acceptance.story import MEETING as HELD
 from tests.support.bodies import MEETING, Bodies, fields_of, played
+from tests.support.driven_once import driven_once
 from tests.support.product import NESDC
 from workflows.plans.queries import observations
 from workflows.plans.states import FileRole
@@ -32,6 +33,7 @@ def _opened(bodies: Bodies) -> None:
     bodies.open_cycle(*BOTH)
 
 
+@driven_once
 def screened(bodies: Bodies) -> None:
     for unit in BOTH:
         bodies.to_review(unit)
