@@ -142,7 +142,7 @@ def warm_starts(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch)
 
 @pytest.fixture(scope="module")
 def blank_papers() -> Iterator[None]:
-    """For those who play a year and read no paper: tests/web/cli/test_demo.py prints those of the same year."""
+    """For those who play a year and read no paper: tests/web/cli/test_demo.py prints those of the same plans."""
     with pytest.MonkeyPatch.context() as patch:
         if not IN_FULL:
             patch.setattr(manuscripts, "printed", lambda *_given: b"paper")

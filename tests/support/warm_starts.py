@@ -28,6 +28,7 @@ from web.cli import NOUNS
 _ROOT: Final = Path(__file__).resolve().parents[2]
 _SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
 _MODULES: Final = ("web.cli", "web.cli.serve.floor", "web.cli.bench.completing", "tests.soak.harness.mutants")
+_COLD_ELSEWHERE: Final = {"demo", "init", "serve", "worker"}  # as installed, in tests/web/cli/test_demo.py
 _ADOPT_ORPHANS: Final = 36  # PR_SET_CHILD_SUBREAPER
 _ASIDE: Final = 500  # descriptors wait from here on until they get their numbers
 _start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-defined]
@@ -64,7 +65,8 @@ class Starter:
         popen._close_pipe_fds(*(asked[name] for name in pipes))
 
     def _is_first(self, arguments: list[str]) -> bool:
-        new = [mark for noun in NOUNS.keys() & arguments if not (mark := self._folder / f"{noun}.begun").exists()]
+        nouns = (NOUNS.keys() & arguments) - _COLD_ELSEWHERE
+        new = [mark for noun in nouns if not (mark := self._folder / f"{noun}.begun").exists()]
         for mark in new:
             mark.touch()
         return bool(new)

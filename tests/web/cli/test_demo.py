@@ -20,6 +20,7 @@ from sqlalchemy import select
 
 from tests.support.bpmn import process
 from tests.support.packed import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
+from tests.support.turns import IN_FULL
 from web.core.config.file import without_installation
 from workflows.install import open_engine
 from workflows.papers.models import Printing
@@ -28,6 +29,14 @@ from workflows.papers.models import Printing
 pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
 PATIENCE = 120.0
 OURS = (sys.executable, "-m", "web.cli")
+# As on the days when that year has not ended; tests/acceptance/test_demo.py loads it too.
+WITHOUT_LAST_YEAR = """
+import datetime as dt, types
+from web.cli import main
+from workflows.replay import fy2570
+fy2570.script_with_content = lambda: [types.SimpleNamespace(at=dt.datetime(9000, 1, 1, tzinfo=dt.UTC))]
+main()
+"""
 
 
 class Demo:
@@ -134,12 +143,21 @@ def filled(installed: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
         interrupted.ends()
     assert not (folder / "demo.db").exists()
 
-    with running(folder, program=[installed]) as demo:
-        page = sign_in_page(demo.port())
+    program = [installed] if IN_FULL else [installed.with_name("python"), "-c", WITHOUT_LAST_YEAR]
+    with running(folder, program=program) as demo:
+        port = demo.port()
+        page = sign_in_page(port)
         assert "ผู้ว่าราชการจังหวัดลำปาง" in page
-        demo.process.send_signal(signal.SIGTERM)
+        assert "สำนักงานจังหวัด" in page
+        wait_for(lambda: workers(folder) == 1)
+        for asked in (signal.SIGINT, signal.SIGTERM):  # one that it did not heed would end it with another status
+            demo.process.send_signal(asked)
+        started = time.monotonic()
         assert demo.ends() == 0
+    assert time.monotonic() - started < 30
+    assert is_free(port)
     assert sorted(path.name for path in folder.glob("demo.db*")) == ["demo.db"]
+    assert workers(folder) == 0  # it has said good-bye
     with closing(open_engine(f"sqlite:///{folder / 'demo.db'}")) as engine, engine.reading() as read:
         assert set(read.session.scalars(select(Printing.state))) == {"ready"}
     return folder
@@ -173,24 +191,7 @@ def test_an_installed_product_begins_an_installation(installed: Path, tmp_path: 
     assert (tmp_path / "data" / "saanphaen.db").is_file()
 
 
-def test_a_second_start_serves_with_its_worker_loads_nothing_and_ends_within_seconds(folder: Path) -> None:
-    written = (folder / "demo.db").stat().st_size
-
-    with running(folder) as demo:
-        port = demo.port()
-        assert "สำนักงานจังหวัด" in sign_in_page(port)
-        assert (folder / "demo.db").stat().st_size == written  # what a worker writes stands in the log beside it
-        wait_for(lambda: workers(folder) == 1)
-        demo.process.send_signal(signal.SIGINT)
-        started = time.monotonic()
-        assert demo.ends() == 0
-
-    assert time.monotonic() - started < 30
-    assert is_free(port)
-    assert workers(folder) == 0  # it has said good-bye
-
-
-def test_a_restart_keeps_what_administrators_changed_and_its_parts_end_even_when_it_is_killed(folder: Path) -> None:
+def test_a_restart_loads_nothing_keeps_what_was_changed_and_its_parts_end_even_when_it_is_killed(folder: Path) -> None:
     url = f"sqlite:///{folder / 'demo.db'}"
     engine = open_engine(url)
     with engine.reading() as read:
@@ -200,9 +201,11 @@ def test_a_restart_keeps_what_administrators_changed_and_its_parts_end_even_when
     assert changed != files["cluster-plan.bpmn"]
     engine.deploy(files | {"cluster-plan.bpmn": changed})
     engine.close()
+    written = (folder / "demo.db").stat().st_size
 
     with running(folder) as demo:
         port = demo.port()
+        assert (folder / "demo.db").stat().st_size == written  # what a worker writes stands in the log beside it
         demo.process.kill()
         demo.ends()
         wait_for(lambda: is_free(port), within=30)

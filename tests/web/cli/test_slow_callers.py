@@ -30,15 +30,22 @@ FORM = b"POST /sign-in HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-www-fo
 
 
 @pytest.fixture(scope="module")
-def site(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
+def served(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Site]:
     home = tmp_path_factory.mktemp("site")
     with Site(f"sqlite:///{home / 'saanphaen.db'}", home, web=1) as site:
         site.environment["SAANPHAEN_LOG_LEVEL"] = "INFO"
         with closing(open_engine(site.url, migrate=True)) as engine:
             hire(engine)
-        site.serve()
-        site.wait_until_it_answers()
         yield site
+
+
+@pytest.fixture
+def site(served: Site, warm_starts: None) -> Site:
+    """One for all tests; the first starts it."""
+    if not (served.home / "serve.log").exists():
+        served.serve()
+        served.wait_until_it_answers()
+    return served
 
 
 def call(site: Site, said: bytes) -> socket.socket:
