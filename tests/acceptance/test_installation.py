@@ -116,8 +116,9 @@ def _begin(site: Installation, database: str, mail: PostOffice) -> str:
 def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
     tmp_path: Path, new_database: Callable[[str], str], mail: PostOffice
 ) -> None:
+    database = new_database("first")
     with Installation(tmp_path / "site") as site:
-        administrator = site.sign_in_by(_begin(site, new_database("first"), mail))
+        administrator = site.sign_in_by(_begin(site, database, mail))
         everybody = {"area": "TH-52", "who": "all", "way": "paper", "here_only": "1"}  # this site has no other address
         slips = slips_of(administrator.post("/users/invite", everybody))
         assert sorted(slips) == sorted(str(name) for _, name, *_rest in STAFF[1:])
@@ -133,7 +134,12 @@ def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
         site.run("saanphaen backup everything.backup")
         backup = site.folder / "everything.backup"
     backup = _lose_the_machine_and_begin_anew(site, backup)
-    _october(_restored(backup, tmp_path / "elsewhere", new_database("second")))
+    if database.startswith("postgresql"):  # which was not lost, so that no backup has come into an empty place yet
+        site, database = Installation(tmp_path / "elsewhere"), new_database("second")
+        site.settings.write_text(f"SAANPHAEN_DATABASE_URL={database}\nSAANPHAEN_DATA_DIR={site.folder}\n", "utf-8")
+        site.run(f"saanphaen restore {backup}")
+    site.run("saanphaen audit verify")
+    _october(read_file(site.settings).settings["SAANPHAEN_DATABASE_URL"].value)
 
 
 def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
@@ -193,15 +199,6 @@ def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str
 def _text(letter: EmailMessage) -> str:
     body = letter.get_body(("plain",))
     return str(body.get_content()) if body is not None else ""
-
-
-def _restored(backup: Path, folder: Path, database: str) -> str:
-    """Bring a backup back into an empty place; returns its database."""
-    place = Installation(folder)
-    place.settings.write_text(f"SAANPHAEN_DATABASE_URL={database}\nSAANPHAEN_DATA_DIR={folder}\n", "utf-8")
-    place.run(f"saanphaen restore {backup}")
-    place.run("saanphaen audit verify")
-    return database
 
 
 def _october(database: str) -> None:

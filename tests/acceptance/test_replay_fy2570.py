@@ -5,6 +5,8 @@ from __future__ import annotations
 import datetime as dt
 import json
 import re
+from collections.abc import Iterator
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +14,7 @@ import pytest
 
 from tests.support.command import Command
 from tests.support.turns import IN_FULL
+from web.cli.bench.throwaway_postgres import Postgres
 from web.cli.replay import _watch
 from workflows.replay import ReplayResult
 
@@ -21,12 +24,41 @@ UNITS = {"NU1", "TH-50", "TH-51", "TH-52", "TH-58"}
 Told = dict[str, Any]
 
 
+@dataclass
+class Year:
+    """The year as it was played once by the command, into a database of its own."""
+
+    url: str
+    folder: Path
+    json: Told = field(default_factory=dict)
+    results: list[ReplayResult] = field(default_factory=list)
+    progress: list[tuple[int, int]] = field(default_factory=list)
+
+    def play(self) -> None:
+        def watch(playing: Any, _tell: object) -> ReplayResult:
+            self.results.append(_watch(playing, lambda done, total: self.progress.append((done, total))))
+            return self.results[0]
+
+        with pytest.MonkeyPatch.context() as patch:
+            patch.setattr("web.cli.replay._watch", watch)
+            answer = Command("sqlite://", self.folder)("replay", "fy2570", "--json", "--database-url", self.url)
+        assert answer.exit_code == 0
+        self.json = json.loads(answer.stdout)
+
+
 @pytest.fixture(scope="module")
-def result(tmp_path_factory: pytest.TempPathFactory) -> Told:
+def year(postgres: Postgres, tmp_path_factory: pytest.TempPathFactory) -> Iterator[Year]:
+    """On PostgreSQL: the demo plays the same year on SQLite."""
+    played = Year(postgres.create(), tmp_path_factory.mktemp("replay"))
+    played.play()
+    yield played
+    postgres.drop(played.url)
+
+
+@pytest.fixture
+def result(year: Year) -> Told:
     """What the command writes, which is JSON and nothing else."""
-    answer = Command("sqlite://", tmp_path_factory.mktemp("replay"))("replay", "fy2570", "--json")
-    assert answer.exit_code == 0
-    return dict(json.loads(answer.stdout))
+    return year.json
 
 
 def of(result: Told, **wanted: object) -> list[dict[str, object]]:
@@ -93,32 +125,40 @@ def _objects(command: Command, unit: str, *edition: str) -> dict[str, Any]:
     return {one["uid"]: one for one in said["content"]["objects"]}
 
 
-@pytest.mark.parametrize("kind", ["postgresql", "sqlite"] if IN_FULL else ["postgresql"])
-def test_the_same_year_is_told_as_a_table_and_kept_in_a_database_of_its_own(
-    result: Told, kind: str, tmp_path: Path, request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch
+def test_the_same_year_is_told_as_a_table_and_by_itself_played_in_memory(
+    year: Year, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    url = (
-        f"sqlite:///{tmp_path / 'year' / 'replay.db'}" if kind == "sqlite" else request.getfixturevalue("postgres_url")
-    )
-    command, kept = Command("sqlite://", tmp_path), Command(url, tmp_path)
-    told: list[tuple[int, int]] = []
     played: list[ReplayResult] = []
 
-    def watch(year: Any, _tell: object) -> ReplayResult:
-        played.append(_watch(year, lambda done, total: told.append((done, total))))
+    def watch(playing: Any, tell: Any) -> ReplayResult:
+        """In short only its first step is played."""
+        if not IN_FULL:
+            assert next(playing)[2].as_json() == year.json["steps"][0]
+            playing.close()
+        played.append(_watch(playing, tell) if IN_FULL else year.results[0])
         return played[0]
 
     monkeypatch.setattr("web.cli.replay._watch", watch)
 
-    answer = command("replay", "fy2570", "--database-url", url)
+    answer = Command("sqlite://", tmp_path)("replay", "fy2570")
 
-    assert played[0].as_json()["steps"] == result["steps"]
-    assert len(told) == len(played[0].steps)
-    assert all(0 < done <= total for done, total in told)
     assert answer.exit_code == 0
+    assert played[0].as_json()["steps"] == year.json["steps"]
     assert "ลงนามส่งแผน" in answer.stdout
     assert "2025-09-30 (first 2025-07-31)" in answer.stdout
     assert re.search(r"^Audit: \d+ entries, verified, every chain holds\.$", answer.stdout, re.MULTILINE)
+
+
+@pytest.mark.parametrize("kind", ["postgresql", "sqlite"] if IN_FULL else ["postgresql"])
+def test_the_year_is_kept_in_a_database_of_its_own(year: Year, result: Told, kind: str, tmp_path: Path) -> None:
+    if kind == "sqlite":
+        year = Year(f"sqlite:///{tmp_path / 'year' / 'replay.db'}", tmp_path)
+        year.play()
+        assert year.json["steps"] == result["steps"]
+    command, kept, url = Command("sqlite://", year.folder), Command(year.url, year.folder), year.url
+
+    assert len(year.progress) == len(result["steps"])
+    assert all(0 < done <= total for done, total in year.progress)
     again = command("replay", "fy2570", "--database-url", url)
     assert again.exit_code == 1
     assert "Expected a fresh database" in again.stderr
