@@ -15,7 +15,7 @@ from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
 from tests.support.driven_once import driven_once, know_engine
 from tests.support.made_once import fill_once
-from tests.support.web import Browser
+from tests.support.web import Browser, new_browser
 from web import create_app
 from web.accounts.demo import create_demo_accounts
 from web.core.config.settings import Settings
@@ -79,7 +79,7 @@ class Product:
 
     def browser(self, person: str, capacity: str = "") -> Browser:
         """Open a browser in which somebody of the demo has signed in, in one of their capacities."""
-        browser = Browser(self.app.test_client())
+        browser = new_browser(self.app)
         answer = browser.post("/demo/switch", {"person": person, "capacity": capacity})
         assert answer.status_code == 303, answer.text
         return browser

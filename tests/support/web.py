@@ -5,9 +5,10 @@ from __future__ import annotations
 import datetime as dt
 import io
 import json
+import secrets
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field
-from typing import Any
+from typing import Any, cast
 
 from flask import Flask
 from flask.testing import FlaskClient
@@ -230,7 +231,7 @@ class Office:
 
     def browser(self, person: str | None = None, *, capacity: str | None = None) -> Browser:
         """Open a browser, signed in as a person."""
-        browser = Browser(self.app.test_client())
+        browser = Browser(self.app.test_client()) if person is None else new_browser(self.app)
         if person is not None:
             answer = browser.post("/sign-in", {"login": person, "password": PASSWORD})
             assert answer.status_code == 303, answer.text
@@ -255,6 +256,14 @@ def token_of(client: FlaskClient) -> str:
     """Return the form token of a client; asked for as if from elsewhere, the page does not list the people of the demo."""
     page = client.get("/sign-in", environ_overrides={"REMOTE_ADDR": "192.0.2.1"}).text
     return page.split('name="csrf-token" content="')[1].split('"')[0]
+
+
+def new_browser(app: Flask) -> Browser:
+    """Open one that has a form token already: to draw a page for it takes as long as signing in."""
+    client, cookies = app.test_client(), cast("Any", app.session_interface)
+    if cookies.get_cookie_name(app) == NAME:
+        client.set_cookie(NAME, cookies.get_signing_serializer(app).dumps({"csrf_token": secrets.token_hex(20)}))
+    return Browser(client)
 
 
 def _token_without_page(client: FlaskClient) -> str:
