@@ -133,6 +133,7 @@ def test_a_signed_plan_takes_no_input_in_until_it_is_sent_back(story: Story) -> 
     assert states(story) == {"TH-52": "accepted"}
 
 
+@pytest.mark.repeats_sql
 def test_a_re_issued_cut_off_moves_the_cluster_that_waits_for_it(story: Story) -> None:
     story.open_cycle("NU1", "TH-50", "TH-52")
     story.do("decide_review", MEETING, "revise", unit="NU1")

@@ -131,6 +131,7 @@ def test_the_date_that_a_screener_sets_is_that_of_the_province(story: Story) -> 
 
 
 @pytest.mark.parametrize(("answer", "opens"), [("revise", ["correct"]), ("object", []), ("end", [])])
+@pytest.mark.cases_repeat_sql
 def test_a_unit_answers_a_rejection(story: Story, answer: str, opens: list[str]) -> None:
     story.open_cycle("TH-52")
     story.to_review("TH-52")

@@ -14,6 +14,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, Task
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, NESDC, UNITS, Story
+from tests.support.turns import rounds
 from workflows.install import deploy_definitions
 from workflows.plans import agendas, commands
 from workflows.plans.cycles import get_cycle
@@ -129,7 +130,7 @@ class Officials:
         }  # fmt: skip
 
 
-@pytest.mark.parametrize("seed", range(4))
+@pytest.mark.parametrize("seed", range(rounds(2, 4)))
 def test_in_any_order_of_acts_somebody_can_move_every_plan_on(story: Story, seed: int) -> None:
     story.open_cycle("TH-50", "TH-40")
     officials = Officials(story, seed)

@@ -83,6 +83,7 @@ def test_an_edition_is_sealed_by_the_step_that_sends_it_to_a_body(story: Story) 
 
 
 @pytest.mark.parametrize("corrected", [False, True])
+@pytest.mark.repeats_sql
 def test_what_waits_for_the_signature_is_sealed(story: Story, *, corrected: bool) -> None:
     """After the consultation's amendment, and after a national return: the two ways on which nothing was frozen."""
     story.open_cycle(LAMPANG)
@@ -102,9 +103,14 @@ def test_what_waits_for_the_signature_is_sealed(story: Story, *, corrected: bool
         take_out(story, 2)
 
 
-@pytest.mark.parametrize(
-    "statement",
-    [
+def test_the_database_itself_keeps_what_was_sent(story: Story) -> None:
+    story.open_cycle(LAMPANG)
+    stored = story.store.put(io.BytesIO(A_PDF))
+    with story.engine.unit_of_work(PLANNER) as uow:
+        commands.attach_file(uow, story.key(LAMPANG), stored, name="สำรวจ.pdf", role=FileRole.SURVEY, to_edition=False)
+    story.to_committee(LAMPANG)
+
+    for statement in (
         "UPDATE plan_edition SET state = 'draft'",
         "UPDATE plan_edition SET hash = 'x'",
         "UPDATE plan_edition SET sealed_at = NULL",
@@ -115,17 +121,12 @@ def test_what_waits_for_the_signature_is_sealed(story: Story, *, corrected: bool
         "DELETE FROM plan_file WHERE edition_id IS NULL",
         "UPDATE plan_sending SET reason = 'x'",
         "DELETE FROM plan_sending",
-    ],
-)
-def test_the_database_itself_keeps_what_was_sent(story: Story, statement: str) -> None:
-    story.open_cycle(LAMPANG)
-    stored = story.store.put(io.BytesIO(A_PDF))
-    with story.engine.unit_of_work(PLANNER) as uow:
-        commands.attach_file(uow, story.key(LAMPANG), stored, name="สำรวจ.pdf", role=FileRole.SURVEY, to_edition=False)
-    story.to_committee(LAMPANG)
-
-    with pytest.raises(DBAPIError, match=r"do(es)? not change|append-only"), story.engine.unit_of_work(PLANNER) as uow:
-        uow.session.execute(text(statement))
+    ):
+        with (
+            pytest.raises(DBAPIError, match=r"do(es)? not change|append-only"),
+            story.engine.unit_of_work(PLANNER) as uow,
+        ):
+            uow.session.execute(text(statement))
 
 
 def _keep_with_plan(story: Story, name: str) -> int:

@@ -12,9 +12,10 @@ from typing import Any
 import pytest
 
 from tests.support.turns import rounds
+from tests.support.zone_scenario import tell
 
 ROOT = Path(__file__).resolve().parents[2]
-ZONES = ("UTC", "America/New_York", "Asia/Bangkok")[: rounds(2, 3)]
+ZONES = ("America/New_York", "UTC", "Asia/Bangkok")[: rounds(1, 3)]
 
 
 @pytest.fixture(scope="module")
@@ -26,16 +27,16 @@ def told() -> dict[str, dict[str, Any]]:
     }
     answers = {zone: run.communicate()[0] for zone, run in runs.items()}
     assert {run.returncode for run in runs.values()} == {0}
-    return {zone: json.loads(answer) for zone, answer in answers.items()}
+    return {zone: json.loads(answer) for zone, answer in (answers | {"here": json.dumps(tell(), default=str)}).items()}
 
 
-@pytest.mark.parametrize("zone", ZONES[1:])
+@pytest.mark.parametrize("zone", ZONES)
 def test_every_answer_is_the_same_in_every_zone(told: dict[str, dict[str, Any]], zone: str) -> None:
-    assert told[zone] == told["UTC"]
+    assert told[zone] == told["here"]
 
 
 def test_the_answers_are_those_of_bangkok(told: dict[str, dict[str, Any]]) -> None:
-    case = told["UTC"]
+    case = told["here"]
 
     assert case["ok"] is True
     assert case["tasks"] == {

@@ -107,24 +107,22 @@ def test_a_form_that_cannot_be_evaluated_answers_null(office: Office) -> None:
         assert web.core.composition.evaluate("1 +", {}) is None
 
 
-@pytest.mark.parametrize(
-    ("path", "status"),
-    [
+def test_the_sign_of_nothing_in_an_address_says_nothing(database_url: str) -> None:
+    office = Office(database_url)
+
+    browser = office.browser("somchai")
+
+    for path, status in (
         ("/tasks?q=%00", 200),
         ("/tasks?page=1&page=a%00b", 200),
         ("/plans?cycle=%00", 200),
         ("/%00", 404),
         ("/static/%00.js", 404),
         ("/plans/%00", 404),
-    ],
-)
-def test_the_sign_of_nothing_in_an_address_says_nothing(database_url: str, path: str, status: int) -> None:
-    office = Office(database_url)
-
-    answer = office.browser("somchai").get(path)
+    ):
+        assert browser.get(path).status_code == status, path
 
     office.close()
-    assert answer.status_code == status
 
 
 def test_what_is_pasted_with_the_sign_of_nothing_is_kept_without_it(database_url: str) -> None:
@@ -139,14 +137,15 @@ def test_what_is_pasted_with_the_sign_of_nothing_is_kept_without_it(database_url
     assert variables["title"] == "แผน"
 
 
-@pytest.mark.parametrize("path", ["/tasks/{}", "/processes/{}", "/processes?after={}", "/operations?after={}"])
-def test_a_number_larger_than_any_is_answered_as_one_that_nobody_has(database_url: str, path: str) -> None:
+def test_a_number_larger_than_any_is_answered_as_one_that_nobody_has(database_url: str) -> None:
     office = Office(database_url)
 
-    answer = office.browser("admin").get(path.format(10**22))
+    browser = office.browser("admin")
+
+    for path in ("/tasks/{}", "/processes/{}", "/processes?after={}", "/operations?after={}"):
+        assert browser.get(path.format(10**22)).status_code == 404, path
 
     office.close()
-    assert answer.status_code == 404
 
 
 def test_an_entry_of_more_digits_than_any_number_has_names_nothing(office: Office) -> None:

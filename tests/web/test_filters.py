@@ -16,6 +16,7 @@ from werkzeug.exceptions import HTTPException
 
 from engine import SYSTEM
 from tests.support.product import Product
+from tests.support.turns import in_turn
 from tests.support.web import Browser
 from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.models import Delivery
@@ -215,7 +216,7 @@ def test_two_filters_together_show_what_both_say(filtered: list[Shown]) -> None:
         for first, second in pairwise(each for each in page.filters if each.narrows):
             one = page.choose(first, first.tried[-1])
             offered = next(each for each in one.filters if each.name == second.name)
-            for value in offered.tried:
+            for value in in_turn(offered.tried, f"{page.address} {second.name}", every=TRIED):
                 tried += 1
                 both = one.choose(offered, value)
                 assert both.says(first, first.tried[-1])

@@ -98,6 +98,7 @@ def test_the_answer_does_not_tell_who_has_an_account(staffed: Staffed) -> None:
     assert [letter["to"] for letter in answer(staffed)] == ["kanda@lampang.go.th"]
 
 
+@pytest.mark.repeats_sql
 def test_who_asks_again_and_again_must_wait_whether_there_is_an_account_or_not(staffed: Staffed) -> None:
     for typed in ("482710", "nobody"):
         browser = staffed.visitor()

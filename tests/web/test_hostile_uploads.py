@@ -49,9 +49,12 @@ def configure(product: Product, **settings: object) -> None:
     product.app.extensions[EXTENSION] = dataclasses.replace(parts, settings=changed)
 
 
-@pytest.mark.parametrize(
-    ("content", "name", "told"),
-    [
+def test_a_refused_file_is_told_in_thai_beside_the_field_and_what_was_chosen_is_kept(
+    drafting: Product, tmp_path: Path
+) -> None:
+    planner = as_(drafting, PLANNER)
+
+    for content, name, told in (
         (b"", "ว่าง.pdf", "ว่างเปล่า"),
         (b"<svg xmlns='http://www.w3.org/2000/svg' onload='alert(1)'/>", "ภาพ.svg", "ไม่ใช่ PDF, Word (.docx) หรือ Excel"),
         (made.bomb(60 * made.MB), "แผน.docx", "มีเนื้อในใหญ่เกินเอกสารทั่วไป"),
@@ -66,20 +69,15 @@ def configure(product: Product, **settings: object) -> None:
         (made.ole("EncryptedPackage"), "แผน.docx", "Office รุ่นเก่าหรือตั้งรหัสผ่าน"),
         (made.object_stream(b"", packed=b"x"), "แผน.pdf", "ตรวจเนื้อหาในไฟล์"),
         (A_PDF, "แผน.exe", "มีชื่อไม่ตรงกับชนิดจริง เนื้อหาเป็น PDF"),
-    ],
-)
-def test_a_refused_file_is_told_in_thai_beside_the_field_and_what_was_chosen_is_kept(
-    drafting: Product, tmp_path: Path, content: bytes, name: str, told: str
-) -> None:
-    answer = send(as_(drafting, PLANNER), content, name, role="forms")
-
-    assert answer.status_code == 422
-    assert f"ไฟล์ “{name}”" in words(answer.text)
-    assert told in words(answer.text)
-    assert 'href="#upload-file"' in answer.text
-    assert '<option value="forms" selected>' in answer.text
-    assert files_of(drafting) == []
-    assert on_disk(tmp_path) == []
+    ):
+        answer = send(planner, content, name, role="forms")
+        assert answer.status_code == 422, told
+        assert f"ไฟล์ “{name}”" in words(answer.text), told
+        assert told in words(answer.text), told
+        assert 'href="#upload-file"' in answer.text, told
+        assert '<option value="forms" selected>' in answer.text, told
+        assert files_of(drafting) == [], told
+        assert on_disk(tmp_path) == [], told
 
 
 def test_good_files_beside_a_refused_one_leave_nothing_either(drafting: Product, tmp_path: Path) -> None:

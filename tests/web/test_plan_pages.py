@@ -74,9 +74,8 @@ def remark(product: Product, unit: str = "TH-52") -> int:
 # --- whose plans
 
 
-@pytest.mark.parametrize(
-    ("person", "seen"),
-    [
+def test_list_and_pages_show_the_same_plans_to_each_role(drafting: Product) -> None:
+    for person, seen in (
         ("demo-th-nesdc", {LAMPANG, LAMPHUN, NU1}),
         ("demo-th-cabinet", {LAMPANG, LAMPHUN, NU1}),
         ("demo-north-regional-subcommittee", {LAMPANG, LAMPHUN, NU1}),
@@ -86,15 +85,12 @@ def remark(product: Product, unit: str = "TH-52") -> int:
         ("demo-th52-agency", {LAMPANG}),
         ("demo-th52-local", {LAMPANG}),
         ("demo-th50-planner", set()),  # its province has no plan in this cycle
-    ],
-)
-def test_list_and_pages_show_the_same_plans_to_each_role(drafting: Product, person: str, seen: set[str]) -> None:
-    browser = as_(drafting, person)
-
-    assert set(listed(browser.get("/plans").text)) == seen
-    for address in (LAMPANG, LAMPHUN, NU1):
-        assert browser.get(address).status_code == (200 if address in seen else 404)
-        assert browser.get(f"{address}/diagram.bpmn").status_code == (200 if address in seen else 404)
+    ):
+        browser = as_(drafting, person)
+        assert set(listed(browser.get("/plans").text)) == seen, person
+        for address in (LAMPANG, LAMPHUN, NU1):
+            assert browser.get(address).status_code == (200 if address in seen else 404)
+            assert browser.get(f"{address}/diagram.bpmn").status_code == (200 if address in seen else 404)
 
 
 def test_a_plan_that_is_not_there_is_answered_like_one_of_others(drafting: Product) -> None:

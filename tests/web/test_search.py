@@ -31,20 +31,38 @@ def found(browser: Browser, text: str, **more: str) -> int:
     return len(re.findall(r"data-task-row=", answer.text))
 
 
-@pytest.mark.parametrize(
-    "text",
-    ["ยกร่าง", "กร่างแ", "ร่", "ลำปาง", "ำปา", "จังหวัดลํา", "๒๕๗๑", "2571–2575", "PLAN:th-52", "  ลำปาง  ", "เเผนพัฒนา"],
-)
-def test_any_part_of_a_name_or_subject_finds_the_task(planner: Browser, text: str) -> None:
-    assert found(planner, text) == 1
+def test_any_part_of_a_name_or_subject_finds_the_task(planner: Browser) -> None:
+    for text in (
+        "ยกร่าง",
+        "กร่างแ",
+        "ร่",
+        "ลำปาง",
+        "ำปา",
+        "จังหวัดลํา",
+        "๒๕๗๑",
+        "2571–2575",
+        "PLAN:th-52",
+        "  ลำปาง  ",
+        "เเผนพัฒนา",
+    ):
+        assert found(planner, text) == 1, text
 
 
-@pytest.mark.parametrize(
-    "text",
-    ["ลำปาง%", "_ำปาง", '"ลำปาง"', "ลำปาง OR ลำพูน", "NOT ลำพูน", "ลำ*", "'; DROP TABLE bpm_task; --", "\\\\", "((", "ก" * 5_000],
-)  # fmt: skip
-def test_signs_mean_themselves(planner: Browser, text: str) -> None:
-    assert found(planner, text) == 0
+def test_signs_mean_themselves(planner: Browser) -> None:
+    for text in (
+        "ลำปาง%",
+        "_ำปาง",
+        '"ลำปาง"',
+        "ลำปาง OR ลำพูน",
+        "NOT ลำพูน",
+        "ลำ*",
+        "'; DROP TABLE bpm_task; --",
+        "\\\\",
+        "((",
+        "ก" * 5_000,
+    ):
+        assert found(planner, text) == 0, text
+
     assert found(planner, "ลำปาง") == 1
 
 

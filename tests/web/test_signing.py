@@ -64,6 +64,7 @@ def to_the_signature(product: Product) -> str:
     return key
 
 
+@pytest.mark.repeats_sql
 def test_an_invitation_is_due_in_time_for_its_notice_and_stays_on_its_task(product: Product) -> None:
     key = to_the_draft(product)
     product.act(key, "draft", {"edition": 1})

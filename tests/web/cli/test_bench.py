@@ -148,6 +148,7 @@ def test_a_quick_run_measures_the_product_beside_floor_and_peer() -> None:
     rows = rows_of(found)
     assert all(list(row) == FIELDS for row in rows)
     by_name = {row["name"]: row for row in rows}
+    assert len(by_name) == len(rows)
     assert {"peer", "peer/cpu", "storage"} <= set(by_name)
     assert 0 < by_name["storage/waiting"]["value"] < by_name["storage"]["value"]
     for row in rows:

@@ -9,9 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from tests.support.turns import IN_FULL
 from web.cli.bench.measures import MEASURES
 from web.cli.bench.run import Run
 from web.cli.bench.stores import SqliteStore, sqlite_store
+
+# test_bench.py runs the first two; the others have the servers of `search`, `memory` and test_signing_in_together.py.
+ONLY_IN_FULL = set() if IN_FULL else {"peer", "storage", "inbox", "http", "sign-ins"}
 
 
 @pytest.fixture(scope="module")
@@ -23,7 +27,7 @@ def store(sqlite_template: Path) -> Iterator[SqliteStore]:
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("warm_starts")
-@pytest.mark.parametrize("name", MEASURES)
+@pytest.mark.parametrize("name", [name for name in MEASURES if name not in ONLY_IN_FULL])
 def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     measure = importlib.import_module(f"web.cli.bench.{name.replace('-', '_')}").measure
 

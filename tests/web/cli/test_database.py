@@ -8,6 +8,7 @@ from engine import open_database
 from tests.support.command import Command
 
 OLD_REVISION = "20261124_1200"
+LATE_REVISION = "20261230_0950"
 
 
 def test_a_database_of_another_revision_is_refused_with_the_way_out(command: Command) -> None:
@@ -32,11 +33,12 @@ def test_an_empty_database_is_brought_up_once(tmp_path: Path) -> None:
 
 
 def test_a_database_goes_down_only_when_it_is_meant(database_url: str, tmp_path: Path) -> None:
+    """A few steps; tests/upgrades/test_interrupted_upgrades.py goes all the way."""
     command = Command(database_url, tmp_path)
 
-    assert command("db", "downgrade", OLD_REVISION, input="n\n").exit_code == 1
+    assert command("db", "downgrade", LATE_REVISION, input="n\n").exit_code == 1
     assert command("db", "current").exit_code == 0
-    assert command("db", "downgrade", OLD_REVISION, "--yes").exit_code == 0
-    assert f"database {OLD_REVISION}" in command("db", "current").stdout
+    assert command("db", "downgrade", LATE_REVISION, "--yes").exit_code == 0
+    assert f"database {LATE_REVISION}" in command("db", "current").stdout
     assert command("db", "upgrade", "--revision", "nonsense").exit_code == 1
     assert command("db", "upgrade").exit_code == 0

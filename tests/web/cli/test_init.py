@@ -307,14 +307,14 @@ def test_an_address_for_this_machine_alone_is_told_and_how_it_is_corrected(
     assert ("SAANPHAEN_SMTP_URL=…  (a new line)" in secret, "hidden" in secret) == (True, False)
 
 
-def test_an_installation_that_has_lost_its_administrator_gets_a_new_one(machine: Machine) -> None:
-    machine.begin()
-    database = open_database(machine.url)
+def test_an_installation_that_has_lost_its_administrator_gets_a_new_one(alone: Machine) -> None:
+    alone.begin()
+    database = open_database(alone.url)
     with database.begin() as connection:  # as no command or page does it
         connection.exec_driver_sql("UPDATE org_holding SET valid_to = valid_from")
     database.dispose()
 
-    again = machine.begin("--admin-login", "second")
+    again = alone.begin("--admin-login", "second")
 
     assert again.exit_code == 0, again.output
     assert "Administrator: นายสมชาย ใจดี (สมมติ)" in again.output

@@ -78,6 +78,12 @@ def test_expressions_and_contexts_may_be_anything(text: str, given: str, status:
 def test_decisions_may_be_asked_for_by_anything() -> None:
     assert run("decide", "m.dmn", "ระดับ")[:2] == (0, "1\n")
     assert run("decide", "m.dmn", "d", "--input", "-", given=f'{{"a": {LONE}}}'.encode())[0] == 0
-    assert run("decide", "m.dmn", b"\xff")[0] == 2
-    for words in (("m.dmn", ""), ("m.dmn", "_"), ("m.dmn", "D"), (".", "d"), ("good.bpmn", "d")):
+    for words in (
+        ("m.dmn", os.fsdecode(b"\xff")),
+        ("m.dmn", ""),
+        ("m.dmn", "_"),
+        ("m.dmn", "D"),
+        (".", "d"),
+        ("good.bpmn", "d"),
+    ):
         assert CliRunner().invoke(cli, ["decide", *words], catch_exceptions=False).exit_code == 2
