@@ -95,7 +95,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     )
     unchanged = file_at(story.browser("nesdc@TH"), f"/plans/{story.key('TH-50')}/letters/unchanged.docx")
     assert lacks(unchanged, "ครั้งที่ ๑/๒๕๖๘", "มีมติไม่ทบทวนแผน เนื่องจาก แผนยังเหมาะสม", "ศาลากลางจังหวัดเชียงใหม่") == []
-    assert said_in(unchanged).startswith("ที่ ๕๕\n"), "not even the first letterhead changes a number"
+    assert said_in(unchanged).startswith("ที่ ชม ๐๐๑๗.๒/๕๕\n"), "the first letterhead completes a bare number"
 
     status, refused = change_head(b"no picture", contact="โทร. 0 5426")
     assert (status, "ไม่ใช่รูปภาพ" in refused, "โทร. 0 5426" in refused, change_head(address="")[0]) == (

@@ -57,6 +57,6 @@ def save_letterhead(cycle: str, unit: str) -> Response:
             return make_response(letters_page(read, document, typed, again | problems), 422)
     transact(lambda uow: change_letterhead(uow, document, typed, emblem))
     flash(
-        _("The letterhead is saved. Kept letters stay until you print them anew; their numbers never change."), "done"
+        _("The letterhead is saved. Kept letters stay until printed anew; a changed prefix is for later ones."), "done"
     )
     return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)

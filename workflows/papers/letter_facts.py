@@ -20,7 +20,7 @@ from workflows.organization.titles import position_title, position_titles
 from workflows.papers.decision_facts import after_decision, of_answers, of_resolution, of_submission
 from workflows.papers.letter_kinds import LetterKind, Said
 from workflows.papers.letter_layout import Facts
-from workflows.papers.letterheads import prefix_of
+from workflows.papers.letterheads import letterhead_of
 from workflows.papers.meeting_facts import of_invitation, of_minutes, of_opinions
 from workflows.papers.models import Letterhead
 from workflows.papers.occasions import (
@@ -60,13 +60,12 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
     signs_here = it.by is not None and it.task.element_id in {INVITING, *SIGNINGS}
     signer = writer if signs_here else _signatory(read, it, head)
     circular_date = f" ลงวันที่ {day_words(cycle.circular_date)}" if cycle.circular_date else ""
-    prefix = prefix_of(session, document, it.at)
     said = {
         "เจ้าของแผน": session.get_one(Unit, document.unit).name_th,
         "แผน": document.title,
         "ปีงบประมาณ": str(cycle.fiscal_year),
         "คณะกรรมการ": BODIES[committee_of(document)],
-        "เลขที่": number_of(text(it.given, "document_number"), prefix, is_circular=it.kind in _CIRCULARS),
+        "เลขที่": _number_at(session, document, it.kind, text(it.given, "document_number"), it.at),
         "วันที่": day_words(typed_day if is_open else dated),
         "ส่วนราชการ": head.address,
         "เจ้าของเรื่อง": head.owner,
@@ -86,7 +85,11 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
 
 def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
     """Return what was typed as a letter's number as the letterhead of its day prints it; nothing stays nothing."""
-    return typed and number_of(typed, prefix_of(session, document, at), is_circular=kind in _CIRCULARS)
+    return typed and _number_at(session, document, kind, typed, at)
+
+
+def _number_at(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:
+    return number_of(typed, letterhead_of(session, document, at).prefix, is_circular=kind in _CIRCULARS)
 
 
 def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:

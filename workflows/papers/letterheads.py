@@ -46,12 +46,6 @@ def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Lett
     return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | usual)
 
 
-def prefix_of(session: Session, document: Document, at: dt.datetime) -> str:
-    """Return how the numbers of a unit's letters began at a moment; no later letterhead changes that."""
-    head = letterhead_of(session, document, at)
-    return head.prefix if head.id and head.at <= at else ""
-
-
 def check_emblem(picture: bytes, day: dt.date) -> None:
     """Try a picture on a letter.
 
