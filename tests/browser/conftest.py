@@ -1,13 +1,18 @@
-"""One Chromium for all tests of this folder; an office and a page for each."""
+"""One Chromium, one address and a few pages for all tests of this folder; an office for each."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
+from contextlib import ExitStack, closing
+from pathlib import Path
+from typing import Any
 
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from tests.support.browser import SIZES, launch, served
+from tests.support.browser import launch, one_address, served
+from tests.support.drafting import prepare_drafting
+from tests.support.warm_pages import WarmPages, new_page
 from tests.support.web import Office
 
 
@@ -19,6 +24,19 @@ def chromium() -> Iterator[Browser]:
         browser = launch(playwright)
         yield browser
         browser.close()
+
+
+@pytest.fixture(scope="package", autouse=True)
+def pages(chromium: Browser) -> Iterator[WarmPages]:
+    """The pages that tests are lent, and the address at which they find what is served."""
+    with one_address() as address:
+        yield WarmPages(chromium, address)
+
+
+@pytest.fixture(scope="package")
+def prepared(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """A database in which Lampang drafts its plan."""
+    return prepare_drafting(sqlite_template, tmp_path_factory.mktemp("drafting"))
 
 
 @pytest.fixture
@@ -36,32 +54,35 @@ def address(request: pytest.FixtureRequest) -> Iterator[str]:
         yield url
 
 
-def _page(chromium: Browser, size: str) -> Iterator[Page]:
-    width, height = SIZES[size]
-    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH", reduced_motion="reduce")
-    yield context.new_page()
-    context.close()
-
-
-@pytest.fixture(params=list(SIZES))
-def sized(request: pytest.FixtureRequest, chromium: Browser) -> Iterator[Page]:
-    """A page in the size of a desk, and again of a phone."""
-    yield from _page(chromium, request.param)
-
-
 @pytest.fixture
-def desk(chromium: Browser) -> Iterator[Page]:
+def desk(pages: WarmPages) -> Iterator[Page]:
     """A page in the size of a desk."""
-    yield from _page(chromium, "desk")
+    with pages.lent("desk") as page:
+        yield page
 
 
 @pytest.fixture
-def other_desk(chromium: Browser) -> Iterator[Page]:
+def other_desk(pages: WarmPages) -> Iterator[Page]:
     """The desk of a second person."""
-    yield from _page(chromium, "desk")
+    with pages.lent("desk") as page:
+        yield page
 
 
 @pytest.fixture
-def phone(chromium: Browser) -> Iterator[Page]:
+def phone(pages: WarmPages) -> Iterator[Page]:
     """A page in the size of a phone."""
-    yield from _page(chromium, "phone")
+    with pages.lent("phone") as page:
+        yield page
+
+
+@pytest.fixture
+def own_page(chromium: Browser) -> Iterator[Callable[..., Page]]:
+    """Opens a page that no other test gets: one without scripts, or whose clock or line is changed."""
+    with ExitStack() as opened:
+
+        def open_page(size: str, **options: Any) -> Page:
+            page = new_page(chromium, size, **options)
+            opened.enter_context(closing(page.context))
+            return page
+
+        yield open_page

@@ -8,10 +8,10 @@ from urllib.parse import quote, urljoin
 
 import pytest
 from lxml import html
-from playwright.sync_api import Browser, BrowserContext, Locator, Page, expect
+from playwright.sync_api import BrowserContext, Locator, Page, expect
 from sqlalchemy import select
 
-from tests.support.browser import SIZES, Complaints, overflow, served, sign_in, violations
+from tests.support.browser import Complaints, overflow, served, sign_in, violations
 from tests.support.product import Product
 from tests.support.turns import has_turn
 from workflows.plans.models import Decision, Document, Edition, Opinion
@@ -136,30 +136,19 @@ def write_date(form: Locator, legend: str, day: dt.date) -> None:
 
 
 @pytest.fixture
-def desk(product: Product, chromium: Browser) -> Iterator[Desk]:
-    width, height = SIZES["desk"]
-    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH", reduced_motion="reduce")
+def desk(product: Product, desk: Page) -> Iterator[Desk]:
     with served(product.app) as address:
-        yield Desk(context.new_page(), address)
-    context.close()
+        yield Desk(desk, address)
 
 
-@pytest.fixture
-def other_desk(chromium: Browser) -> Iterator[BrowserContext]:
-    with chromium.new_context(locale="th-TH", reduced_motion="reduce") as context:
-        yield context
-
-
-def test_from_the_work_plan_to_the_submission_with_a_return(
-    product: Product, desk: Desk, other_desk: BrowserContext
-) -> None:
+def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, desk: Desk, other_desk: Page) -> None:
     complaints = Complaints(desk.page)
     key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
 
     _collect(desk)
     assert product.open(key) == ["analysis"]
     _analyse(desk)
-    exchange = Exchange(other_desk, desk._address, key)
+    exchange = Exchange(other_desk.context, desk._address, key)
     _draft(desk, exchange)
     _consult(product, desk, exchange)
     assert product.open(key) == ["committee_resolution"]

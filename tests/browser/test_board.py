@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -148,13 +149,18 @@ def test_a_screener_reads_of_which_plan_each_task_is_and_finds_it(product: Produ
     phone.goto(f"{address}/tasks?tab=takeable")
     names, search = phone.locator("[data-task-link]"), phone.locator("#filter")
 
-    expect(names).to_contain_text(["เชียงใหม่", "ลำพูน", "ลำปาง"])
+    read = [text.split()[0] for text in names.all_inner_texts()]
+    assert read == [f"กลั่นกรองแผนพัฒนาจังหวัด{name}" for name in ("เชียงใหม่", "ลำพูน", "ลำปาง")]
+    is_cut = "link => link.scrollWidth > link.clientWidth + 1 || link.scrollHeight > link.clientHeight + 4"
+    assert [link.inner_text() for link in names.all() if link.evaluate(is_cut)] == []
     assert flaws(phone) == []
     number = phone.locator("[data-task-row] [data-task-number]").nth(1).inner_text()
     for typed, found in ((number, "ลำพูน"), ("ลำปาง กลั่นกรอง", "ลำปาง")):
         search.fill(typed)
         search.press("Enter")
         expect(names).to_have_text([re.compile(found)])
+    names.click()
+    expect(phone.get_by_role("heading", level=1)).to_contain_text("กลั่นกรองแผนพัฒนาจังหวัดลำปาง")
 
 
 def test_ticks_of_areas_and_units_follow_each_other(address: str, desk: Page) -> None:
@@ -178,7 +184,10 @@ def test_ticks_of_areas_and_units_follow_each_other(address: str, desk: Page) ->
     expect(desk.locator("#unit-TH-52")).not_to_be_checked()
 
 
-def test_the_bell_rings_while_the_page_is_looked_at(product: Product, address: str, desk: Page) -> None:
+def test_the_bell_rings_while_the_page_is_looked_at(
+    product: Product, address: str, own_page: Callable[..., Page]
+) -> None:
+    desk = own_page("desk")
     desk.clock.install()
     sign_in(desk, address, person=DESK)
     desk.goto(f"{address}/tasks")
@@ -194,9 +203,10 @@ def test_the_bell_rings_while_the_page_is_looked_at(product: Product, address: s
     expect(desk.get_by_role("link", name="ยกร่างหลักเกณฑ์")).to_be_visible()
 
 
-def test_without_script_the_board_folds_and_filters_too(product: Product, address: str, chromium: object) -> None:
-    context = chromium.new_context(java_script_enabled=False, locale="th-TH")  # type: ignore[attr-defined]
-    page = context.new_page()
+def test_without_script_the_board_folds_and_filters_too(
+    product: Product, address: str, own_page: Callable[..., Page]
+) -> None:
+    page = own_page("desk", java_script_enabled=False)
     sign_in(page, address, person=DESK)
     page.goto(f"{address}/cycles/{CYCLE}")
 
@@ -206,4 +216,3 @@ def test_without_script_the_board_folds_and_filters_too(product: Product, addres
     page.get_by_role("button", name="กรอง").click()
 
     expect(page).to_have_url(re.compile(r"fold=NU1.*state=late"))
-    context.close()

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
 from tests.support.bpmn import process
-from tests.support.browser import HOME, SIZES, Complaints, flaws, overflow, sign_in
+from tests.support.browser import HOME, Complaints, flaws, overflow, sign_in
 from tests.support.product import Product
 from workflows.organization.appointments import appoint, register_person
 
@@ -73,7 +75,7 @@ def test_enter_saves_a_form_that_has_a_search(address: str, desk: Page) -> None:
 
 
 def test_a_task_is_handed_over_in_its_dialog_and_without_script(
-    address: str, product: Product, chromium: Browser, desk: Page
+    address: str, product: Product, own_page: Callable[..., Page], desk: Page
 ) -> None:
     first, second = product.engine.tasks(assignee=PLANNER)
     sign_in(desk, address, person=PLANNER)
@@ -85,11 +87,7 @@ def test_a_task_is_handed_over_in_its_dialog_and_without_script(
     desk.get_by_role("dialog").get_by_role("button", name="โอนงาน").click()
     desk.wait_for_url(HOME)
 
-    width, height = SIZES["phone"]
-    context = chromium.new_context(
-        viewport={"width": width, "height": height}, locale="th-TH", java_script_enabled=False
-    )
-    plain = context.new_page()
+    plain = own_page("phone", java_script_enabled=False)
     sign_in(plain, address, person=PLANNER)
     plain.goto(f"{address}/tasks/{second.id}")
     plain.get_by_role("button", name="โอนงาน").click()
@@ -100,6 +98,5 @@ def test_a_task_is_handed_over_in_its_dialog_and_without_script(
     assert overflow(plain) <= 0
     plain.get_by_role("button", name="โอนงาน").click()
     plain.wait_for_url(HOME)
-    context.close()
 
     assert [product.engine.task(task.id).assignee for task in (first, second)] == ["orathai-1"] * 2

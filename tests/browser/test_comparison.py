@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.test_plan_page import PLANNER, prepared, product  # noqa: F401
+from tests.browser.test_plan_page import PLANNER, product  # noqa: F401
 from tests.support.browser import sign_in
 from tests.support.drafting import LAMPANG
 from tests.support.product import Product

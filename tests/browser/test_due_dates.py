@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
 from tests.support.bpmn import process
-from tests.support.browser import SIZES, flaws, sign_in
+from tests.support.browser import flaws, sign_in
 from tests.support.product import Product
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
@@ -42,12 +42,8 @@ def test_the_due_date_of_a_row_opens_its_sum_by_keyboard(address: str, phone: Pa
     assert flaws(phone) == []
 
 
-def test_without_script_the_due_date_of_a_row_leads_to_its_sum(address: str, chromium: Browser) -> None:
-    width, height = SIZES["phone"]
-    context = chromium.new_context(
-        viewport={"width": width, "height": height}, locale="th-TH", java_script_enabled=False
-    )
-    page = context.new_page()
+def test_without_script_the_due_date_of_a_row_leads_to_its_sum(address: str, own_page: Callable[..., Page]) -> None:
+    page = own_page("phone", java_script_enabled=False)
     sign_in(page, address, person=DESK)
     page.goto(f"{address}/tasks")
 
@@ -55,4 +51,3 @@ def test_without_script_the_due_date_of_a_row_leads_to_its_sum(address: str, chr
     page.locator("[data-task-row] .due-why a").click()
 
     expect(page.get_by_text("10 วันทำการ นับแต่วันถัดจาก")).to_be_visible()
-    context.close()

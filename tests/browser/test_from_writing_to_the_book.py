@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from pathlib import Path
 
 import pytest
@@ -168,6 +169,7 @@ def _book_lacks(stage: Stage, *texts: str) -> list[tuple[str, str]]:
     for suffix in ("pdf", "docx"):
         with desk.expect_download() as download:
             desk.click(f"a[href$='/book-{suffix}']")
+        assert re.fullmatch(rf"เล่มแผน \((ร่าง)?ฉบับที่ \d\)\.{suffix}", download.value.suggested_filename)
         files[suffix] = download.value.path().read_bytes()
     look(desk, "book")
     said = {"pdf": bare_text_of(files["pdf"]), "docx": bare(said_in(files["docx"]))}

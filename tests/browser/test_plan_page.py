@@ -3,27 +3,22 @@
 from __future__ import annotations
 
 import gc
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, flaws, served, sign_in
-from tests.support.drafting import CYCLE, LAMPANG, open_drafting, prepare_drafting
+from tests.support.drafting import CYCLE, LAMPANG, open_drafting
+from tests.support.hostile_files import office
 from tests.support.product import Product
 
 pytestmark = pytest.mark.browser
 
 PLANNER = "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
-
-
-@pytest.fixture(scope="module")
-def prepared(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
-    """A database in which Lampang drafts its plan."""
-    return prepare_drafting(sqlite_template, tmp_path_factory.mktemp("drafting"))
+TABS = ("history", "observations", "consultations", "data", "diagram", "dates")
 
 
 @pytest.fixture
@@ -68,13 +63,25 @@ def test_list_and_every_part_are_accessible_quiet_and_within_the_width(
             phone.locator("[data-diagram]").scroll_into_view_if_needed()
             expect(phone.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
         findings[path] = flaws(phone)
-    phone.goto(f"{site}/plans/{LAMPANG}")
-    choose(phone, ("ภาพ.pdf", b"\x89PNG\r\n\x1a\n"))
-    expect(phone.locator("#upload-file-error")).to_be_visible()
+    phone.goto(f"{site}/plans/{LAMPANG}?tab=documents")
+    findings["without files"] = flaws(phone)
+    role = phone.locator("#upload-role")
+    usual = role.input_value()
+    role.select_option("forms")
+    choose(phone, ("แผน.docx", office({"word/vbaProject.bin": b"x"})))
+    expect(phone.locator("#upload-file-error")).to_contain_text("มีมาโคร")
+    expect(role).to_have_value("forms")
     findings["refused"] = flaws(phone)
+    role.select_option(usual)
     choose(phone, ("เล่มแผน.pdf", A_PDF))
     expect(phone.get_by_role("link", name="เล่มแผน.pdf", exact=True)).to_be_visible()
     findings["with files"] = flaws(phone)
+    with phone.expect_download() as download:
+        phone.get_by_role("link", name="เล่มแผน.pdf").first.click()
+    assert download.value.suggested_filename == "เล่มแผน (ร่างฉบับที่ 1).pdf"
+    phone.get_by_role("link", name="ผู้ที่อ่านไฟล์").click()
+    expect(phone.get_by_text("ดาวน์โหลด ·")).to_be_visible()
+    findings["readers"] = flaws(phone)
 
     assert {name: found for name, found in findings.items() if found} == {}
     assert complaints.serious() == []
@@ -115,19 +122,23 @@ def test_a_part_opens_without_leaving_the_place_and_has_an_address(product: Prod
     expect(desk.get_by_role("button", name="เพิ่มไฟล์", exact=True)).to_be_visible()
 
 
-def test_without_scripts_parts_open_and_files_are_sent(product: Product, site: str, chromium: Browser) -> None:
-    context = chromium.new_context(java_script_enabled=False, locale="th-TH")
-    page = context.new_page()
+def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
+    product: Product, site: str, own_page: Callable[..., Page], large: Path
+) -> None:
+    page = own_page("desk", java_script_enabled=False)
     sign_in(page, site, PLANNER)
     page.goto(f"{site}/plans/{LAMPANG}")
 
     page.get_by_role("link", name="ประวัติ").click()
     expect(page.get_by_text("สำรวจความคิดเห็นประชาชน")).to_be_visible()
     page.get_by_role("link", name="เอกสาร").click()
+    product.app.config["MAX_CONTENT_LENGTH"] = 100_000
+    choose(page, large)
+    expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")
+    expect(page.locator("form[data-upload]").first).to_be_visible()
     choose(page, ("เล่มแผน.pdf", A_PDF))
 
     expect(page.get_by_text("เพิ่ม 1 ไฟล์ในฉบับที่ 1 แล้ว")).to_be_visible()
-    context.close()
 
 
 def test_a_file_added_beside_the_task_is_chosen_and_what_was_typed_stays(
@@ -156,8 +167,9 @@ def test_a_file_added_beside_the_task_is_chosen_and_what_was_typed_stays(
 # The parser of a request whose line is cut leaves its temporary file to the garbage collector.
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
 def test_an_upload_shows_how_far_it_is_and_can_be_given_up(
-    product: Product, site: str, desk: Page, large: Path
+    product: Product, site: str, own_page: Callable[..., Page], large: Path
 ) -> None:
+    desk = own_page("desk")
     sign_in(desk, site, PLANNER)
     desk.goto(f"{site}/plans/{LAMPANG}")
     # A line as weak as in the hills: the bar must be seen.
@@ -187,22 +199,6 @@ def test_what_is_too_large_is_said_before_it_is_sent(product: Product, site: str
     expect(desk.locator("#upload-file-error")).to_contain_text("ไฟล์ “ใหญ่.pdf” ใหญ่เกิน")
     assert "POST" not in requests
     assert desk.locator("html.is-loading").count() == 0
-
-
-def test_a_browser_without_the_check_still_gets_the_page_with_the_limit(
-    product: Product, site: str, chromium: Browser, large: Path
-) -> None:
-    product.app.config["MAX_CONTENT_LENGTH"] = 100_000
-    context = chromium.new_context(java_script_enabled=False, locale="th-TH")
-    page = context.new_page()
-    sign_in(page, site, PLANNER)
-    page.goto(f"{site}/plans/{LAMPANG}")
-
-    choose(page, large)
-
-    expect(page.locator("[data-refused]")).to_contain_text("ไฟล์ที่ส่งใหญ่เกินกำหนด ส่งได้ครั้งละไม่เกิน 98 kB")
-    expect(page.locator("form[data-upload]").first).to_be_visible()
-    context.close()
 
 
 def test_a_file_that_is_chosen_and_not_added_holds_the_task_back(product: Product, site: str, phone: Page) -> None:

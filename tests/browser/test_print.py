@@ -8,7 +8,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from engine import SYSTEM
-from tests.browser.test_plan_page import PLANNER, prepared, product  # noqa: F401
+from tests.browser.test_plan_page import PLANNER, product  # noqa: F401
 from tests.support.browser import sign_in
 from tests.support.drafting import LAMPANG
 from tests.support.product import Product

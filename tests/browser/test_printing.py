@@ -8,19 +8,18 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, flaws, served, sign_in
-from tests.support.drafting import LAMPANG, open_drafting, prepare_drafting
+from tests.support.drafting import LAMPANG, open_drafting
 from web.papers.views import ONE_AT_A_TIME
 from workflows.content import commands
 from workflows.content.kinds import Project
-from workflows.papers.books import Bindery
 
 pytestmark = pytest.mark.browser
 
 
 def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
-    desk: Page, sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path
+    desk: Page, prepared: Path, tmp_path: Path
 ) -> None:
-    product = open_drafting(prepare_drafting(sqlite_template, tmp_path_factory.mktemp("drafting")), tmp_path)
+    product = open_drafting(prepared, tmp_path)
     with product.engine.unit_of_work() as uow:
         commands.add(uow, LAMPANG, Project(name="ฝาย"))
     complaints = Complaints(desk)
@@ -33,14 +32,6 @@ def test_a_draft_says_that_it_is_being_printed_and_a_layout_is_tried(
             expect(link).to_contain_text("กำลัง")
         assert download.value.suggested_filename == "แบบ จ.1 และ จ.1-1 (ร่างฉบับที่ 1).docx"
         expect(link).to_contain_text("Word")
-
-        desk.locator("a[href$='/papers#book']").first.click()
-        desk.get_by_role("button", name="จัดพิมพ์เล่มแผน").click()
-        expect(desk.locator("[data-book=waiting] progress")).to_be_visible()
-        Bindery(product.engine, site="").print_due()
-        with desk.expect_download() as download:
-            desk.locator("a[href$='/book-pdf']").click()
-        assert (download.value.suggested_filename, flaws(desk)) == ("เล่มแผน (ร่างฉบับที่ 1).pdf", [])
 
         desk.context.clear_cookies()
         sign_in(desk, site, "ผู้ดูแลระบบ")

@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 from playwright.sync_api import Page, expect
 
-from tests.browser.test_plan_page import PLANNER, prepared, product, site  # noqa: F401
+from tests.browser.test_plan_page import PLANNER, product, site  # noqa: F401
 from tests.support.browser import Complaints, flaws, sign_in
 from tests.support.drafting import LAMPANG
 from tests.support.list_files import workbook

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
-from playwright.sync_api import Browser, Page, expect
+from playwright.sync_api import Page, expect
 
-from tests.support.browser import SIZES, overflow, sign_in, violations
+from tests.support.browser import look, sign_in
 from tests.support.product import Product
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
@@ -21,34 +19,19 @@ def product(product: Product) -> Product:
     return product
 
 
-@pytest.fixture
-def other_desk(chromium: Browser) -> Iterator[Page]:
-    """The second administrator has only a phone at hand."""
-    width, height = SIZES["phone"]
-    context = chromium.new_context(viewport={"width": width, "height": height}, locale="th-TH")
-    yield context.new_page()
-    context.close()
-
-
-def look(page: Page) -> None:
-    """Whatever is shown is accessible and within its width."""
-    assert violations(page) == []
-    assert overflow(page) <= 0
-
-
 def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
-    product: Product, address: str, desk: Page, other_desk: Page
+    product: Product, address: str, desk: Page, phone: Page
 ) -> None:
     plan = f"FY2571-NEW/{LAMPANG}"
     (run,) = product.engine.instances(business_key=plan, state="active")[-1:]
     sign_in(desk, address, "นายก้องภพ ระบบดี")
-    sign_in(other_desk, address, "นางสาวณิชาภัทร รอบคอบ")
+    sign_in(phone, address, "นางสาวณิชาภัทร รอบคอบ")
     desk.goto(f"{address}/processes/repairs")
     desk.get_by_label("ทำขั้นตอนเดิมใหม่").check()
     desk.get_by_label("เหตุผล").fill("ระเบียบของสำนักงาน")
     desk.get_by_role("button", name="บันทึก").click()
     expect(desk.get_by_text("บันทึกแล้ว")).to_be_visible()
-    look(desk)
+    look(desk, "rule-of-repairs")
 
     desk.goto(f"{address}/processes/runs/{run.id}")
     desk.get_by_role("link", name="แก้ไขขั้นตอนของแผน").click()
@@ -67,18 +50,18 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
         choice.check()
     desk.get_by_role("button", name="ดูผลที่จะเกิดขึ้น").click()
     expect(desk.locator("#preview")).to_contain_text("ตามเดิม")
-    look(desk)
+    look(desk, "repair-preview")
     desk.get_by_label("เหตุผล", exact=True).fill("แผนงานขาดข้อมูลแหล่งน้ำ")
     desk.get_by_role("button", name="ส่งขออนุมัติ").click()
     expect(desk.get_by_text("ยังไม่มีอะไรเปลี่ยนแปลง")).to_be_visible()
     assert "work_plan" not in product.open(plan)
 
-    other_desk.goto(f"{address}/notifications")
-    other_desk.get_by_role("link", name="แผนงานขาดข้อมูลแหล่งน้ำ").click()
-    expect(other_desk.get_by_role("heading", name="ผลที่จะเกิดขึ้นหากดำเนินการในขณะนี้")).to_be_visible()
-    look(other_desk)
-    other_desk.get_by_role("button", name="อนุมัติและดำเนินการ").click()
-    expect(other_desk.get_by_text("อนุมัติและดำเนินการแล้ว").first).to_be_visible()
+    phone.goto(f"{address}/notifications")
+    phone.get_by_role("link", name="แผนงานขาดข้อมูลแหล่งน้ำ").click()
+    expect(phone.get_by_role("heading", name="ผลที่จะเกิดขึ้นหากดำเนินการในขณะนี้")).to_be_visible()
+    look(phone, "repair-request")
+    phone.get_by_role("button", name="อนุมัติและดำเนินการ").click()
+    expect(phone.get_by_text("อนุมัติและดำเนินการแล้ว").first).to_be_visible()
 
     assert product.open(plan) == ["work_plan"]
     desk.goto(f"{address}/processes/runs/{run.id}#history")
@@ -102,4 +85,4 @@ def test_only_the_steps_that_are_skipped_ask_what_they_would_have_said(
     place.get_by_role("checkbox").first.check()
     expect(place.locator(".repair-answers")).to_be_visible()
     expect(desk.locator(".repair-answers:visible")).to_have_count(1)
-    look(desk)
+    look(desk, "skipping")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -59,8 +59,9 @@ def _steps(office: Office) -> Sequence[Step]:
 
 
 def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keyboard(
-    office: Office, address: str, phone: Page
+    office: Office, address: str, own_page: Callable[..., Page]
 ) -> None:
+    phone = own_page("phone")
     complaints = Complaints(phone)
     line = phone.context.new_cdp_session(phone)  # with a route of Playwright's, each page would fetch everything anew
     line.send("Network.enable")

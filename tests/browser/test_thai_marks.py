@@ -11,7 +11,7 @@ from playwright.sync_api import Browser, Page, expect
 
 from engine import SYSTEM
 from tests.support.browser import ARGUMENTS, CHROMIUM, open_editor, served, sign_in
-from tests.support.drafting import CYCLE, LAMPANG, open_drafting, prepare_drafting
+from tests.support.drafting import CYCLE, LAMPANG, open_drafting
 from tests.support.product import Product
 from tests.support.thai_marks import lost_rows
 from workflows.definitions import bundle
@@ -42,8 +42,8 @@ KINDS = (
 
 
 @pytest.fixture
-def product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory, tmp_path: Path) -> Iterator[Product]:
-    product = open_drafting(prepare_drafting(sqlite_template, tmp_path_factory.mktemp("drafting")), tmp_path)
+def product(prepared: Path, tmp_path: Path) -> Iterator[Product]:
+    product = open_drafting(prepared, tmp_path)
     yield product
     product.close()
 

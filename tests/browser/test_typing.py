@@ -1,4 +1,4 @@
-"""The mistakes that people make at a form: a day too soon, a Sunday, too much text, a second window, the wrong row."""
+"""The mistakes that people make at a form: a day too soon, a Sunday, too much text, a second window."""
 
 from __future__ import annotations
 
@@ -98,23 +98,3 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
             expect(area).to_have_value(chosen)
         assert chosen != area.locator("option").first.get_attribute("value")
         look(page, "too-large")
-
-
-def test_a_screener_reads_whose_plan_each_line_is_about(product: Product, phone: Page) -> None:
-    names = {"TH-50": "เชียงใหม่", "TH-51": "ลำพูน", "TH-52": "ลำปาง"}
-    cycle = product.open_cycle([*names])
-    with product.engine.unit_of_work() as uow:
-        for unit in names:
-            uow.messages.correlate("plan-submitted", f"{cycle}/{unit}", {"submission": {"missing": []}})
-    product.engine.run_due()
-    with served(product.app) as address:
-        sign_in(phone, address, person=product.holder("central_team@TH").actor.id)
-        phone.goto(f"{address}/tasks?tab=takeable")
-        links = phone.locator("[data-task-link]")
-
-        read = sorted(text.split()[0] for text in links.all_inner_texts())
-        assert read == sorted(f"กลั่นกรองแผนพัฒนาจังหวัด{name}" for name in names.values())
-        is_cut = "link => link.scrollWidth > link.clientWidth + 1 || link.scrollHeight > link.clientHeight + 4"
-        assert [link.inner_text() for link in links.all() if link.evaluate(is_cut)] == []
-        links.filter(has_text="ลำปาง").click()
-        expect(phone.get_by_role("heading", level=1)).to_contain_text("กลั่นกรองแผนพัฒนาจังหวัดลำปาง")

@@ -10,7 +10,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import Complaints, look, served, sign_in
-from tests.support.drafting import open_drafting, prepare_drafting
+from tests.support.drafting import open_drafting
 from tests.support.writing import DESK, WRITERS, added, chapter, content_of, save, texts_of, type_after
 from tests.web.test_writing_together import AGRI, two
 from workflows.content.kinds import Guideline, Indicator, Issue, Need
@@ -32,9 +32,9 @@ PASTE = """(editor, html) => {
 
 
 def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
-    sqlite_template: Path, tmp_path: Path, desk: Page, phone: Page
+    prepared: Path, tmp_path: Path, desk: Page, phone: Page
 ) -> None:
-    product = open_drafting(prepare_drafting(sqlite_template, tmp_path), tmp_path)
+    product = open_drafting(prepared, tmp_path)
     uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
     two(product, uid)
     complaints = Complaints(desk)
@@ -66,8 +66,8 @@ def test_two_see_where_the_other_writes_and_what_a_comment_is_about(
     product.close()
 
 
-def test_nothing_is_lost_of_what_two_write(sqlite_template: Path, tmp_path: Path, desk: Page, phone: Page) -> None:
-    product = open_drafting(prepare_drafting(sqlite_template, tmp_path), tmp_path)
+def test_nothing_is_lost_of_what_two_write(prepared: Path, tmp_path: Path, desk: Page, phone: Page) -> None:
+    product = open_drafting(prepared, tmp_path)
     uid = added(product, chapter("สภาพทั่วไป", "ฝุ่นเกินมาตรฐาน 68 วัน", "ชุมชนมีเครื่องมือครบ"))
     issue = added(product, Issue(name="ฝุ่น น้ำ และป่า"))
     added(product, Need(name="หมอกควันในฤดูแล้ง"))

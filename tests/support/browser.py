@@ -8,6 +8,7 @@ import shutil
 import threading
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TYPE_CHECKING
 
@@ -46,6 +47,7 @@ HOME = re.compile(r"/(tasks|first-steps)(\?|$)")
 """Where one is after signing in: with the inbox, or with what begins an installation."""
 AXE = Path(__file__).resolve().parents[2] / "web" / "frontend" / "node_modules" / "axe-core" / "axe.min.js"
 AXE_ADDRESS = "/axe.js"  # beside the product: a browser fetches and compiles it once for all its pages
+BLANK = "/blank"  # beside it too: where a page waits for its next test
 LOOK = Path(__file__).with_name("accessibility.js").read_text("utf-8")
 RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
 
@@ -59,28 +61,54 @@ def launch(playwright: Playwright) -> Browser:
     return playwright.chromium.launch(executable_path=CHROMIUM, args=ARGUMENTS)
 
 
+@dataclass
+class _Site:
+    """What answers at the one address: axe, a blank page, and the application of the present test."""
+
+    address: str = ""
+    app: WSGIApplication | None = None
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        path, app = environ["PATH_INFO"], self.app
+        if path == AXE_ADDRESS:
+            kept = [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")]
+            start_response("200 OK", kept)
+            return [AXE.read_bytes()]
+        if path != BLANK and app is not None:
+            return app(environ, start_response)
+        start_response("200 OK" if path == BLANK else "503 Service Unavailable", [("Content-Type", "text/html")])
+        return [b'<!doctype html><link rel="icon" href="data:,">']
+
+
+_SITE = _Site()
+
+
 @contextmanager
-def served(app: Flask) -> Iterator[str]:
-    """Serve an application, and axe, on a free port of this machine."""
-    server = make_server("127.0.0.1", 0, _with_axe(_answers_whole(app)), threaded=True)
-    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.02}, daemon=True)
+def one_address() -> Iterator[str]:
+    """Keep a free port of this machine for one application after another: what a browser has fetched stays of use."""
+    server = make_server("127.0.0.1", 0, _SITE, threaded=True)
+    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.1}, daemon=True)
     thread.start()
+    _SITE.address = f"http://127.0.0.1:{server.server_port}"
     try:
-        yield f"http://127.0.0.1:{server.server_port}"
+        yield _SITE.address
     finally:
+        _SITE.address = ""
         server.shutdown()
         thread.join(timeout=10)
         server.server_close()
 
 
-def _with_axe(app: WSGIApplication) -> WSGIApplication:
-    def answer(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
-        if environ["PATH_INFO"] != AXE_ADDRESS:
-            return app(environ, start_response)
-        start_response("200 OK", [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")])
-        return [AXE.read_bytes()]
-
-    return answer
+@contextmanager
+def served(app: Flask) -> Iterator[str]:
+    """Serve an application, and axe, at that address."""
+    assert _SITE.address, "Expected to be within one_address(), as the tests of tests/browser are."
+    assert _SITE.app is None, "Expected one application at a time, but another is still served."
+    _SITE.app = _answers_whole(app)
+    try:
+        yield _SITE.address
+    finally:
+        _SITE.app = None
 
 
 def _answers_whole(app: Flask) -> WSGIApplication:
