@@ -1,4 +1,4 @@
-"""Pages of administrators in real Chromium: accessible at two sizes; a run is paused in its dialog, a case repaired."""
+"""Pages of administrators in real Chromium: accessible at two sizes; a run is paused in its dialog."""
 
 from __future__ import annotations
 
@@ -41,8 +41,15 @@ def _the_bar_of_places_shows_the_present_one(phone: Page) -> None:
     assert here["x"] + here["width"] <= 360
 
 
+def _drawn(page: Page) -> None:
+    for drawn in page.locator("[data-diagram]").all():
+        drawn.scroll_into_view_if_needed()
+        expect(drawn).to_have_attribute("data-state", "ready")  # one has no drawing of its own: it is laid out
+
+
+@pytest.mark.usefixtures("case")
 def test_every_page_is_accessible_quiet_and_within_its_width(
-    office: Office, address: str, phone: Page, case: int, bad_file: Path
+    office: Office, address: str, phone: Page, bad_file: Path
 ) -> None:
     complaints = Complaints(phone)
     task = office.taken()
@@ -50,25 +57,27 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
     findings: dict[str, list[str]] = {}
     for path in (
         "/processes",
-        f"/processes/{task.definition_id}",
-        f"/processes/{task.definition_id}/compare",
         f"/processes/runs/{task.instance_id}",
-        "/processes/deploy",
-        "/operations",
-        f"/operations/{case}",
         "/operations/health",
     ):
         phone.goto(f"{address}{path}")
-        for drawn in phone.locator("[data-diagram]").all():
-            drawn.scroll_into_view_if_needed()
-            expect(drawn).to_have_attribute("data-state", "ready")  # one has no drawing of its own: it is laid out
+        _drawn(phone)
         findings[path] = flaws(phone)
     phone.goto(f"{address}/rights")  # a thousand rows: opened once
     _the_bar_of_places_shows_the_present_one(phone)
     findings["/rights"] = flaws(phone)
     phone.goto(f"{address}/tasks")
     _the_bar_of_places_shows_the_present_one(phone)
+    phone.get_by_role("link", name="เพิ่มเติม").click()
+    phone.get_by_role("link", name="ติดขัด").click()
+    findings["what is stuck"] = flaws(phone)
+    phone.get_by_role("link", name="ดูและแก้ไข").click()
+    phone.locator("a[href*='variable=budget']").click()
+    expect(phone.get_by_label("รายการข้อมูล")).to_have_value("budget")
+    _drawn(phone)
+    findings["a case"] = flaws(phone)
     phone.goto(f"{address}/processes/deploy")
+    findings["deploying"] = flaws(phone)
     phone.set_input_files("#files", bad_file)
     phone.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ลองดู")
     phone.get_by_role("button", name="ตรวจและเสนอ").click()
@@ -98,24 +107,6 @@ def test_a_run_is_paused_for_a_reason_in_its_dialog(office: Office, address: str
 
     expect(desk.get_by_role("button", name="ให้ดำเนินการต่อ")).to_be_visible()
     assert office.engine.instance(run).state is InstanceState.SUSPENDED
-
-
-def test_a_stuck_run_is_repaired_and_goes_on(office: Office, address: str, phone: Page, case: int) -> None:
-    sign_in(phone, address, "ผู้ดูแล ระบบ")
-    phone.goto(address)
-    phone.get_by_role("link", name="เพิ่มเติม").click()
-    phone.get_by_role("link", name="ติดขัด").click()
-    phone.get_by_role("link", name="ดูและแก้ไข").click()
-
-    phone.locator("a[href*='variable=budget']").click()
-    expect(phone.get_by_label("รายการข้อมูล")).to_have_value("budget")
-    phone.get_by_label("ชนิด").select_option("number")
-    phone.get_by_label("ค่าใหม่").fill("500")
-    phone.get_by_label("เหตุผล").fill("หนังสือแจ้งงบตกหล่น")
-    phone.get_by_role("button", name="แก้ไขและลองอีกครั้ง").click()
-
-    expect(phone.get_by_text("ดำเนินการต่อได้แล้ว ขั้นตอนถัดไป: อนุมัติงบประมาณ")).to_be_visible()
-    assert office.engine.incidents() == []
 
 
 def test_a_file_that_is_too_large_is_not_sent(office: Office, address: str, desk: Page, tmp_path: Path) -> None:

@@ -50,7 +50,7 @@ def test_every_page_is_accessible_quiet_and_within_its_width(product: Product, a
     def look(name: str) -> None:
         findings[name] = flaws(phone)
 
-    for path in ("", f"/{CYCLE}", f"/{CYCLE}?state=done", f"/{CYCLE}/clusters", f"/{CYCLE}/calendar", "/new"):
+    for path in ("", f"/{CYCLE}", f"/{CYCLE}?state=done", f"/{CYCLE}/clusters", "/new"):
         phone.goto(f"{address}/cycles{path}")
         look(f"/cycles{path}")
     phone.get_by_label("ทั้งประเทศ").check()

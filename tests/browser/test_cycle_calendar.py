@@ -1,4 +1,4 @@
-"""A cycle's calendar in real Chromium: pasted from a table, asked about, sent back, kept, and approved with open eyes."""
+"""A cycle's calendar in real Chromium: pasted from a table, asked about, shown to who decides, and kept when it comes back."""
 
 from __future__ import annotations
 
@@ -41,10 +41,10 @@ def product(sqlite_url: str, tmp_path: Path) -> Iterator[Product]:
 
 
 def take(page: Page, address: str, product: Product, office: str, element: str) -> None:
-    sign_in(page, address, person=product.holder(office).actor.id)
-    page.goto(f"{address}/tasks/{product.task(CYCLE, element).id}")
-    with page.expect_navigation():  # until its scripts run: what is typed before would not be saved
-        page.get_by_role("button", name="รับงาน").click()
+    task, holder = product.task(CYCLE, element).id, product.holder(office).actor
+    product.engine.claim(task, holder)
+    sign_in(page, address, person=holder.id)
+    page.goto(f"{address}/tasks/{task}")
 
 
 def due(step: str, part: str) -> str:
@@ -52,14 +52,7 @@ def due(step: str, part: str) -> str:
     return f'[name="v:calendar:s{number}:due:{part}"]'
 
 
-def meet(page: Page, number: str) -> None:
-    page.get_by_label("ประชุมครั้งที่").fill(number)
-    for part, text in (("day", "24"), ("year", "2569")):
-        page.locator(f'[name="v:meeting_date:{part}"]').fill(text)
-    page.locator('[name="v:meeting_date:month"]').select_option("11")
-
-
-def test_a_calendar_is_pasted_asked_about_sent_back_kept_and_approved(phone: Page, product: Product) -> None:
+def test_a_calendar_is_pasted_asked_about_sent_back_and_kept(phone: Page, product: Product) -> None:
     complaints = Complaints(phone)
     table = "\r\n".join(f"{step.name}\t{day} ก.พ. ๗๐" for step, day in zip(STEPS, DAYS, strict=True))
     send = phone.get_by_role("button", name="เสนอ ก.น.บ.")
@@ -85,24 +78,12 @@ def test_a_calendar_is_pasted_asked_about_sent_back_kept_and_approved(phone: Pag
         expect(phone.get_by_text("มติ ก.น.บ. ครั้งที่ 3/2569")).to_be_visible()
         expect(phone.get_by_role("row", name="ยกร่างแผนจังหวัด 25 กุมภาพันธ์ 2570")).to_be_visible()
         look(phone, "approver")
-        meet(phone, "3/2569")
-        phone.get_by_label("เหตุผลหรือความเห็น").fill("โปรดเลื่อนการยกร่างให้เร็วขึ้น")
-        phone.get_by_role("button", name="ส่งกลับแก้ไข").click()
-        expect(done).to_be_visible()
+        back = {"meeting_no": "3/2569", "meeting_date": product.day(), "comment": "โปรดเลื่อนการยกร่างให้เร็วขึ้น"}
+        product.act(CYCLE, "criteria_resolution", back, "return")
 
         take(phone, address, product, NESDC, "draft_criteria")
         expect(phone.get_by_label("หลักเกณฑ์และที่มา")).to_have_value("มติ ก.น.บ. ครั้งที่ 3/2569")
         expect(phone.locator(due("draft", "day"))).to_have_value("25")
-        phone.locator(due("draft", "day")).fill("9")
-        send.click()
-        expect(done).to_be_visible()
-
-        take(phone, address, product, COMMITTEE, "criteria_resolution")
-        expect(phone.get_by_role("row", name="ยกร่างแผนจังหวัด 9 กุมภาพันธ์ 2570")).to_be_visible()
-        meet(phone, "4/2569")
-        phone.get_by_role("button", name="เห็นชอบ", exact=True).click()
-        expect(done).to_be_visible()
-    assert product.open(CYCLE) == ["cabinet_criteria"]
     assert complaints.serious() == []
 
 

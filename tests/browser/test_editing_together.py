@@ -5,7 +5,7 @@ from __future__ import annotations
 import pytest
 from playwright.sync_api import Page, expect
 
-from engine import SYSTEM, DiagramSteps, with_layout
+from engine import SYSTEM, Actor, DiagramSteps, with_layout
 from tests.support.bpmn import process
 from tests.support.browser import open_editor, sign_in, violations
 from tests.support.web import DECIDE_FILE, PLANNERS, Office
@@ -31,48 +31,43 @@ def draft(office: Office, address: str, desk: Page, other_desk: Page) -> int:
     return draft
 
 
-def _draw_in_both(address: str, draft: int, first: Page, other: Page) -> None:
-    """Change the same step in each of two windows that were open already; the first one's is kept."""
-    open_editor(first, address, draft)
-    open_editor(other, address, draft)
-
-    first.evaluate(RENAME, ["survey", "สำรวจความต้องการ"])
-    expect(first.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
-    other.evaluate(RENAME, ["survey", "สรุปข้อมูล"])
-
-
 def _names(office: Office, draft: int) -> dict[str, str]:
     with office.engine.reading() as read:
         return {step.id: step.name for step in DiagramSteps(read.drafts.files(draft)[FILE]).steps()}
 
 
-def test_whoever_opens_a_draft_sees_who_else_is_editing_it(
-    address: str, desk: Page, other_desk: Page, draft: int
+def _who_was_faster_in_another_window_is_told_that_it_was_they_themselves(
+    office: Office, page: Page, draft: int
+) -> None:
+    with office.engine.unit_of_work(Actor("admin")) as uow:
+        steps = DiagramSteps(uow.drafts.files(draft)[FILE])
+        steps.rename("draft", "ร่างแรก")
+        uow.drafts.save(draft, {FILE: steps.written()}, revision=uow.drafts.get(draft).revision)
+
+    page.evaluate(RENAME, ["draft", "ร่างที่สอง"])
+
+    dialog = page.get_by_role("dialog", name="ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
+    expect(dialog).to_contain_text("ท่านเองในอีกหน้าต่างหนึ่ง ·")
+    expect(dialog).not_to_contain_text("ผู้อื่น")
+    expect(page.locator("[data-save-state]")).to_have_text("ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
+
+
+def test_of_two_who_draw_at_once_each_sees_the_other_and_both_changes_and_keeps_their_own(
+    office: Office, address: str, desk: Page, other_desk: Page, draft: int
 ) -> None:
     open_editor(desk, address, draft)
     expect(desk.locator(".presence")).to_have_text("")
     open_editor(other_desk, address, draft)
     expect(other_desk.locator(".presence")).to_have_text("ผู้ดูแล ระบบ กำลังแก้ไข")
-    desk.goto(f"{address}/processes/drafts")
-    expect(desk.locator("#drafts .presence")).to_have_text("วนิดา พรหมมา กำลังแก้ไข")
-    desk.goto(f"{address}/processes/drafts/{draft}/steps")
-    expect(desk.locator(".presence")).to_have_text("วนิดา พรหมมา กำลังแก้ไข")
+    listing = desk.context.new_page()
+    listing.goto(f"{address}/processes/drafts")
+    expect(listing.locator("#drafts .presence")).to_have_text("วนิดา พรหมมา กำลังแก้ไข")
+    listing.goto(f"{address}/processes/drafts/{draft}/steps")
+    expect(listing.locator(".presence")).to_have_text("วนิดา พรหมมา กำลังแก้ไข")
 
-
-def test_who_draws_in_two_windows_is_told_that_it_was_they_themselves(address: str, desk: Page, draft: int) -> None:
-    other_window = desk.context.new_page()
-    _draw_in_both(address, draft, desk, other_window)
-
-    dialog = other_window.get_by_role("dialog", name="ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
-    expect(dialog).to_contain_text("ท่านเองในอีกหน้าต่างหนึ่ง ·")
-    expect(dialog).not_to_contain_text("ผู้อื่น")
-    expect(other_window.locator("[data-save-state]")).to_have_text("ท่านแก้ไขร่างนี้ในอีกหน้าต่างหนึ่งแล้ว")
-
-
-def test_of_two_who_draw_at_once_each_sees_both_changes_and_keeps_their_own(
-    office: Office, address: str, desk: Page, other_desk: Page, draft: int
-) -> None:
-    _draw_in_both(address, draft, desk, other_desk)
+    desk.evaluate(RENAME, ["survey", "สำรวจความต้องการ"])
+    expect(desk.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
+    other_desk.evaluate(RENAME, ["survey", "สรุปข้อมูล"])
 
     dialog = other_desk.get_by_role("dialog", name="มีคนอื่นแก้ไขร่างนี้แล้ว")
     expect(dialog).to_contain_text("ผู้ดูแล ระบบ")
@@ -91,3 +86,4 @@ def test_of_two_who_draw_at_once_each_sees_both_changes_and_keeps_their_own(
     first, copy = _names(office, draft), _names(office, draft + 1)
     assert first["survey"] == "สำรวจความต้องการ"
     assert copy["survey"] == "สรุปข้อมูล"
+    _who_was_faster_in_another_window_is_told_that_it_was_they_themselves(office, desk, draft)

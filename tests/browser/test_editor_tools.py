@@ -8,7 +8,7 @@ import pytest
 from lxml import etree
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import click_to_sign_in, edit_new_draft, wait_until
+from tests.support.browser import click_to_sign_in, edit_new_draft, select_element, wait_until
 from tests.support.web import Office
 from workflows.definitions import bundle
 
@@ -40,13 +40,6 @@ COVERING = """() => {
 }"""
 
 
-@pytest.fixture
-def editor(desk: Page, address: str, office: Office) -> Page:
-    """The editor with the plan of a province."""
-    edit_new_draft(desk, address, office, bundle("provincial-plan"))
-    return desk
-
-
 def _taken(editor: Page, kind: str) -> bytes:
     editor.get_by_text("ดาวน์โหลด", exact=True).click()
     with editor.expect_download() as taken:
@@ -54,7 +47,7 @@ def _taken(editor: Page, kind: str) -> bytes:
     return taken.value.path().read_bytes()
 
 
-def test_the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
+def _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(editor: Page) -> None:
     palette = editor.locator(".djs-palette").bounding_box()
     pool = editor.locator('[data-element-id="pool-provincial-plan"] .djs-visual > rect').first.bounding_box()
     assert palette is not None
@@ -76,9 +69,10 @@ def test_the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_
     editor.emulate_media(media="print")
     expect(editor.locator(".printed-drawing")).to_be_visible()
     expect(editor.locator(".frame")).to_be_hidden()
+    editor.emulate_media(media="screen")
 
 
-def test_findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(editor: Page) -> None:
+def _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(editor: Page) -> None:
     findings, panel = editor.locator(".editor-findings"), editor.locator(".editor-panel")
     before = findings.bounding_box()
 
@@ -95,14 +89,14 @@ def test_findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_tha
     assert editor.evaluate(NAMES) == 0
 
     session = editor.context.new_cdp_session(editor)
-    for code, typed, count in (("KeyZ", "ผ", 1), ("KeyY", "ั", 0)):
+    for code, typed, count in (("KeyZ", "ผ", 1), ("KeyY", "ั", 0), ("KeyZ", "ผ", 1)):
         key = {"key": typed, "code": code, "modifiers": 2, "windowsVirtualKeyCode": ord(code[-1])}
         session.send("Input.dispatchKeyEvent", {"type": "rawKeyDown", **key})
         session.send("Input.dispatchKeyEvent", {"type": "keyUp", **key})
         assert editor.evaluate(NAMES) == count, code
 
 
-def test_the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(editor: Page) -> None:
+def _the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(editor: Page) -> None:
     for width in (1280, 1920, 992, 768, 480, 360):
         editor.set_viewport_size({"width": width, "height": 740})
         wait_until(editor, UNCOVERED)  # the canvas follows the window a little later
@@ -113,7 +107,7 @@ def test_the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_
     assert side["y"] >= canvas["y"] + canvas["height"] - 1  # on a phone, what is said of it stands below
 
 
-def test_neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_and_mark(editor: Page) -> None:
+def _neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_and_mark(editor: Page) -> None:
     editor.locator("[data-findings]").evaluate(
         "list => list.append(...Array.from({ length: 30 }, () => Object.assign(document.createElement('li'), { textContent: 'x' })))"
     )
@@ -125,6 +119,17 @@ def test_neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_
     editor.evaluate(MEET)
     expect(editor.locator(".djs-context-pad.open")).to_be_visible()
     assert editor.evaluate(COVERING) == 0
+
+
+def test_the_tools_of_the_editor_at_the_plan_of_a_province(desk: Page, address: str, office: Office) -> None:
+    edit_new_draft(desk, address, office, bundle("provincial-plan"))
+
+    _the_drawing_opens_beside_the_palette_and_is_taken_along_as_svg_and_png_and_printed_alone(desk)
+    _findings_have_the_panel_until_a_step_is_selected_and_keys_work_on_a_thai_keyboard(desk)
+    select_element(desk, "")
+    _the_mark_of_bpmn_io_is_uncovered_and_the_drawing_has_its_room_in_every_width(desk)
+    desk.set_viewport_size({"width": 1280, "height": 800})
+    _neither_many_findings_nor_the_tools_of_a_step_take_the_room_of_drawing_and_mark(desk)
 
 
 def test_pages_of_ordinary_users_never_load_the_editor(desk: Page, address: str, office: Office) -> None:

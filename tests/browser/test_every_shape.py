@@ -58,7 +58,7 @@ HARVEST = (
   return [...found];
 })()"""
 )
-# In short, an entry is tried once for each family of steps that offers it; switches in the head at every step.
+# In short, an entry is tried once for each family of steps that offers it; switches in the head at every kind of event.
 EVERY_CHANGE = """async (inFull) => {
   const { modeler } = window.saanphaenEditor;
   const get = (name) => modeler.get(name);
@@ -70,9 +70,9 @@ EVERY_CHANGE = """async (inFull) => {
     menu.close();
     for (const [name, entry] of Object.entries({ ...entries, ...headerEntries })) {
       const { type, businessObject, attachers } = shapes.get(id);
-      const family = `${type.replace(/\\w*(Task|Gateway)$/, "$1")}${attachers?.length ? " with events" : ""}`;
+      const family = `${type.replace(/\\w*(Task|Gateway|SubProcess)$/, "$1").replace("CallActivity", "Task")}${attachers?.length ? " with events" : ""}`;
       const kind = `${type} ${businessObject.eventDefinitions?.[0]?.$type ?? ""}`;
-      const change = `${inFull || !(name in entries) ? kind : family} ${name}`;
+      const change = `${inFull || (!(name in entries) && type.endsWith("Event")) ? kind : family} ${name}`;
       if (told.has(change)) continue;
       const before = stack._stackIdx;
       (entry.action.click ?? entry.action)(new MouseEvent("click"), entry);
@@ -84,23 +84,15 @@ EVERY_CHANGE = """async (inFull) => {
 }"""
 
 
-@pytest.fixture
-def editor(desk: Page, address: str, office: Office) -> Page:
-    """The editor with every kind of step."""
+def test_every_word_is_thai_and_menus_offer_only_what_the_engine_runs(desk: Page, address: str, office: Office) -> None:
     edit_new_draft(desk, address, office, {"every.bpmn": with_layout(every_shape().encode())})
     desk.evaluate(UNDRAWN)
-    return desk
+    complaints = Complaints(desk)
 
-
-def test_palette_menus_panel_titles_and_findings_are_thai(editor: Page) -> None:
-    complaints = Complaints(editor)
-
-    assert set(editor.evaluate(HARVEST)) - NOT_OURS == set()
+    assert set(desk.evaluate(HARVEST)) - NOT_OURS == set()
     assert complaints.serious() == []  # what is shown for each kind keeps to the content policy
 
-
-def test_menus_offer_only_what_the_engine_runs(editor: Page) -> None:
-    changes = editor.evaluate(EVERY_CHANGE, IN_FULL)
+    changes = desk.evaluate(EVERY_CHANGE, IN_FULL)
 
     refused = [
         (change, found.rule)

@@ -13,6 +13,7 @@ from tests.support.bpmn_xml import bpmn_file, line
 from tests.support.broken_rules import E, S
 from tests.support.browser import edit_new_draft, look
 from tests.support.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, THREE_WAYS, examples
+from tests.support.turns import has_turn
 from tests.support.web import Office
 from web.processes.editor.remedies import REMEDIES, with_remedies
 from web.processes.text.findings import told_all
@@ -76,6 +77,11 @@ def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
         return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
 
 
+def _kind(button: dict[str, Any]) -> tuple[str, str, bool]:
+    """Return which of the editor's acts a button calls. In short each is pressed once, and for one of six rules always."""
+    return button["act"], button["of"][0] if button["act"] in {"draw", "mend", "connect"} else "", bool(button["then"])
+
+
 def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     apart = bpmn_file(S + '<bpmn:task id="x"/><bpmn:task id="y" name="ถัดไป"/>' + E + line("s", "x") + line("y", "e"))
     edit_new_draft(desk, address, office, {"a.bpmn": with_layout(apart), **BESIDE})
@@ -85,7 +91,7 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
     stops.locator("[data-mend=to]").click()
     expect(desk.locator(".finding")).to_have_count(0)  # nor does the other step begin by itself any more
 
-    wrong, tried = [], set()
+    wrong, tried, kinds = [], set(), set()
     for rule, element_id, data in examples():
         before = _check(office, data, rule)
         problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
@@ -95,6 +101,9 @@ def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
             if button["act"] in NOT_IN_THE_EDITOR or b"BPMNShape" not in data:
                 continue  # where nothing is drawn the editor cannot be opened
             tried.add(rule)
+            if (kind := _kind(button)) in kinds and not has_turn(rule, every=6):
+                continue
+            kinds.add(kind)
             answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
             try:
                 mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, list(answers)])

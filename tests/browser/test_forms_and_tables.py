@@ -1,24 +1,15 @@
-"""Forms and decisions in real Chromium: a field and a rule are added, tried, put in force, and hold for the next plan."""
+"""Forms and decisions in real Chromium: a field and a rule are added and tried, and hold for the next plan."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
-
 import pytest
+from lxml import html
 from playwright.sync_api import Page, expect
 
-from tests.support.browser import Complaints, overflow, select_element, sign_in, violations
+from tests.support.browser import Complaints, open_editor, overflow, select_element, sign_in, violations
 from tests.support.web import Office
 
 pytestmark = pytest.mark.browser
-
-
-@pytest.fixture
-def office(sqlite_url: str) -> Iterator[Office]:
-    """An office whose only administrator puts in force what they have changed."""
-    office = Office(sqlite_url, demo=True, single_administrator=True)
-    yield office
-    office.close()
 
 
 def _looks_well(page: Page) -> None:
@@ -26,14 +17,12 @@ def _looks_well(page: Page) -> None:
     assert overflow(page) <= 0
 
 
-def test_a_field_and_a_rule_are_added_tried_put_in_force_and_decide(office: Office, address: str, phone: Page) -> None:
-    with office.engine.reading() as read:
-        version = read.deployments.latest("plan").id
+def test_a_field_and_a_rule_are_added_and_tried_and_decide(office: Office, address: str, phone: Page) -> None:
+    with office.engine.unit_of_work() as uow:
+        number = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่างใหม่").id
+    draft = f"{address}/processes/drafts/{number}"
     sign_in(phone, address, "ผู้ดูแล ระบบ")
-    phone.goto(f"{address}/processes/{version}")
-    phone.get_by_role("button", name="แก้ไขกระบวนการนี้").click()
-    phone.wait_for_selector("[data-editor][data-state=ready]")
-    draft = phone.url.removesuffix("/edit")
+    open_editor(phone, address, number)
 
     # from the diagram to the form of a step, whose new field stands at once in the page that people will get
     select_element(phone, "draft")
@@ -78,20 +67,13 @@ def test_a_field_and_a_rule_are_added_tried_put_in_force_and_decide(office: Offi
     _looks_well(phone)
 
     # in force: the task asks for the field, and the table decides by what was answered
-    phone.goto(draft)
-    expect(phone.get_by_text("ความยาวถนน").first).to_be_visible()  # among what changes
-    phone.get_by_label("เปลี่ยนอะไร เพราะอะไร").fill("ถนนยาวให้ผู้ว่าฯ ลงนาม")
-    phone.get_by_role("button", name="เสนอเพื่อตรวจทานและอนุมัติเอง").click()
-    phone.get_by_role("button", name="อนุมัติและให้มีผลใช้").click()
-    expect(phone.get_by_text("มีผลใช้แล้ว")).to_be_visible()
-    task = office.start()
-    office.engine.claim(task.id, "somchai")
-    phone.context.clear_cookies()
-    sign_in(phone, address, "สมชาย ใจดี")
-    phone.goto(f"{address}/tasks/{task.id}")
-    phone.get_by_label("ชื่อแผน").fill("ถนนสายแม่ทะ")
-    phone.get_by_label("ความยาวถนน").fill("31")
-    phone.get_by_role("button", name="ส่งร่าง").click()
-    expect(phone.get_by_text("ส่งร่าง")).to_have_count(0)
+    assert "ความยาวถนน" in phone.request.get(draft).text()  # among what changes
+    with office.engine.reading() as read:
+        files = read.drafts.files(number)
+    office.engine.deploy(files)
+    task, planner = office.taken(), office.browser("somchai")
+    page = html.fromstring(planner.get(f"/tasks/{task.id}").text)
+    (length,) = page.xpath("//input[@id = //label[contains(., 'ความยาวถนน')]/@for]/@name")
+    assert planner.post(f"/tasks/{task.id}/complete", {"v:title": "ถนนสายแม่ทะ", length: "31"}).status_code == 303
     assert office.engine.variables(task.instance_id)["decision"] == "ผู้ว่าราชการจังหวัด"
     assert complaints.serious() == []

@@ -99,9 +99,8 @@ def test_people_are_invited_and_come(staffed: Staffed, phone: Page) -> None:
         choose_password(phone)
         expect(phone).to_have_url(re.compile("/tasks"))
         phone.context.clear_cookies()
-        for path in ("/forgotten", "/sign-in"):
-            phone.goto(f"{address}{path}")
-            look(path)
+        phone.goto(f"{address}/forgotten")
+        look("forgotten")
 
     assert {name: found for name, found in findings.items() if found} == {}
     assert {name: pixels for name, pixels in wide.items() if pixels > 0} == {}

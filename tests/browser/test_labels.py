@@ -10,6 +10,7 @@ from playwright.sync_api import Page
 
 from tests.support.browser import edit_new_draft
 from tests.support.web import Office
+from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
 from workflows import definitions
 from workflows.organization.roles import ROLES
@@ -53,7 +54,7 @@ def _labels() -> list[str]:
 
 
 def test_thai_labels_fit_their_shapes_and_are_broken_between_words(desk: Page, address: str, office: Office) -> None:
-    edit_new_draft(desk, address, office, definitions.bundle("provincial-plan"))
+    edit_new_draft(desk, address, office, new_diagram("ป้าย"))
     labels = _labels()
 
     told: list[dict[str, Any]] = desk.evaluate(DRAWN, labels)

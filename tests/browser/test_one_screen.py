@@ -71,7 +71,8 @@ def test_every_form_is_one_screen(sqlite_url: str, tmp_path: Path, desk: Page) -
     def look(place: str) -> None:
         path, _, act = place.partition(" ")
         desk.set_viewport_size(WINDOW)
-        desk.goto(f"{address}{path}")
+        if desk.url != f"{address}{path}":  # else it is another fold of the same page
+            desk.goto(f"{address}{path}")
         high[place] = heights(desk, act)[1]
         desk.set_viewport_size(PHONE)
         late[place], wide[place] = heights(desk, act)[0], overflow(desk)

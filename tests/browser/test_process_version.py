@@ -5,7 +5,7 @@ from __future__ import annotations
 from playwright.sync_api import Page, expect
 
 from tests.support.bpmn import process
-from tests.support.browser import flaws, sign_in, violations
+from tests.support.browser import flaws, sign_in
 from tests.support.web import DECIDE_FILE, Office, plan_diagram
 from tests.web.test_process_pages import RISKS
 
@@ -24,6 +24,8 @@ def test_decision_tables_can_be_read_by_everybody(phone: Page, address: str, off
     phone.goto(f"{address}/processes/{version}")
 
     expect(phone.get_by_role("heading", name="ระดับความเสี่ยง")).to_be_visible()
+    phone.locator("[data-diagram]").scroll_into_view_if_needed()
+    expect(phone.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
     assert flaws(phone) == []
 
 
@@ -46,23 +48,17 @@ def _deploy_wide(office: Office, *, checked: bool) -> int:
     return office.engine.deploy(drawn.file()).definitions[0].id
 
 
-def test_a_wide_diagram_in_which_no_plan_stands_opens_at_its_beginning(
+def test_a_wide_diagram_opens_at_its_beginning_each_change_leads_to_its_shape_and_there_is_a_way_back(
     desk: Page, address: str, office: Office
 ) -> None:
-    version = _deploy_wide(office, checked=False)
+    first, version = (_deploy_wide(office, checked=checked) for checked in (False, True))
     sign_in(desk, address, "ผู้ดูแล ระบบ")
-
-    desk.goto(f"{address}/processes/{version}")
-
+    desk.goto(f"{address}/processes/{first}")
     expect(desk.locator("[data-diagram][data-state=ready]")).to_be_visible()
     step = desk.locator("[data-element-id=draft] .djs-visual > rect").first.bounding_box()
     assert step is not None
     assert step["width"] > 80  # it can be read
 
-
-def test_each_change_leads_to_its_shape_in_both_diagrams(desk: Page, address: str, office: Office) -> None:
-    version = [_deploy_wide(office, checked=checked) for checked in (False, True)][-1]
-    sign_in(desk, address, "ผู้ดูแล ระบบ")
     desk.goto(f"{address}/processes/{version}/compare")
     old, new = desk.locator("[data-diagram]").all()
 
@@ -70,14 +66,9 @@ def test_each_change_leads_to_its_shape_in_both_diagrams(desk: Page, address: st
 
     expect(new.locator(".is-picked[data-element-id=check]")).to_be_in_viewport()
     expect(old.locator(".is-picked[data-element-id=step_11]")).to_be_in_viewport()  # after which it comes
-    assert violations(desk) == []
+    assert flaws(desk) == []
 
-
-def test_the_way_back_has_a_page_of_its_own(phone: Page, address: str, office: Office) -> None:
-    old, _new = [_deploy_wide(office, checked=checked) for checked in (False, True)]
-    sign_in(phone, address, "ผู้ดูแล ระบบ")
-
-    phone.goto(f"{address}/processes/{old}/put-back")
-
-    expect(phone.locator("#undone")).to_contain_text("ตัดขั้นตอน “ตรวจทาน”")
-    assert flaws(phone) == []
+    desk.set_viewport_size({"width": 360, "height": 740})
+    desk.goto(f"{address}/processes/{first}/put-back")
+    expect(desk.locator("#undone")).to_contain_text("ตัดขั้นตอน “ตรวจทาน”")
+    assert flaws(desk) == []

@@ -102,7 +102,11 @@ def _control_f_in_thai(desk: Page) -> None:
 
 
 def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, address: str, office: Office) -> None:
+    renamed = {"v:name_th": "ผู้บริหารสูงสุด", "v:name_en": "Chief executive", "v:reason": "ตามคำสั่งใหม่"}
+    admin = office.browser("admin")
+    assert admin.post("/processes/roles/governor", renamed).status_code == 303
     draft = edit_new_draft(desk, address, office, bundle("provincial-plan"))
+    expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")
     complaints, state, strays = Complaints(desk), desk.locator("[data-save-state]"), desk.locator("[data-strays] li")
     expect(strays).to_have_count(0)
     _the_canvas(desk)
@@ -124,25 +128,18 @@ def test_roles_come_from_results_follow_lanes_and_are_renamed(desk: Page, addres
     _rename_meanwhile(office, draft, "survey", "สำรวจของอีกฝ่าย")
     role = desk.get_by_label("บทบาท", exact=True)
     role.select_option("result:review_decision.outcome")
-    desk.get_by_label("กรณี “ต้องทบทวน”").select_option(label="ผู้ว่าราชการจังหวัด")
-    expect(desk.locator("#draft-conflict [data-sides]")).to_contain_text("ต้องทบทวน → ผู้ว่าราชการจังหวัด")
+    desk.get_by_label("กรณี “ต้องทบทวน”").select_option(label="ผู้บริหารสูงสุด")
+    expect(desk.locator("#draft-conflict [data-sides]")).to_contain_text("ต้องทบทวน → ผู้บริหารสูงสุด")
     expect(desk.locator("#draft-conflict [data-sides]")).to_contain_text("เป็น สำรวจของอีกฝ่าย")
     desk.get_by_role("button", name="ใช้การแก้ไขของท่าน").click()
     expect(state).to_have_attribute("data-state", "merged")
     assert 'if review_decision.outcome = "revise" then "governor@" + unit else' in _step(office, draft, "survey")[1]
+    expect(desk.get_by_label("กรณี “ต้องทบทวน”").locator("option:checked")).to_have_text("ผู้บริหารสูงสุด")
+    assert "สำรวจความคิดเห็น" in admin.get("/processes/roles/governor").text  # among what uses the role
 
     desk.locator("[data-open-comments]").click()
     desk.get_by_label("ความเห็นใหม่").fill("ใครควรทำ")
     desk.get_by_role("button", name="บันทึกความเห็น").click()
     expect(desk.locator('[data-container-id="survey"] .comment-pin')).to_have_text("1")
     assert violations(desk) == []
-
-    desk.goto(f"{address}/processes/roles/governor")
-    desk.get_by_label("ชื่อภาษาไทย").fill("ผู้บริหารสูงสุด")
-    desk.get_by_label("เหตุผล").fill("ตามคำสั่งใหม่")
-    desk.get_by_role("button", name="เปลี่ยนชื่อบทบาท").click()
-    expect(desk.get_by_role("region", name="รายการที่ใช้บทบาทนี้")).to_contain_text("สำรวจความคิดเห็น")
-    desk.goto(f"{address}/processes/drafts/{draft}/edit?step=survey")
-    expect(desk.get_by_label("กรณี “ต้องทบทวน”").locator("option:checked")).to_have_text("ผู้บริหารสูงสุด")
-    expect(desk.locator('.djs-element[data-element-id="lane_governor"]').first).to_have_text("ผู้บริหารสูงสุด")
     assert [one for one in complaints.serious() if "409" not in one] == []

@@ -1,4 +1,4 @@
-"""Signing in by real Chromium: the second step set up and used, devices signed out, a form that came too late."""
+"""Signing in by real Chromium: the second step set up and used, a form that came too late."""
 
 from __future__ import annotations
 
@@ -70,7 +70,7 @@ def test_the_second_step_is_set_up_printed_and_used(office: Office, address: str
     phone.get_by_label("รหัส").fill(code_at(authenticator, office.clock.now()))
     phone.get_by_role("button", name="ดำเนินการต่อ").click()
     expect(phone).to_have_url(f"{address}/users")  # where it was wanted to go
-    for path in ("/users", "/users/1", "/sessions", "/account/password", "/account/confirm", "/account/second-factor"):
+    for path in ("/users", "/users/1", "/account/password", "/account/confirm", "/account/second-factor"):
         phone.goto(f"{address}{path}")
         look(path)
 
@@ -107,18 +107,3 @@ def test_a_form_that_came_too_late_is_sent_after_signing_in_again(office: Office
     expect(desk.get_by_text("เลขอ้างอิง")).to_be_visible()
     assert office.engine.task(task.id).state == "completed"
     assert complaints.serious() == []
-
-
-def test_one_signs_another_device_out(office: Office, address: str, desk: Page, phone: Page) -> None:
-    for page in (desk, phone):
-        page.goto(f"{address}/sign-in")
-        fill_in(page, "somchai")
-        page.wait_for_url(HOME)
-
-    desk.get_by_text("บัญชี", exact=True).click()
-    desk.get_by_role("link", name="อุปกรณ์ที่เข้าสู่ระบบ").click()
-    desk.get_by_role("button", name="ให้อุปกรณ์นี้ออกจากระบบ").click()
-
-    expect(desk.get_by_text("ออกจากระบบแล้ว 1 เครื่อง")).to_be_visible()
-    phone.goto(f"{address}/tasks")
-    expect(phone.get_by_text("ท่านสั่งให้อุปกรณ์นี้ออกจากระบบ")).to_be_visible()

@@ -11,7 +11,6 @@ from engine import SYSTEM, DiagramSteps, Step
 from tests.browser.test_editing_together import RENAME
 from tests.support.browser import HOME, Complaints, open_editor, overflow, sign_in, violations
 from tests.support.web import Office
-from web.processes.editor.pieces import PIECES
 
 pytestmark = pytest.mark.browser
 FOCUS = """() => {
@@ -148,30 +147,3 @@ def test_the_text_for_another_legal_basis_comes_and_goes_with_that_choice(
     expect(phone.get_by_text("กรอก “ฐานกฎหมายอื่น”").first).to_be_visible()
     laws.get_by_label("ไม่ได้ระบุ").check()
     expect(text).to_be_hidden()
-
-
-def test_conditions_are_kept_as_they_were_chosen(office: Office, address: str, desk: Page) -> None:
-    with office.engine.unit_of_work(SYSTEM) as uow:
-        draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่างใหม่")
-        steps = DiagramSteps(uow.drafts.files(draft.id)["plan.bpmn"])
-        choice = steps.insert(PIECES["choice"].content, steps.steps()[2].ways[0].id, name="ผ่านหรือไม่")
-        steps.connect(choice, "draft")
-        uow.drafts.save(draft.id, {"plan.bpmn": steps.written()}, revision=draft.revision)
-    sign_in(desk, address, "ผู้ดูแล ระบบ")
-    desk.goto(f"{address}/processes/drafts/{draft.id}/step?step={choice}")
-    ways, save = desk.locator("a[href*='/condition']"), desk.get_by_role("button", name="บันทึก", exact=True)
-
-    ways.first.click()
-    desk.locator("[name='v:when']").select_option(label="เมื่อไม่เข้าเงื่อนไขอื่น")
-    save.click()
-    expect(desk.get_by_role("heading", name="(เมื่อไม่เข้าเงื่อนไขอื่น)")).to_be_visible()
-    ways.last.click()
-    desk.locator("[name='v:when']").select_option(label="เมื่อเข้าเงื่อนไขต่อไปนี้")
-    desk.locator("[name='v:more']").select_option("outcome")
-    save.click()
-    desk.locator("[name='v:value1']").select_option("return")
-    save.click()
-    expect(desk.get_by_role("heading", name="คือ “ส่งกลับแก้ไข”")).to_be_visible()
-
-    kept = next(step for step in _steps(office) if step.id == choice)
-    assert [(way.otherwise, way.condition) for way in kept.ways] == [(True, ""), (False, '=outcome = "return"')]

@@ -1,9 +1,8 @@
-"""A step comes between two others by one click or by dropping it there, and finds room."""
+"""A step comes between two others by one click, and finds room."""
 
 from __future__ import annotations
 
 import itertools
-from collections.abc import Callable
 
 import pytest
 from playwright.sync_api import Page, expect
@@ -24,7 +23,6 @@ MIDDLE = """(id) => {
   const box = canvas.getContainer().getBoundingClientRect();
   return [box.x + ((from.x + to.x) / 2 - left) * scale, box.y + ((from.y + to.y) / 2 - top) * scale];
 }"""
-FLOW = """() => window.saanphaenEditor.modeler.get("elementRegistry").get("write").outgoing[0].id"""
 ROW = """() => window.saanphaenEditor.modeler.get("elementRegistry")
   .filter((shape) => /Task$|Event$/.test(shape.type) && !shape.labelTarget)
   .sort((one, other) => one.x - other.x)
@@ -43,34 +41,23 @@ BEHIND = """(id) => {
 }"""
 
 
-def _by_one_click(page: Page) -> None:
-    page.mouse.click(*page.evaluate(MIDDLE, "write"))
-    assert page.locator("[data-action='append.end-event']").count() == 0  # the step leads on
-    page.locator("[data-action='append.append-task']").click()
+def has_room(page: Page) -> bool:
+    """Say whether each step of the row ends before the next begins."""
+    return all(end < begin for (_, end), (begin, _) in itertools.pairwise(page.evaluate(ROW)))
 
 
-def _by_dropping_it(page: Page) -> None:
-    x, y = page.evaluate(MIDDLE, page.evaluate(FLOW))
-    page.locator("[data-action='create.user-task']").click()
-    page.mouse.move(x - 20, y, steps=3)
-    page.mouse.move(x, y, steps=3)
-    page.mouse.click(x, y)
-
-
-@pytest.mark.parametrize("put", [_by_one_click, _by_dropping_it])
-def test_a_step_comes_between_two_others_and_finds_room(
-    desk: Page, address: str, office: Office, put: Callable[[Page], None]
-) -> None:
+def test_a_step_comes_between_two_others_and_finds_room(desk: Page, address: str, office: Office) -> None:
     plan = process("plan", "จัดทำแผน").start()
     plan.user_task("write", name="ยกร่าง", groups=PLANNERS).user_task("sign", name="ลงนาม", groups=GOVERNOR).end()
     draft = edit_new_draft(desk, address, office, {"plan.bpmn": with_layout(plan.file()["plan.bpmn"])})
 
-    put(desk)
+    desk.mouse.click(*desk.evaluate(MIDDLE, "write"))
+    assert desk.locator("[data-action='append.end-event']").count() == 0  # the step leads on
+    desk.locator("[data-action='append.append-task']").click()
     desk.keyboard.type("ตรวจทาน")
     desk.keyboard.press("Enter")
     expect(desk.locator("[data-panel]").get_by_label("บทบาท")).to_be_visible()  # somebody does it
-    row = desk.evaluate(ROW)
-    assert all(end < begin for (_, end), (begin, _) in itertools.pairwise(row))
+    assert has_room(desk)
     expect(desk.locator("[data-save-state]")).to_have_attribute("data-state", "saved")
     with office.engine.reading() as read:
         steps = {step.name: step for step in DiagramSteps(read.drafts.files(draft)["plan.bpmn"], "plan.bpmn").steps()}

@@ -22,7 +22,7 @@ from tests.support.bpmn import process
 from tests.support.browser import served
 from tests.support.clock import ManualClock
 from tests.support.poison import ATTACKS, Poison
-from tests.support.turns import rounds
+from tests.support.turns import IN_FULL, rounds
 from tests.support.web import Browser as Client
 from tests.upgrades import planning
 from tests.upgrades.build import RELEASES
@@ -44,10 +44,13 @@ BY_ORDER = "demo-th52-deputy"  # a person who acts for the governor: the number 
 MORE_PAGES = rounds(2, 6)  # found by links, beside those that are named
 PLAN = f"/plans/{CYCLE}/TH-52"
 TABS = ("documents", "history", "observations", "consultations", "data", "diagram", "dates")
+# In short, a part that both kinds of plans have alike is opened at one of them.
+OF_A_PROVINCE = [tab for tab in TABS if IN_FULL or tab != "diagram"]
+OF_A_CLUSTER = [tab for tab in TABS if IN_FULL or tab not in {"documents", "observations", "dates"}]
 NAMED = {
-    "province_strategy@TH-52": ("/tasks", "/notifications", "/sessions", "/my-data", *(f"{PLAN}?tab={tab}" for tab in TABS)),
+    "province_strategy@TH-52": ("/tasks", "/notifications", "/sessions", "/my-data", *(f"{PLAN}?tab={tab}" for tab in OF_A_PROVINCE)),
     "nesdc@TH": ("/tasks", "/plans", "/cycles", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/clusters", f"/cycles/{CYCLE}/calendar",
-                 "/cycles/new", *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in TABS)),
+                 "/cycles/new", *(f"/plans/{CYCLE}/NU1?tab={tab}" for tab in OF_A_CLUSTER)),
     "system_admin@TH": ("/processes", "/processes/deploy", "/operations", "/users", "/rights", "/privacy"),
     "governor@TH-52": ("/tasks", "/notifications", "/plans"),
     BY_ORDER: ("/tasks",),
@@ -221,8 +224,9 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
     if office == "system_admin@TH":
         for key in ("provincial-plan", "consultation", "planning-cycle"):
             (run, *_others) = engine.instances(process_id=key, limit=1)
-            yield f"/processes/{run.definition_id}"
-            yield f"/processes/runs/{run.id}"
+            version, running = f"/processes/{run.definition_id}", f"/processes/runs/{run.id}"
+            # In short each diagram is drawn once.
+            yield from [version, running] if IN_FULL else [version if key == "provincial-plan" else running]
         (incident, *_others) = engine.incidents(limit=1)
         yield f"/operations/{incident.id}"
         yield f"/processes/runs/{incident.instance_id}"

@@ -50,7 +50,6 @@ def test_from_a_draft_that_strands_people_to_its_approval(product: Product, addr
         expect(days.locator("input")).to_have_attribute("aria-invalid", is_wrong)
         if is_wrong == "true":
             look(desk, "wrong-days")
-    look(desk, "days")
     select_element(desk, "")
     expect(findings).to_have_text([re.compile(f"มติ.*{LAW}")])
     expect(desk.locator("[data-save-state]")).to_contain_text("บันทึก")

@@ -213,8 +213,10 @@ def test_one_sees_the_own_devices_and_signs_out_one_of_them(office: Accounts) ->
     foreign, here = office.sign_in("wichai", address="192.0.2.77"), office.sign_in()
 
     page = here.get("/sessions").text
-    here.post("/sessions/end", {"session": str(office.sessions()[0].id)})
+    ended = here.post("/sessions/end", {"session": str(office.sessions()[0].id)}, follow_redirects=True)
 
+    assert "ออกจากระบบแล้ว 1 เครื่อง" in ended.text
+    assert "ท่านสั่งให้อุปกรณ์นี้ออกจากระบบ" in other.get("/tasks", follow_redirects=True).text
     assert "Firefox, Linux" in page
     assert ELSEWHERE in page
     assert "192.0.2.77" not in page

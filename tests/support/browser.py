@@ -20,7 +20,7 @@ from werkzeug.serving import make_server
 
 from engine import SYSTEM
 from tests.support.system_packages import find_chromium
-from tests.support.turns import IN_FULL, has_turn
+from tests.support.turns import IN_FULL
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
@@ -217,10 +217,10 @@ def overflow(page: Page) -> int:
 def flaws(page: Page) -> list[str]:
     """Return what is wrong with a page in the windows of a phone and of a desk: what axe finds, and sideways scrolling.
 
-    In short, axe looks at each page in the window that it was opened in, and at one of four in the other too.
+    In short, axe looks at each page in the window that it was opened in.
     """
     opened, found = page.viewport_size, []
-    in_both = has_turn(page.title(), every=4) or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
+    in_both = IN_FULL or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
     for size, (width, height) in SIZES.items():
         page.set_viewport_size({"width": width, "height": height})
         if in_both or page.viewport_size == opened:

@@ -131,7 +131,8 @@ def test_the_chosen_plans_are_moved_by_a_worker_and_each_can_be_taken_back(offic
     (line,) = [line for line in office.engine.history(runs[0]) if line.kind == "instance_migrated"]
     assert (line.actor, line.capacity, line.details["reason"]) == ("admin", "system_admin@TH", "มีขั้นตรวจทาน")
 
-    assert admin.post(f"/processes/runs/{runs[0]}/undo-migration").status_code == 303
+    undone = admin.post(f"/processes/runs/{runs[0]}/undo-migration")
+    assert "เรื่องกลับไปใช้รุ่นเดิมแล้ว" in admin.get(undone.location).text
     assert admin.post(f"/processes/runs/{runs[0]}/undo-migration").status_code == 303
     assert office.engine.instance(runs[0]).version == 1
     page = admin.get(f"/processes/runs/{runs[1]}").text

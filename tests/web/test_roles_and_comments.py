@@ -79,7 +79,11 @@ def test_who_approves_alone_is_not_told_of_another_administrator(sqlite_url: str
         pages = [alone.get(draft).text, alone.get(f"{draft}/edit").text]
         alone.post(f"{draft}/propose", {"revision": 1, "v:note": "ใหม่"})
         pages += [alone.get(draft).text, alone.get("/processes/drafts").text]
+        approved = alone.post(f"{draft}/approve", {"revision": 2}, follow_redirects=True).text
 
+    assert "เสนอเพื่อตรวจทานและอนุมัติเอง" in pages[0]
+    assert "อนุมัติและให้มีผลใช้" in pages[2]
+    assert "มีผลใช้แล้ว" in approved
     assert ["ผู้ดูแลระบบอีกคน" in page for page in pages] == [False] * 4
     assert ["รออนุมัติ" in page for page in pages[2:]] == [True, True]
 
