@@ -106,6 +106,10 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     assert said(shown, "//*[@class='is-changed']/dd")[-1] == "4,000,000 → 4,500,000"
     take(planner, address)
     assert said(planner.get(f"{LAMPANG}/projects"), "//*[@data-holds]") == ["2 โครงการ รวม 4,900,000 บาท"]
+    phased = (f"{weir[0]} (ระยะที่ 1)", office, "อ.เถิน", 3_000_000, 1_500_000)
+    asked = planner.get(upload(planner, workbook(HEADS[:5], phased)).location)
+    assert said(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
+    assert not said(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
     rows = (("ขุดสระ", "อ.ห้างฉัตต"), ("ขุดบ่อ", "อ.ห้างฉัตต"), ("ปลูกป่า", "อ.แจ้หม"))
     misspelt = workbook(HEADS[:4], *((name, office, place, 5_000) for name, place in rows))
     address = upload(planner, misspelt).location

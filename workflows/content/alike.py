@@ -15,12 +15,12 @@ from workflows.content.matching import key_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Likeness, Place
 from workflows.lists.areas import DISTRICT, Areas
-from workflows.lists.project_pairs import Identity, identity_of, repeats, works_of
+from workflows.lists.project_pairs import STRETCH, Identity, identity_of, repeats, works_of
 from workflows.organization.geography import provinces_around
 
 _NEAR: Final = 0.01  # degrees, about a kilometre
 _MOST_COMPARED: Final = 30
-_PARTICULAR: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+|\d+|(?<=.{8})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
+_PARTICULAR: Final = re.compile(rf"{STRETCH.pattern}|\d+|(?<=.{{8}})(?<!หมู่)(?<!แม่)(?<!พื้น)บ้าน.+$")
 """What tells one stretch of some works from the next: a number, or the name of a village."""
 
 
@@ -80,7 +80,7 @@ def _works(_content: Content, project: Item[Project]) -> str:
 def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[Pair]:
     """Yield the same works in the same place, by the rule of lists; in other years they are a series."""
     uids = list(identities)
-    for both in repeats(identities.values()):
+    for both in repeats(list(identities.values()), lambda at: content.money(uids[at])):
         first, again = (cast("Item[Project]", content.items[uids[at]]) for at in both)
         one, other = ({year for year, satang in content.money(its.uid).items() if satang} for its in (first, again))
         yield Pair(again, first, Likeness.SERIES if one and other and one.isdisjoint(other) else Likeness.SAME)

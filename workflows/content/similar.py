@@ -6,6 +6,7 @@ Names are compared by their triples of letters. A number with a bit for each tri
 from __future__ import annotations
 
 import heapq
+import re
 import zlib
 from collections.abc import Collection, Iterable, Sequence
 from typing import Final, TypeVar
@@ -62,6 +63,13 @@ def in_sealed(session: Session, among: Collection[str], typed: str) -> list[Seal
     )
     found = {(one.sha256, one.uid): one for one in rows}
     return _best(wanted, ((found[key].name, found[key]) for key in near if key in found))
+
+
+def may_be_renamed(old: str, new: str) -> bool:
+    """Tell whether the longer of two names has most of the shorter; another number is another village or stretch."""
+    one, other = ({int(number) for number in re.findall(r"\d+", name[:_LONGEST])} for name in (old, new))
+    short, long = sorted((triples_of(old), triples_of(new)), key=len)
+    return (one <= other or other <= one) and bool(short) and len(short & long) >= _ALIKE * len(short)
 
 
 def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:

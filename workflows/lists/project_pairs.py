@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Hashable, Iterable, Iterator, Sequence
+from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
 from os.path import commonprefix
 from typing import Final, NamedTuple
 
@@ -17,21 +17,25 @@ _VILLAGE: Final = re.compile(r"(?:หมู่(?:ที่)?|(?<![ก-๙.])ม\
 _AREA: Final = re.compile(rf"(?:{CALLED.pattern}) ?[ก-๙]+")
 _BEGINNING: Final = re.compile(r"^(?:\d[\d.]*[.)] ?|\d+\.\d+ )?(?:โครงการ)?(?:การ)?")
 _SPELT_OUT: Final = {"คสล": "คอนกรีตเสริมเหล็ก", "รพสต": "โรงพยาบาลส่งเสริมสุขภาพตำบล", "และ": "", "ฯ": ""}
+STRETCH: Final = re.compile(r"(?:ระยะ|ช่วง|ตอน|เฟส|แห่ง|จุด)(?:ที่)?\d+")
+"""A phase or stretch with its number, in the works of a project."""
 _MOST_COMPARED: Final = 30  # other works in one place
 _SHORTEST: Final = 15  # letters of names that may differ by a slip
+_MoneyAt = Callable[[int], Mapping[int, int | None]]
 
 
 class Identity(NamedTuple):
     """What tells a project from others."""
 
-    where: Hashable
+    where: tuple[Hashable, ...]  # area, villages, then the numbers in its works
     works: str
     site: str
 
 
 def pairs(lines: Sequence[ProjectLine], areas: Areas) -> Iterator[Finding]:
     """Yield each project that repeats an earlier one; the same works in the next village are another."""
-    for first, again in repeats(identity_of(line.name, line.place or "", line.area, areas) for line in lines):
+    identities = [identity_of(line.name, line.place or "", line.area, areas) for line in lines]
+    for first, again in repeats(identities, lambda at: lines[at].money):
         yield Finding(code=Code.DUPLICATE, at=lines[first].at, other=lines[again].at, kind="project")
 
 
@@ -48,15 +52,16 @@ def identity_of(name: str, place: str, its_area: str | None, areas: Areas) -> Id
     return Identity((smaller if area else None, villages, *re.findall(r"\d+", works)), works, site)
 
 
-def repeats(projects: Iterable[Identity]) -> Iterator[tuple[int, int]]:
+def repeats(projects: Sequence[Identity], money_at: _MoneyAt = lambda _at: {}) -> Iterator[tuple[int, int]]:
     """Yield where a project stands first, and where again; from 0."""
+    stretched = dict(_but_for_a_stretch(projects, money_at))
     same: dict[Identity, int] = {}
     near: dict[Hashable, list[tuple[str, str, int]]] = {}
     for at, project in enumerate(projects):
         where, works, site = project
         if not works:
             continue
-        known, first = near.setdefault(where, []), same.get(project)
+        known, first = near.setdefault(where, []), same.get(project, stretched.get(at))
         if first is None and known:
             here = ((its, one) for its, there, one in known if there == site or not (there and site))
             first = next((one for its, one in here if _is_slip(its, works)), None)
@@ -66,6 +71,25 @@ def repeats(projects: Iterable[Identity]) -> Iterator[tuple[int, int]]:
         same[project] = at
         if len(known) < _MOST_COMPARED:
             known.append((works, site, at))
+
+
+def _but_for_a_stretch(projects: Sequence[Identity], money_at: _MoneyAt) -> Iterator[tuple[int, int]]:
+    """Yield where a project stands again, and where first, if only one names a stretch and all else is equal."""
+    numbered = {at: bare for at, one in enumerate(projects) if (bare := STRETCH.sub("", one.works)) != one.works}
+    wanted = set(numbered.values())
+    seen: dict[tuple[Hashable, bool], int] = {}
+    for at, (where, works, site) in enumerate(projects):
+        bare = numbered.get(at, works)
+        if bare in wanted and (money := asked_by_year(money_at(at))):
+            key = where[:2], bare, site, money
+            if (first := seen.get((key, at not in numbered))) is not None:
+                yield at, first
+            seen.setdefault((key, at in numbered), at)
+
+
+def asked_by_year(money: Mapping[int, object]) -> frozenset[tuple[int, object]]:
+    """Return money as it is compared: a year with 0 is one with none."""
+    return frozenset((year, amount) for year, amount in money.items() if amount)
 
 
 def works_of(name: str) -> str:

@@ -48,7 +48,9 @@ def pairs(*items: Item) -> list[str]:
         (project("b", f"โครงการ{WEIR} ม.1", "520601"), ["duplicate:same"]),
         (project("b", f"{WEIR} หมู่ที่ 1", "520601", year=2029), ["alike:series"]),
         (project("b", f"{WEIR} หมู่ที่ 2", "520601"), ["alike:series"]),
-        (project("b", f"{WEIR} ระยะที่ 2 หมู่ที่ 1", "520601"), ["alike:series"]),
+        (project("b", f"{WEIR} ระยะที่ 2 หมู่ที่ 1", "520601", year=2029), ["alike:series"]),
+        (project("b", f"{WEIR} หมู่ที่ 1 (ระยะที่ ๑)", "520601"), ["duplicate:same"]),
+        (project("b", f"{WEIR} หมู่ที่ 2 (ระยะที่ 1)", "520601"), ["alike:series"]),
         (project("b", f"{WEIR} บ้านทุ่งฮ้าง", "520601"), ["alike:series"]),
         (project("b", f"{WEIR} หมู่ที่ 1", "520602"), ["alike:neighbours"]),
         (project("b", f"{WEIR} หมู่ที่ 1", "520701", north="18.705"), ["alike:neighbours"]),
@@ -56,7 +58,7 @@ def pairs(*items: Item) -> list[str]:
         (project("b", f"{WEIR} หมู่ที่ 2", "520701", north="18.9"), []),
         (project("b", "ขุดลอกลำห้วย หมู่ที่ 1", "520601"), []),
     ],
-    ids=range(10),
+    ids=range(12),
 )
 def test_a_pair_has_its_likely_kind(other: list[Item], found: list[str]) -> None:
     assert pairs(*project("a", f"{WEIR} หมู่ที่ 1", "520601", north="18.7"), *other) == found
@@ -70,6 +72,8 @@ def test_what_a_pair_is_holds_in_either_order_and_the_same_stays_open() -> None:
 
     assert (pairs(*first, *two), pairs(*two, *first)) == ([], [])
     assert pairs(*first, *answered(Likeness.SAME)) == ["duplicate:same"]
+    one, other = (project(f"p{number}", f"{WEIR} ระยะที่ {number}", "5206") for number in (1, 2))
+    assert (pairs(*one, *first), pairs(*one, *other)) == (["duplicate:same"], ["alike:series"])
 
 
 def test_a_finding_is_set_aside_only_while_it_stays_the_same_and_only_where_the_table_allows() -> None:

@@ -76,6 +76,25 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
 
 
+def test_a_like_name_with_the_place_office_and_money_of_an_unlisted_project_is_asked_about() -> None:
+    def listed(*rows: tuple):
+        return read_list(workbook(HEADS[:1] + HEADS[3:7], *rows), FRAME)
+
+    name = "พัฒนาโรงคัดแยกผลผลิต หมู่ที่ 2"
+    old = (name, OFFICE, "อ.งาว", 500_000, 0)
+    new = (f"{name} (ระยะที่ 1)", *old[1:4], None)
+    content = propose(Content(FRAME, []), listed(old), AROUND).after
+    (project,), renamed = content.every(Project), listed(new)
+
+    assert told(propose(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
+    same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
+    assert [(one.uid, one.body.name) for one in propose(content, same, AROUND).after.every(Project)] == [(project.uid, new[0])]  # fmt: skip
+    for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน"), (4, 9_000)):
+        assert not propose(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes, other
+    both = propose(content, listed(new, old), AROUND)
+    assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["duplicate"], ())
+
+
 def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> None:
     file = workbook(
         ("ชื่อโครงการ", "ประเด็นการพัฒนา", "แผนงาน", "ปี 2571"),

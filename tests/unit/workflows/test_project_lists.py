@@ -172,7 +172,8 @@ def test_the_same_works_are_a_duplicate_only_in_the_same_place() -> None:
 
     found = read(quoted(("โครงการ", "พื้นที่", 2571), *((*row, 50_000) for row in rows)))
 
-    assert odd(found) == ["duplicate 2 3", "duplicate 2 4"]
+    assert odd(found) == ["duplicate 2 3", "duplicate 2 4", "duplicate 6 7"]
+    assert not odd(read(quoted(("โครงการ", "พื้นที่", 2571), (*rows[4], 50_000), (*rows[5], 60_000))))
 
 
 @pytest.mark.parametrize(

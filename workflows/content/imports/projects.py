@@ -3,25 +3,29 @@
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from dataclasses import replace
+from functools import cached_property
 from typing import Any, Final, TypeVar
 
-from workflows.content.imports.lines import Doubt, Guess, Line, Outcome, Value, compared
+from workflows.content.imports.lines import MONEY, Doubt, Guess, Line, Outcome, Value, compared
 from workflows.content.imports.project_money import money_cells, with_money
 from workflows.content.kinds import BODIES, Activity, Project, ProjectSet
 from workflows.content.matching import Names, Surroundings, is_of_the_plan, key_of
 from workflows.content.points import point_words, read_point
+from workflows.content.similar import may_be_renamed
 from workflows.content.tree import Content, Item
 from workflows.content.typed_names import objects_for
 from workflows.content.values import Kind, Link, Part, Party, Place
 from workflows.content.working_copy import new_uid
 from workflows.lists.findings import Code
 from workflows.lists.project_headings import BRIEF, POINT
+from workflows.lists.project_pairs import asked_by_year
 
 T = TypeVar("T")
 
 _LINKED: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
+_MOST_COMPARED: Final = 30
 _LONGEST_CELL: Final = 32_000
 """A spreadsheet would cut a longer text."""
 
@@ -81,12 +85,8 @@ class ProjectLines:
 
     def meant(self, line: Line) -> list[Item[Project]]:
         """Return the projects that a line may be: of its name and place. The same works elsewhere are another."""
-        place = line.text("place")
-        spellings = {key_of(place), key_of(self._around.spelt(place))}
-        there = [
-            (one, key_of(" ".join(its.text for its in one.body.places)))
-            for one in self._named[key_of(line.text("name"))]
-        ]
+        place, spellings = line.text("place"), self._spellings(line)
+        there = [(one, _place_key(one)) for one in self._named[key_of(line.text("name"))]]
         return [one for one, its in there if its in spellings] or [one for one, its in there if not (its and place)]
 
     def namesakes(self, line: Line) -> list[Item[Project]]:
@@ -95,6 +95,28 @@ class ProjectLines:
         office = self._around.office(line.text("unit")) if named and line.text("unit") else None
         leads = ({its.unit for its in one.body.parties if its.part is Part.LEADS and its.unit} for one in named)
         return [one for one, its in zip(named, leads, strict=True) if not (office and its) or office in its]
+
+    def renamed(self, line: Line, but: Collection[str]) -> Iterator[Item[Project]]:
+        """Yield the projects of a like name that have a line's place, office and money in every year."""
+        money, name = asked_by_year(line.of_years(MONEY)), line.text("name")
+        for place in sorted(self._spellings(line)) if money and money in self._by_money else ():
+            for one in [one for one in self._by_money[money].get(place, ()) if one.uid not in but][:_MOST_COMPARED]:
+                if not may_be_renamed(one.body.name, name):
+                    continue
+                is_elsewhere = not place and line.area != next((its.area for its in one.body.places), None)
+                if not is_elsewhere and "unit" not in self.outcome(line, one).changed:
+                    yield one
+
+    @cached_property
+    def _by_money(self) -> dict[Hashable, dict[str, list[Item[Project]]]]:
+        found: dict[Hashable, dict[str, list[Item[Project]]]] = {}
+        for one in self._content.every(Project):
+            money = asked_by_year(self._content.money(one.uid))
+            found.setdefault(money, {}).setdefault(_place_key(one), []).append(one)
+        return found
+
+    def _spellings(self, line: Line) -> set[str]:
+        return {key_of(line.text("place")), key_of(self._around.spelt(line.text("place")))}
 
     def outcome(self, line: Line, known: Item[Project] | None) -> Outcome:
         """Return what a line does to a project, or makes as a new one."""
@@ -185,6 +207,10 @@ class ProjectLines:
             places = [Place(area=line.area)]
             outcome.changed.add("place")
         return replace(body, places=tuple(places))
+
+
+def _place_key(project: Item[Project]) -> str:
+    return key_of(" ".join(one.text for one in project.body.places))
 
 
 def _with_point(line: Line, body: Project, outcome: Outcome) -> Project:

@@ -66,6 +66,7 @@ class ProposedLine:
     state: State
     cells: Sequence[Cell]
     namesakes: Sequence[Item[Project]] = ()  # that it may be, and no other line is
+    is_renamed: bool = False  # they have a like name, and its place, office and money
     same_as: str | None = None  # which of them it was said to be; empty: none
     guesses: Sequence[Guess] = ()  # confirmed or not
 
@@ -157,14 +158,16 @@ def propose(
     for line, first in laid:
         is_new = _adds_project(line, first, content)
         free = [one for one in projects.namesakes(line) if one.uid not in claimed][:_MOST_COMPARED] if is_new else []
-        outcome, same_as = _among(free, line, first, projects)
+        renamed = list(projects.renamed(line, claimed)) if is_new else []
+        free = renamed or free
+        outcome, same_as = _among(free, line, first, projects, is_renamed=bool(renamed))
         outcome = allowed(line, outcome) if same_as else outcome
         claimed.add(outcome.uid)
         if line.at in without:
             continue
         items |= {item.uid: item for item in outcome.items if item != content.items.get(item.uid)}
         proposed = _proposed(line, outcome, odd[line.at], is_new=outcome.uid not in content.items)
-        lines.append(replace(proposed, namesakes=free, same_as=same_as) if free else proposed)
+        lines.append(replace(proposed, namesakes=free, is_renamed=bool(renamed), same_as=same_as) if free else proposed)
     removed = [outcome.uid for line, outcome in laid if outcome.removes and line.at not in without]
     going = {one.uid for uid in removed for one in content.within(uid)}
     after = Content(content.frame, (one for uid, one in {**content.items, **items}.items() if uid not in going))
@@ -224,14 +227,16 @@ def _as_it_was(
 
 
 def _among(
-    namesakes: Sequence[Item[Project]], line: Line, as_new: Outcome, projects: ProjectLines
+    namesakes: Sequence[Item[Project]], line: Line, as_new: Outcome, projects: ProjectLines, *, is_renamed: bool
 ) -> tuple[Outcome, str | None]:
     """Return what a line does that seems to be new, and which namesake it was said to be; until then it is doubtful."""
     same = next((one for one in namesakes if one.uid == line.same_as), None)
     if same is not None:
         return projects.outcome(line, same), same.uid
     if namesakes and line.same_as != "":
-        as_new.doubts["name"] = (Doubt.NAMESAKE, " ".join(map(place_name, namesakes[0].body.places)))
+        first = namesakes[0].body
+        elsewhere = " ".join(map(place_name, first.places))
+        as_new.doubts["name"] = (Doubt.RENAMED, first.name) if is_renamed else (Doubt.NAMESAKE, elsewhere)
         return as_new, None
     return as_new, ""
 
