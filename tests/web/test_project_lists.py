@@ -298,6 +298,8 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     more = workbook(HEADS[:1] + HEADS[3:], ("ฝาย", 5_000, 2_000, 7_000))
     (activity,) = do(working_copy).parts(weir.uid, Activity)
     do(commands.change, activity.uid, replace(activity.body, money=money), revision=activity.revision)
+    pointless = workbook((HEADS[0], "พิกัด", HEADS[3]), ("ประปา", "ริมน้ำ", 5_000))
+    assert "1 รายการ" in said(take(planner, upload(planner, pointless).location), "//*[@data-in-part]")[0]
     assert "8,000 → 9,000" in said(planner.get(upload(planner, more).location), "//dd"), "her 7,000 and its 2,000"
 
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))

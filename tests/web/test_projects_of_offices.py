@@ -94,6 +94,8 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     for page in (office.get(address), take(office, address)):
         assert sorted(said(page, "//*[@data-lacking]//li")) == ["ฝาย", "ลำไย", "อ่าง"]
         assert "หน่วยงานของท่านมี 3 โครงการ รวม 1,000,000 บาท" in said(page, "//*[@data-lacking]/p")[0]
+        assert ("1 โครงการ" in said(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
+    assert (said(page, "//*[@data-done]/*"), said(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
     assert said(page, "//*[@data-lacking]//strong") == ["ขณะนี้หน่วยงานของท่านมี 5 โครงการ รวม 2,200,000 บาท"]
     figures = workbook(("ตัวชี้วัด", "2568", "2569"), ("แหล่งน้ำ", 3, 4), ("รายได้", 5, 6), ("ใหม่", 7, 8))
     address = upload(office, figures).location

@@ -13,7 +13,7 @@ from flask_babel import gettext as _
 
 from web.text.content import ON_A_LISTS_TOTAL, cell_title, cell_words, guess_words, unknown_words, value_words
 from web.text.lists import finding_words, place_words
-from workflows.content.imports.lines import MONEY, OF_PEOPLE, REMOVE, TOTAL, Doubt, ListKind, State, Value
+from workflows.content.imports.lines import MONEY, NOT_TO_MEND, OF_PEOPLE, REMOVE, TOTAL, Doubt, ListKind, State, Value
 from workflows.content.imports.projects import project_cells
 from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
 from workflows.content.kinds import Project
@@ -196,6 +196,14 @@ class Review:
         """Return how many lines are new, changed and as they were."""
         return Counter(str(line.state) for line in self.proposal.lines)
 
+    def without_set(self) -> int:
+        """Count the projects that are not put into the set that they name."""
+        return sum(cell.doubt is Doubt.OTHER_SET for line in self.proposal.lines for cell in line.cells)
+
+    def in_part(self) -> int:
+        """Count the lines that add or change something, and come back for a cell."""
+        return sum(line.state in (State.NEW, State.CHANGED) for line in self.lines(State.LEFT))
+
     def _of_years(self) -> list[Cell]:
         return [cell for line in self.proposal.lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
@@ -233,9 +241,9 @@ def _words(field: str, value: Value) -> str:
 
 
 def _to_mend(line: ProposedLine) -> list[Cell]:
-    """What people have changed or removed in the plan is no fault of the list."""
+    """Return the cells that its sender could mend; none of a project that somebody has removed."""
     is_removed = any(cell.doubt is Doubt.REMOVED for cell in line.cells)
-    return [] if is_removed else [cell for cell in line.cells if cell.doubt not in OF_PEOPLE]
+    return [] if is_removed else [cell for cell in line.cells if cell.doubt not in NOT_TO_MEND]
 
 
 def _is_money(cell: Cell) -> bool:
@@ -243,4 +251,4 @@ def _is_money(cell: Cell) -> bool:
 
 
 def _is_odd(cell: Cell) -> bool:
-    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, Doubt.CONFLICT, *OF_PEOPLE)
+    return cell.doubt not in (None, Doubt.KEPT_AS_TYPED, Doubt.CONFLICT, *NOT_TO_MEND)

@@ -158,6 +158,8 @@ def list_take(cycle: str, unit: str, sent_id: int) -> Response:
             "done": taken.done(),
             "reasons": [why for _line, why in left],
             "notices": review.notices(),
+            "without_set": taken.without_set(),
+            "in_part": taken.in_part(),
         }
         outcome["as_typed"] = sum(one.key not in listed.confirmed for one, _lines in taken.proposal.guesses())
         sent.outcome = json.dumps(outcome | {"meant": taken.meant() or review.meant()}, ensure_ascii=False)

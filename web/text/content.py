@@ -74,6 +74,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
         "%(field)s: “%(new)s” lies outside of what your office was given, so it is not taken. "
         "Add it on the page of your part, or send it to the plan's writers."
     ),
+    Doubt.OTHER_SET: _l("Your office was not given the set “%(new)s”. The project is taken, but not put into it."),
     Doubt.NO_REMOVAL: _l("To remove a row that came from the plan, write only ลบ in this cell. Else leave it empty."),
     Doubt.NAMELESS: _l("This row has no name. Fill it in, and send the file again."),
 }

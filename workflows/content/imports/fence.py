@@ -28,7 +28,7 @@ def fenced(outcome: Outcome, share: Share, content: Content, *, name: str) -> Ou
         project = replace(project, parent=known.parent if known else None)
         outcome.items = [one for one in outcome.items if not isinstance(one.body, ProjectSet)]
         outcome.changed.remove("set")
-        outcome.doubts["set"] = (Doubt.NOT_YOURS, "")
+        outcome.doubts["set"] = (Doubt.OTHER_SET, "")
     if share.is_of_another(project):
         return Outcome("", doubts={"unit": (Doubt.NOT_YOURS, "")})
     outcome.items = [project if one.uid == project.uid else one for one in outcome.items]

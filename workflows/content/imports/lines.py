@@ -65,11 +65,14 @@ class Doubt(StrEnum):
     NAMELESS = "nameless"
     NO_REMOVAL = "no_removal"  # it is no word that removes, or its line is of no object
     NOT_YOURS = "not_yours"  # it lies outside of what the office that sends the list may change
+    OTHER_SET = "other_set"  # so does its set; the project is taken without it
 
 
 OF_PEOPLE: Final = frozenset({Doubt.EDITED, Doubt.REMOVED})
 """These are taken where the sender chooses so."""
-NOT_TAKEN: Final = OF_PEOPLE | frozenset(
+NOT_TO_MEND: Final = OF_PEOPLE | {Doubt.OTHER_SET}
+"""These are no fault of the list: their lines do not come back."""
+NOT_TAKEN: Final = NOT_TO_MEND | frozenset(
     {Doubt.NO_POINT, Doubt.DIVIDED, Doubt.CONFLICT, Doubt.GONE, Doubt.NAMELESS, Doubt.NO_REMOVAL, Doubt.NOT_YOURS}
 )
 
