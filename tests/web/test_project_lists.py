@@ -241,6 +241,15 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     assert said(planner.get(f"{LAMPANG}/findings"), "//*[@data-kind]//a[contains(@href, '?kind=unmatched')]") == [
         "และอีก 10 รายการ"
     ]
+    found = html.fromstring(planner.get(f"{LAMPANG}/findings").text).xpath
+    (to_targets,) = found("//*[@data-finding='plan_without_target']/p/a")
+    assert (to_targets.text, said(planner.get(to_targets.get("href")), "//h1")) == (
+        "เป้าหมายการพัฒนา",
+        ["เป้าหมายการพัฒนา"],
+    )
+    for kind in ("guideline", "indicator"):
+        address, anchor = found(f"//*[@data-finding='issue_without_{kind}']/p/a/@href")[0].split("#")
+        assert said(planner.get(address), f"//*[@id='{anchor}']/..//*[@id='add-{kind}']")
     guideline = do(commands.add, Guideline(name="เพิ่มแหล่งน้ำ"), parent=issue).item.uid
     page = planner.get(f"{LAMPANG}/names")
     assert said(page, "//*[@data-names]//label") == ["จัดการน้ำอย่างยั่งยืน", "แผนงานน้ำ", "ชมรมชาวนา", "บ้านลับแล", "พื้นที่รับประโยชน์"]  # fmt: skip

@@ -6,6 +6,7 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from flask import g, url_for
 from flask_login import current_user
@@ -21,11 +22,19 @@ from workflows.content.alignment import trees_of
 from workflows.content.blocking import blocking, rules_at, rules_on_the_way
 from workflows.content.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
 from workflows.content.tree import Content
+from workflows.content.values import Kind
 from workflows.plans.documents import get_document
 from workflows.plans.enclosures import Demand, Rule, signing_of
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.reach import Reader, reader_of
+
+_ADDED_AT: Final = {
+    Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",
+    Gap.ISSUE_WITHOUT_INDICATOR: f"below-{Kind.INDICATOR}",
+    Gap.PROJECT_WITHOUT_ACTIVITY: "money-title",
+}
+"""Where on the page of an object the part is added that it lacks."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,7 +54,9 @@ class Shown:
 
     @property
     def name(self) -> str:
-        """What its object is, and is called."""
+        """What its object is, and is called; or what the plan lacks."""
+        if lacking := OF_THE_PLAN.get(self.finding.code):
+            return str(KINDS[lacking])
         item = self.content.items[self.finding.uid]
         above = self.content.above(item)
         if above is not None and not item.body.name.strip():
@@ -57,9 +68,9 @@ class Shown:
         """Where it is mended."""
         if self.finding.field == "alignments":
             return url_for("findings.above", **place_of(self.content.frame.plan), uid=self.finding.uid)
-        if self.finding.code in OF_THE_PLAN:
-            return url_for("writing.index", **place_of(self.content.frame.plan))
-        return content_address(self.content, self.finding.uid, self.finding.field)
+        if lacking := OF_THE_PLAN.get(self.finding.code):
+            return url_for("writing.index", **place_of(self.content.frame.plan), list=lacking)
+        return content_address(self.content, self.finding.uid, _ADDED_AT.get(self.finding.code, self.finding.field))
 
     @property
     def answered_at(self) -> str:

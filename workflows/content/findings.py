@@ -84,8 +84,12 @@ class Gap(StrEnum):
     OPEN_COMMENT = "open_comment"  # it stands in no content, but has its rule at each step as the others have
 
 
-OF_THE_PLAN: Final = (Gap.PLAN_WITHOUT_TARGET, Gap.PLAN_WITHOUT_ISSUE, Gap.PLAN_ONLY_PROJECTS)
-"""What the plan's writers mend, and not in the object at which it stands."""
+OF_THE_PLAN: Final = {
+    Gap.PLAN_WITHOUT_TARGET: Kind.TARGET,
+    Gap.PLAN_WITHOUT_ISSUE: Kind.ISSUE,
+    Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
+}
+"""What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
 ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
 
 
