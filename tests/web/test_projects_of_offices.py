@@ -93,10 +93,12 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4]), *rows)).location
     for page in (office.get(address), take(office, address)):
         assert sorted(said(page, "//*[@data-lacking]//li")) == ["ฝาย", "ลำไย", "อ่าง"]
-        assert "หน่วยงานของท่านมี 3 โครงการ รวม 1,000,000 บาท" in said(page, "//*[@data-lacking]/p")[0]
+        assert "และส่วนที่ได้รับมอบหมายมี 3 โครงการ รวม 1,000,000 บาท" in said(page, "//*[@data-lacking]/p")[0]
         assert ("1 โครงการ" in said(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
     assert (said(page, "//*[@data-done]/*"), said(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
-    assert said(page, "//*[@data-lacking]//strong") == ["ขณะนี้หน่วยงานของท่านมี 5 โครงการ รวม 2,200,000 บาท"]
+    assert said(page, "//*[@data-lacking]//strong") == [
+        "ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"
+    ]
     figures = workbook(("ตัวชี้วัด", "2568", "2569"), ("แหล่งน้ำ", 3, 4), ("รายได้", 5, 6), ("ใหม่", 7, 8))
     address = upload(office, figures).location
     assert html.fromstring(office.get(address).text).xpath("//@data-line") == ["changed", "left", "new"]
@@ -120,6 +122,9 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert said(office.post(f"/tasks/{tasks[1].id}/complete", {}), "//*[@data-blocking]")
     draft = drafting.task(PLAN, "draft").id
     planner.post(f"/tasks/{draft}/claim")
+    assert "ในส่วนที่ได้รับมอบหมาย: " in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-part-holds]")[0].replace(
+        " :", ":"
+    )
     assert name in said(planner.get(f"/tasks/{draft}"), "//form//*[@data-open-parts]")[0]
     window.save({f"{activity}:money.2029/0": "2.5 ล้าน"})
     first, third = (f"{activity}:money.{year}/0" for year in (2028, 2030))
