@@ -150,7 +150,8 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
     assert (len(statements) <= 12, sum("plan_document.plan_key =" in one for one in statements)) == (True, 1)
     assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
     shown = planner.get(upload(planner, workbook(HEADS[:4], ("ฝายที่ 0", None, None, 1))).location)
-    assert said(shown, "//*[@data-lacking]//li")[-2:] == ["ฝายที่ 5", "และอีก 114 รายการ"]
+    more, *rest = said(shown, "//*[@data-lacking]//summary | //*[@data-lacking]//details//a")
+    assert (more, len(rest), rest[0]) == ("และอีก 114 รายการ", 114, "ฝายที่ 6")
     own = planner.post(f"{LAMPANG}/projects", {"name": "น้ำ", "kind": "project_set"}).location
     uid = own.rpartition("=")[2]
     planner.post(f"{LAMPANG}/projects", {"name": "อ่าง", "kind": "project", "set": uid})
@@ -316,6 +317,9 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
     small, wrong = said(planner.get(address), "//*[@data-on-total]//li")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
+    millions = planner.get(upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location)
+    assert "4.528 น่าจะเป็นล้านบาท" in said(millions, "//*[@data-unitless]")[0]
+    assert "อ่านเป็นตัวเลขไม่ได้" not in millions.text
     strange = planner.get(upload(planner, workbook(HEADS, ("ฝายใหม่", None, "อ.เสลภูมิ", 5_000, None, 6_000))).location)
     assert "อยู่ใน จ.ร้อยเอ็ด" in said(strange, "//*[@id='take']//*[@role='note']")[0]
     take(planner, address)

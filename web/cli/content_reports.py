@@ -111,7 +111,9 @@ def tell_edition(found: EditionContent, findings: Sequence[Finding], *, as_json:
         if n := unread_amounts(content):
             say(
                 ngettext(
-                    "without %(num)d amount that could not be read", "without %(num)d amounts that could not be read", n
+                    "without %(num)d amount of unclear number or unit",
+                    "without %(num)d amounts of unclear number or unit",
+                    n,
                 )
             )
     _show_gaps(content, findings)

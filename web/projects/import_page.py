@@ -157,6 +157,10 @@ class Review:
         """Count the cells of its years that hold something else than a number."""
         return sum(isinstance(cell.new, str) for cell in self._of_years())
 
+    def unitless(self) -> list[str]:
+        """Return those of them that are numbers, but only as millions."""
+        return [one.new for one in self._of_years() if isinstance(one.new, str) and one.doubt is Doubt.SMALL_AMOUNT]
+
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""
         has_projects = any(line.kind is ListKind.PROJECTS for line in self.proposal.lines)

@@ -143,7 +143,7 @@ _TWICE: Final[Mapping[str | None, LazyString]] = {
 _OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
 _OF_THE_READ: Final = _l(
     "This total differs from the sum of its rows by %(difference)s baht; "
-    "amounts that could not be read are not in that sum."
+    "amounts of unclear number or unit are not in that sum."
 )
 _IN_MEASURE: Final = _l(
     "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; "

@@ -204,7 +204,7 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
     body = item.body
     if not body.name.strip():
         yield Finding(Gap.NO_NAME, item.uid, "name")
-    yield from (Finding(_gap_of(one), item.uid, one.field, one.text) for one in body.typed if not _waits(one))
+    yield from (Finding(gap_of(one), item.uid, one.field, one.text) for one in body.typed if not _waits(one))
     for link in body.links:
         is_own = link.uid is None and link.kind is Kind.INDICATOR and isinstance(body, Project)  # "… 250 ราย"
         if link.uid not in content.items and not is_own:
@@ -220,7 +220,8 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
             yield Finding(Gap.SMALL_AMOUNT, item.uid, f"money.{amount.year}", f"{Decimal(amount.satang) / SATANG:.2f}")
 
 
-def _gap_of(typed: Typed) -> Gap:
+def gap_of(typed: Typed) -> Gap:
+    """Return why a text is kept as typed."""
     is_money = typed.field.partition(".")[0] in {"money", "total"}
     return Gap.SMALL_AMOUNT if is_money and would_be_cut(typed.text) else Gap.UNREADABLE
 

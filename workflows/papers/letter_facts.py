@@ -119,7 +119,7 @@ def _of_edition(read: UnitOfWork, it: Occasion) -> Said:
     file = file_of(read.session, edition)
     if file is None or (totals := totals_of(read.session, file.id, file.sha256)) is None or not totals.projects:
         return said
-    unread = f" (ไม่รวมจำนวนเงินที่อ่านเป็นตัวเลขไม่ได้ {totals.unread} รายการ)" if totals.unread else ""
+    unread = f" (ไม่รวมจำนวนเงินที่ตัวเลขหรือหน่วยนับไม่ชัดเจน {totals.unread} รายการ)" if totals.unread else ""
     money = f"{PLAIN.number(PLAIN.amount(totals.satang))} บาท{unread}"
     return {**said, "รหัสตรวจสอบ": file.sha256[:CODE], "จำนวนโครงการ": f"{totals.projects:,}", "งบรวม": money}
 

@@ -9,10 +9,11 @@ from decimal import Decimal
 from functools import cached_property
 from typing import Final
 
+from workflows.content.findings import Gap, gap_of
 from workflows.content.kinds import Activity, Body, Indicator, Programme, Project, Target
 from workflows.content.served import offered_by
 from workflows.content.tree import Content, Item
-from workflows.content.values import Alignment, Horizon, Kind, Part, Place, Stage
+from workflows.content.values import Alignment, Horizon, Kind, Part, Place, Stage, Typed
 from workflows.lists.areas import PROVINCE, full_name
 from workflows.papers.sheets import NOTHING
 from workflows.papers.style import Style
@@ -218,7 +219,11 @@ def target_of(indicator: Indicator, year: int) -> Decimal | str | None:
 
 
 def _unread(body: Body, name: str) -> str | None:
-    return next((f"“{one.text}” (อ่านเป็นตัวเลขไม่ได้)" for one in body.typed if one.field == name), None)
+    return next((f"“{one.text}” ({_why_unread(one)})" for one in body.typed if one.field == name), None)
+
+
+def _why_unread(typed: Typed) -> str:
+    return "ไม่ระบุหน่วยนับ" if gap_of(typed) is Gap.SMALL_AMOUNT else "อ่านเป็นตัวเลขไม่ได้"
 
 
 def place_of(place: Place) -> str:
