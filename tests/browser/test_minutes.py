@@ -158,7 +158,7 @@ def test_twelve_opinions_are_pasted_typed_and_answered_by_keyboard(product: Prod
         with page.expect_navigation():
             page.get_by_role("button", name="ตอบทุกความเห็นแล้ว").press("Enter")
         take(product, page, address, key, "amend_draft")
-        expect(page.locator("[data-unamended]")).to_have_count(2)
+        expect(page.locator("[data-unamended]")).to_have_count(1)
         page.get_by_label("ฉบับที่ปรับแล้ว").select_option("")
         expect(page.locator("[data-unamended]")).to_have_count(0)
         page.set_viewport_size({"width": 360, "height": 800})

@@ -180,7 +180,9 @@ def test_ending_a_consultation_names_the_silent_and_its_minutes_go_with_it(produ
     ]})  # fmt: skip
     planner, amending = begin(product, key, "amend_draft", PLANNER)
     amended, form = product.engine.task(amending), html.fromstring(planner.get(f"/tasks/{amending}").text)
-    assert ["2 ข้อ" in one.text_content() for one in form.xpath("//form//*[@data-unamended]")] == [True, True]
+    (warning,) = form.xpath("//form//*[@data-unamended]")
+    assert "2 ข้อ" in warning.text_content()
+    assert "ปรับแผนในระบบ" in warning.text_content()
     assert not form.xpath("//*[@data-correct-minutes]"), "the answers have come of them"
     with product.engine.unit_of_work(product.holder(PLANNER).actor) as uow:
         uow.tasks.complete(amending, {"edition": 1, "note": "คงเดิม"})

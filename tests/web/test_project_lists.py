@@ -232,6 +232,8 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
 
     issue = do(commands.add, Issue(name="จัดการน้ำและป่าไม้อย่างยั่งยืน")).item.uid
     address = upload(planner, file).location
+    assert "แผนงาน และแนวทางการพัฒนา" in said(planner.get(address), "//*[@data-not-in-plan]")[0]
+    assert "บัญชีโครงการและตัวชี้วัดที่ส่งมาก่อนหน้านี้" in said(planner.get(f"{LAMPANG}/import"), "//h2")
     assert "มี 3 รายการที่หน่วยงานไม่อยู่ในทะเบียนหน่วยงาน" in said(planner.get(address), "//*[@data-causes]//strong")
     taken = take(planner, address)
     assert "5 ชื่อ มี 3 โครงการอยู่ในประเด็นการพัฒนาที่แผนนี้ไม่มี" in said(taken, "//*[@data-unmatched]")[0]

@@ -181,10 +181,10 @@ def test_a_partner_is_led_to_the_text_and_an_attachment_amends_no_draft(drafting
     send(planner, A_PDF + b"3", "แนบ.pdf", role="attachment")
     planner, task = taken(drafting, PLAN, "amend_draft")
     sent = filled(planner.get(f"/tasks/{task}").text)
-    assert (sent["v:edition"], len(at(planner, f"/tasks/{task}", "//*[@data-unamended]"))) == ("2", 2)
+    assert (sent["v:edition"], len(at(planner, f"/tasks/{task}", "//*[@data-unamended]"))) == ("2", 1)
     asked = html.fromstring(planner.post(f"/tasks/{task}/complete", sent).text)
     assert "ยังไม่ได้แก้ไข" in asked.xpath("string(//*[@class='field-question'])")
-    assert len(asked.xpath("//*[@data-unamended]")) == 1, "the question stands in the place of the first notice"
+    assert len(asked.xpath("//*[@data-unamended]")) == 1
     sure = {"sure": asked.xpath("//input[@name='sure']/@value")[0]}
     assert planner.post(f"/tasks/{task}/complete", sent | sure).status_code == 303
     drafting.engine.run_due()

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 
 from web.plans.content_words import name_of
 from web.text.content import KINDS
-from web.text.formatting import number
+from web.text.formatting import number, with_and
 from web.text.lists import baht
 from workflows.content.comparison import Change, asked_for, years_later
 from workflows.content.side_by_side import Compared
@@ -130,8 +130,7 @@ def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[
     new = compared.new
     there = {one.body.kind for one in new.items.values() if one.body.kind in kinds and is_of_the_plan(new, one)}
     there -= {one.item.body.kind for one in changes}
-    *first, last = [str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in there] or [""]
-    return str(_("%(some)s and %(last)s", some=", ".join(first), last=last)) if first else last
+    return with_and([str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in there])
 
 
 def _share(what: str, share: Share) -> str:

@@ -10,7 +10,7 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.text.formatting import number
+from web.text.formatting import number, with_and
 from web.text.lists import baht, field_words
 from workflows.content.findings import Finding, Gap
 from workflows.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ListKind, State, Value
@@ -210,7 +210,7 @@ def lacking_words(kinds: Sequence[Kind]) -> str:
     words = _(
         "The plan has none of these yet: %(kinds)s. "
         "Their names are kept as typed, and can be matched for all projects at once.",
-        kinds=", ".join(str(KINDS[kind]) for kind in kinds),
+        kinds=with_and([str(KINDS[kind]) for kind in kinds]),
     )
     return str(words)
 

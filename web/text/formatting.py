@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from collections.abc import Sequence
 from decimal import Decimal
 from enum import StrEnum
 from functools import lru_cache
@@ -118,6 +119,12 @@ def number(value: Decimal | float | None, places: int | None = None) -> str:
     if value is None:
         return "–"
     return f"{value:,}" if places is None else f"{value:,.{places}f}"
+
+
+def with_and(words: Sequence[str]) -> str:
+    """Return `a, b and c`."""
+    *first, last = words or [""]
+    return str(_("%(some)s and %(last)s", some=", ".join(first), last=last)) if first else last
 
 
 def file_size(size: int) -> str:
