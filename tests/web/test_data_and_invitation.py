@@ -228,7 +228,12 @@ def test_time_contact_and_date_of_the_letter_are_told_alike_and_minutes_show_wha
         assert browser.post(f"/tasks/{task}/complete", sent | typed | sure).status_code == 303
         return " ".join(words(asked, "//*[contains(@class, 'field-question')]"))
 
-    assert "ยังไม่มีผู้รับเชิญจาก" in send(planner, task, meeting)
+    upload(product, key, "ร่างใหม่.pdf")
+    page = planner.get(f"/tasks/{task}").text
+    assert words(page, "//select[@name='v:edition']/option[@value='2']") == ["ฉบับที่ 2 · ร่าง"]
+    assert "มีร่างที่ใหม่กว่าคือฉบับที่ 2" in " ".join(words(page, "//form//*[contains(@class, 'notice-due')]"))
+    asked = send(planner, task, meeting)
+    assert ("ยังไม่มีผู้รับเชิญจาก" in asked, "รับฟังความคิดเห็นต่อฉบับที่ 1 หรือไม่" in asked) == (True, True)
     product.clock.advance(days=2)
     governor, task = begin(product, key, "sign_invitation", GOVERNOR)
     assert "6 มีนาคม 2569 เวลา 09:30 น. ณ หอประชุม จำนวน" in words(governor.get(f"/tasks/{task}").text, "//main")[0]

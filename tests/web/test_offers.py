@@ -11,6 +11,7 @@ import pytest
 from lxml import html
 from sqlalchemy import select, update
 
+from tests.support.command import Command
 from tests.support.offers import SEEKING, Side
 from tests.support.product import Product
 from tests.support.writing import form_in
@@ -26,7 +27,9 @@ from workflows.content.tree import Content
 from workflows.content.values import Money, Place
 from workflows.papers.forms import filled
 from workflows.papers.style import Style
-from workflows.plans.models import Document, Edition
+from workflows.plans.documents import get_document, get_edition, seal
+from workflows.plans.models import Document
+from workflows.plans.states import EditionState
 
 CYCLE = "FY2571-NEW"
 CLUSTER, LAMPANG, LAMPHUN = (f"{CYCLE}/{unit}" for unit in ("NU1", "TH-52", "TH-51"))
@@ -108,7 +111,9 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     assert refuses(cluster.answer(first, "declined"), 422, "ยังอยู่ในแผน")
     assert refuses(lampang.send(f"{lampang.offers}/{second}/withdraw", {}), 409, "ระหว่างนี้")
     assert (lampang.reads(STATES), lampang.reads("//*[@data-reason]")[1]) == (["taken", "declined"], "เหตุผล: อยู่ในจังหวัดเดียว")  # fmt: skip
-    assert f"รวม “{FIRE} บ้านก้อ” เข้ากับ “{FIRE}” แล้ว" in lamphun.told()
+    whence = "(โครงการของกลุ่มจังหวัดดังกล่าวรับมาจากจังหวัดลำปาง)"
+    assert f"รวม “{FIRE} บ้านก้อ” เข้ากับโครงการของกลุ่มจังหวัดชื่อ “{FIRE}” แล้ว {whence}" in lamphun.told()
+    assert lamphun.reads("//*[@data-into-from]/..", third) == [f"รวมเข้ากับโครงการของกลุ่มจังหวัด: {FIRE} {whence}"]
     assert "แนวเดียวกัน" in lamphun.told()
     link = at(lamphun.browser, "/notifications", "//main//a[contains(., 'เข้ากับ')]/@href")[0]
     assert lamphun.browser.get(link).location == f"{lamphun.offers}/{third}"
@@ -230,9 +235,20 @@ def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
     product.act(LAMPHUN, "cluster_input", {"projects": "โครงการขุดลอกลำน้ำ\nฝาย", "summary": "น้ำท่วม"})
     assert product.open(CLUSTER) == ["consolidate", "settle_addendum"], "the province's task joins its late offer"
     assert [names for name, _state, names in cluster.inputs() if name == "ลำพูน"][1:] == [["โครงการขุดลอกลำน้ำ"], ["ฝาย"]]
+    task = f"/tasks/{product.task(CLUSTER, 'settle_addendum').id}"
+    cluster.browser.post(f"{task}/claim")
+    assert "เปลี่ยนผลไม่ได้" in cluster.browser.get(task).text
     product.act(CLUSTER, "settle_addendum", {"comment": "ปีหน้า"}, "carry_over")
     assert (lamphun.reads(STATES), lamphun.reads("//*[@data-reason]", kept)) == (["merged", "kept"], ["เหตุผล: ปีหน้า"])
     assert cluster.reads("//form//*[@name='outcome']/@value", kept) == ["declined"]
+    assert [len(side.reads("//*[@data-may-come-again]", kept)) for side in (cluster, lamphun)] == [1, 1]
+    again = lamphun.offer(lamphun.reads("//a[contains(@href, '?project=')]/@href", kept)[0].split("=")[1].split("#")[0])
+    product.act(CLUSTER, "settle_addendum", outcome="accept")
+    assert cluster.answer(again, "taken")[0] == 303
+    cards = [state for name, state, _names in cluster.inputs() if name == "ลำพูน"]
+    assert [(one.startswith("เก็บไว้"), "มาแทนแล้ว" in one) for one in cards[1:]] == [(False, True), (True, False), (False, False)]  # fmt: skip
+    lines = "//*[@class='data-rows']//ul/li[starts-with(., 'โครงการขุดลอก')]//@data-offer-state"
+    assert at(cluster.browser, f"/plans/{CLUSTER}?tab=data", lines) == ["replaced", "taken"]
     with product.engine.unit_of_work() as uow:
         uow.session.execute(update(Document).filter_by(plan_key=CLUSTER).values(state="submitted"))
     assert refuses(cluster.answer(late, "taken"), 422, "ลงนาม")
@@ -259,7 +275,7 @@ def _remove(cluster: Side, uid: str) -> None:
 
 @pytest.mark.repeats_sql
 def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_its_plan(
-    sides: tuple[Side, Side, Side],
+    sides: tuple[Side, Side, Side], database_url: str, tmp_path: Path
 ) -> None:
     cluster, lampang, lamphun = sides
     fair, its_fair = "โครงการจัดงานมหกรรมท่องเที่ยวล้านนา", "โครงการจัดงานมหกรรมการท่องเที่ยวล้านนา"
@@ -298,10 +314,13 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
 
     assert cluster.reads("//*[@data-next-edition]", second) == []
     with cluster.product.engine.unit_of_work() as uow:
-        uow.session.execute(update(Edition).values(state="submitted", sealed_at=uow.now - dt.timedelta(days=1)))
+        draft = get_edition(uow.session, get_document(uow.session, CLUSTER), 1)
+        seal(uow.session, draft, EditionState.SUBMITTED, now=uow.now - dt.timedelta(days=1))
     assert "ฉบับที่ 1 ส่งแล้ว" in cluster.reads("//*[@data-next-edition]", second)[0]
     lines = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@data-after-seal]/..//@data-offer-state")
     assert lines == ["declined", "taken"]
+    cluster.answer(second, "merged", into=kept)
+    assert CYCLE in Command(database_url, tmp_path)("content", "diff", f"{CLUSTER}@1", CLUSTER).output
 
 
 def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(sides: tuple[Side, Side, Side]) -> None:

@@ -204,7 +204,7 @@ def test_a_cluster_copies_a_sealed_project_of_its_province_once_and_names_its_or
     (address,) = {cluster.post(members, named).location for _twice in "12"}
 
     assert (uid in address, at(cluster, members, "//*[@data-copy]/@href")) == (False, [address])
-    assert at(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == ["คัดลอกจาก: ลำปาง · FY2571-NEW · ฉบับที่ 1", "2,500,000"]  # fmt: skip
+    assert at(cluster, address, "//*[@data-origin] | //*[@id='sum-all']") == ["คัดลอกจาก: ลำปาง · แผนพัฒนา พ.ศ. 2571–2575 · ฉบับที่ 1", "2,500,000"]  # fmt: skip
     assert at(writer(drafting), f"/plans/{LAMPANG}/offers", "//@data-offer-state") == ["taken"]
     assert "กลุ่มจังหวัดรับ “สร้างฝาย” ไว้ในแผนแล้ว" in writer(drafting).get("/notifications").text
     for wrong in ({"uid": "none"}, {"edition": "9" * 30}, {"plan": "\x00"}):

@@ -33,6 +33,7 @@ _OF_OFFERS: Final[Mapping[str, LazyString]] = {
     Fate.PARTS_REMOVED: _l("The cluster has removed activities of “%(name)s”, with their money, from “%(into)s”."),
     Fate.RESTORED: _l("The cluster has put back into its plan what it had removed of “%(name)s”."),
 }
+_BARE: Final = _l("The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and money.")
 _ALL_IN: Final = _l("%(task)s has closed by itself: all plans are in, and those that passed have gone on.")
 _NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
 
@@ -75,14 +76,10 @@ def say_offer(facts: Mapping[str, object], _unit: str) -> str:
     said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}
     if (count := number(facts, "count") or 1) > 1:
         return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
-    if facts.get("bare"):
-        return str(
-            _(
-                "The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and money.",
-                **said,
-            )
-        )
-    return str(_OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
+    told = str(_BARE if facts.get("bare") else _OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
+    if origin := text(facts, "into_from"):
+        told += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
+    return told
 
 
 def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:

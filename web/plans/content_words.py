@@ -8,10 +8,12 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
+from flask import g, has_request_context
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.composition import reading_at_hand
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
@@ -22,6 +24,7 @@ from workflows.content.sums import unread_amounts
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
 from workflows.lists.areas import full_name
+from workflows.plans.cycles import find_cycle
 from workflows.references.shipped import shipped_trees
 
 _Fact = tuple[str | LazyString, str]
@@ -75,7 +78,19 @@ def origin_words(origin: Origin) -> str:
     """Return from whose plan, and which edition of it, an object was copied."""
     cycle, _sign, unit = origin.plan.partition("/")
     which = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
-    return _joined(area_name(unit), cycle, which)
+    return _joined(area_name(unit), _cycle_name(cycle), which)
+
+
+def _cycle_name(code: str) -> str:
+    """Return what a cycle is called; a request asks once, however many copies it shows. Commands speak in codes."""
+    if not has_request_context():
+        return code
+    names: dict[str, str] = g.setdefault("cycle_names", {})
+    if code not in names:
+        with reading_at_hand() as read:
+            cycle = find_cycle(read.session, code)
+            names[code] = cycle.name if cycle is not None else code
+    return names[code]
 
 
 def province_words(areas: Iterable[str]) -> str:

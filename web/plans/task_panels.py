@@ -39,7 +39,7 @@ from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.registers import inputs_to
 from workflows.plans.review import intake_now
-from workflows.plans.sendings import has_newer_draft, standing_return
+from workflows.plans.sendings import has_newer_draft, sent_last, standing_return
 from workflows.plans.states import FileRole, InputState, Outcome
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.unamended import unamended_in
@@ -58,6 +58,7 @@ def register(panels: Panels) -> None:
     panels.add_news("cluster-plan", "consolidate", _missing_now)
     panels.add_news(*MINUTES, _sent_online)
     panels.add_news(*AMENDING, _unamended_now)
+    panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
     for step in SENDING_STEPS:
         panels.add_news(step.process_id, step.element_id, _remarks_now)
     for process_id in ("provincial-plan", "cluster-plan"):
@@ -108,6 +109,20 @@ def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
         if document is not None and not has_newer_draft(read.session, document, number)  # that asks for a reason
     ]
     return {QUESTIONS: [question("edition", say, edition=str(number)) for number in numbers]}
+
+
+def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the question about a meeting on the edition that came to it; any other needs a reason to leave a draft."""
+    document = find_document(read.session, task.business_key or "")
+    number = sent_last(read.session, document) if document is not None else None
+    if document is None or not has_newer_draft(read.session, document, number):
+        return {}
+    say = _(
+        "The newer draft, edition %(newer)s, would stay behind. Is the meeting to be on edition %(number)s?",
+        newer=newest_draft(read.session, document),
+        number=number,
+    )
+    return {QUESTIONS: [question("edition", say, edition=str(number))]}
 
 
 def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:

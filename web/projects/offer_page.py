@@ -22,7 +22,7 @@ from workflows.content.across import Near
 from workflows.content.at_hand import content_of
 from workflows.content.copying import copies_in
 from workflows.content.models import Offer
-from workflows.content.offers.merged import left_in, parts_from
+from workflows.content.offers.merged import left_in, parts_from, province_behind
 from workflows.content.offers.queries import (
     IN_THE_PLAN,
     VOID,
@@ -113,7 +113,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
         "offers": list(made.values())[of_offers.skip : of_offers.skip + AT_ONCE], "of_offers": of_offers,
         "has_taken": bool(in_cluster(read, space.document).keys() & content.items.keys()),
         "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
-        "bare": _bare(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
+        **_of_merged(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
         "duplicates": duplicates, "alike": alike,
         "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
         "neighbours": [code for code in provinces_around(cluster.unit) if code != unit],
@@ -132,7 +132,7 @@ def received(read: Reading, space: Workspace) -> dict[str, Any]:
         "offers": shown, "part": part, "lines": lines, "waiting": sum(one.waits for one in offers),
         "duplicates": Duplicates.of_offers(read, space, counts, lines) if any(one.waits for one in shown) else None,
         "unread": {one.row.id: unread_amounts(sealed_with(read.session, one.row)) for one in shown},
-        "bare": _bare(read, space.document, every),
+        **_of_merged(read, space.document, every),
         "silent": {one.province for one in inputs_to(read.session, space.document) if one.received_at is None},
     }  # fmt: skip
 
@@ -147,7 +147,7 @@ def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
     shown = {
         "offered": offered, "counts": counts, "others": [one for one in reversed(every) if one is not offered],
         "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
-        "bare": _bare(read, cluster, every),
+        **_of_merged(read, cluster, every), "may_come_again": offered.is_kept and not is_signed(cluster),
     }  # fmt: skip
     if not is_cluster:
         return shown | {"has_changed": has_changed(space.content, offered)}
@@ -214,12 +214,16 @@ def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> 
     return {"project": content.items[uid], "parts": named, "provinces": provinces} if parts or provinces else None
 
 
-def _bare(read: Reading, cluster: Document, offers: Sequence[Offered]) -> set[int]:
-    """Return the ids of the merged offers of which no part stands in the cluster's project."""
+def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:
+    """Return by their ids the merged offers of which no part stands in the cluster's project, and whence that came."""
     if not (merged := [one.row for one in offers if one.state is State.MERGED]):
-        return set()
+        return {"bare": set(), "into_from": {}}
     content = content_of(read.session, cluster)
-    return {row.id for row in merged if row.into in content.items and not parts_from(content, row.into, row, offers)}
+    merged = [row for row in merged if row.into in content.items]
+    return {
+        "bare": {row.id for row in merged if not parts_from(content, row.into, row, offers)},
+        "into_from": {row.id: province_behind(content.items[row.into], cluster) for row in merged},
+    }
 
 
 def _tasks(read: Reading, space: Workspace, element_id: str) -> Sequence[Task]:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from flask import url_for
@@ -24,7 +25,7 @@ from workflows.plans.enclosures import SENDING_STEPS, SendingStep
 from workflows.plans.inputs import find_cluster, takes_only_addenda
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
-from workflows.plans.states import Level
+from workflows.plans.states import InputState, Level
 
 Line = tuple[str, Offered | None, int]
 _INPUT: Final = ("provincial-plan", "cluster_input")
@@ -87,10 +88,12 @@ def _lines(row: InputView, offers: Sequence[Offered], sealed: Edition | None) ->
     named: dict[str, list[Offered]] = {}
     for key, one in counting(came).items():
         if one.state is not State.WITHDRAWN and standing[key].state not in VOID:
-            named.setdefault(one.row.name, []).append(standing[key])
+            is_superseded = row.state == InputState.CARRIED_OVER and standing[key] is not one
+            shown = replace(one, state=State.REPLACED) if is_superseded else standing[key]
+            named.setdefault(one.row.name, []).append(shown)
     for line in filter(str.strip, row.projects.splitlines()):
         offered = found.pop(0) if (found := named.get(line.strip())) else None
-        at = offered.row.answered_at if offered else None
+        at = offered.row.answered_at if offered and offered.state not in VOID else None
         yield line, offered, sealed.number if sealed and sealed.sealed_at and at and at > sealed.sealed_at else 0
 
 

@@ -17,7 +17,7 @@ from workflows.content.offers.errors import (
     OfferInThePlan,
     OfferNotAdmitted,
 )
-from workflows.content.offers.merged import left_in, parts_from, speaking_for, take_out
+from workflows.content.offers.merged import left_in, parts_from, province_behind, speaking_for, take_out
 from workflows.content.offers.queries import (
     ANSWERS,
     IN_THE_PLAN,
@@ -192,7 +192,9 @@ def _keep(
         row.answered_at, row.answered_by = uow.now, uow.actor.id
     uow.session.flush()
     copy.leaving.forget()
-    tell_of_offers(uow.session, province_of(uow.session, copy.document, row), [row], now=uow.now, is_bare=is_bare)
+    readers = province_of(uow.session, copy.document, row)
+    into_from = province_behind(project, copy.document) if project and outcome is State.MERGED else ""
+    tell_of_offers(uow.session, readers, [row], now=uow.now, is_bare=is_bare, into_from=into_from)
 
 
 def _read_by(uow: UnitOfWork, cluster: Document, origin: Origin) -> Content:

@@ -15,6 +15,7 @@ from workflows.content.models import ContentChange, Offer
 from workflows.content.offers.queries import IN_THE_PLAN, Offered, sealed_with
 from workflows.content.tree import Content, Item
 from workflows.content.working_copy import WorkingCopy
+from workflows.plans.models import Document
 
 
 def speaking_for(project: Body, part: Item[Body]) -> Item[Body]:
@@ -29,6 +30,12 @@ def parts_from(content: Content, into: str, row: Offer, offers: Sequence[Offered
     """Return the parts of a cluster's project that came with an offer, or with another of the same project."""
     hashes = {one.row.sha256 for one in offers if one.key == (row.province, row.uid)}
     return [one for one in content.within(into)[1:] if one.derived_from and one.derived_from.offer in hashes]
+
+
+def province_behind(project: Item[Body], cluster: Document) -> str:
+    """Return the province from which a cluster's project was taken; nothing for one of its own."""
+    came = project.derived_from
+    return came.unit if came is not None and came.unit != cluster.unit else ""
 
 
 def left_in(content: Content, into: str, row: Offer, offers: Sequence[Offered]) -> tuple[list[Item[Body]], set[str]]:

@@ -68,6 +68,11 @@ class Offered:
         return self.state in {State.OPEN, State.LATE, State.GONE}
 
     @property
+    def is_kept(self) -> bool:
+        """Whether its addendum was kept for a later edition, which is final."""
+        return self.addendum is not None and self.addendum.state == InputState.CARRIED_OVER
+
+    @property
     def is_admitted(self) -> bool:
         """Whether it came in time, or its addendum was taken in."""
         return self.addendum is None or self.addendum.state in {InputState.RECEIVED, InputState.ACCEPTED}
