@@ -55,8 +55,7 @@ def test_no_page_of_the_inbox_reads_a_whole_table(country: Country, tab: TaskLis
     browser = country.browser(position)
     for more in FILTERS:
         address = f"/tasks?tab={tab}{more}"
-
-        plans = country.plans_of(lambda address=address: browser.get(address))  # type: ignore[misc]
+        plans = country.plans_of(lambda address=address: browser.get(address))
 
         assert country.whole_tables(plans) == [], address
         assert len(plans) < 36, f"{address}: something is asked for each of its rows"
