@@ -8,13 +8,15 @@ from typing import Final
 
 from workflows.content.redline import words_of
 from workflows.organization.geography import provinces
+from workflows.thai import MONTHS
 
 EDGE: Final = "\u200b"
 _THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
 _STRETCH: Final = re.compile(f"{_THAI}+")
 _PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
-_PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|เวลา \d+\.\d+ น\."
-_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
+_PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|รายละเอียด|เวลา \d+\.\d+ น\."
+_COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{'|'.join(MONTHS)})(?!{_THAI})"
+_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?"
 _WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
 _PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
 _FOLLOWS: Final = frozenset("ๆฯ")

@@ -94,7 +94,7 @@ def _number_at(session: Session, document: Document, kind: LetterKind, typed: st
 
 def number_of(typed: str, prefix: str, *, is_circular: bool) -> str:
     """Return the number of a letter; a running number alone gets the start that its office has, a circular's one ว."""
-    typed, prefix = canonical(typed), canonical(prefix)
+    typed, prefix = canonical(typed), re.sub(r"(?<=\d)(?= ?ว\.?$|$)", "/", canonical(prefix))  # digits must not join
     running, start = re.sub(r"^ว[. ]*", "", typed), re.sub(r"(?<=/) ?ว\.?$", "", prefix)
     if running and not running.isdecimal():
         return typed

@@ -71,7 +71,7 @@ def test_a_letterhead_has_one_kind_of_digits_but_in_addresses(digits: Digits, ph
     assert blocks == [Block("foot", "\n".join([f"{phone} {kept}"] * 4))]
 
 
-@pytest.mark.parametrize("prefix", ["ลป 0017.2/", "ลป 0017.2/ว"], ids=range(2))
+@pytest.mark.parametrize("prefix", ["ลป 0017.2/", "ลป 0017.2/ว", "ลป ๐๐๑๗.๒", "ลป 0017.2 ว"], ids=range(4))
 @pytest.mark.parametrize("typed", ["1234", "ว1234", "ว. ๑๒๓๔", "ลป 0017.2/ว 1234"], ids=range(4))
 def test_the_number_of_a_circular_has_its_mark_once(typed: str, prefix: str) -> None:
     assert number_of(typed, prefix, is_circular=True) == "ลป 0017.2/ว 1234"
@@ -80,6 +80,8 @@ def test_the_number_of_a_circular_has_its_mark_once(typed: str, prefix: str) -> 
 def test_no_line_breaks_within_a_year_or_the_number_of_an_edition() -> None:
     assert marked("แผนฉบับที่ ๒ พ.ศ. ๒๕๗๑–๒๕๗๕", places=True).split(EDGE)[1::2] == ["แผน", "ฉบับที่ ๒", "พ.ศ. ๒๕๗๑–๒๕๗๕"]
     assert marked("ฉบับทบทวน เวลา ๐๙.๓๐ น.", places=True).split(EDGE)[1::2] == ["ฉบับทบทวน", "เวลา ๐๙.๓๐ น."]
+    whole = ["๔,๗๕๐,๐๐๐.๕๐ บาท", "๑ ธันวาคม", "รายละเอียด"]
+    assert marked(" ".join(whole), places=True).split(EDGE)[1::2] == whole
 
 
 @pytest.mark.parametrize("kind", LetterKind)
