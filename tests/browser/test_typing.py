@@ -6,6 +6,7 @@ import pytest
 from playwright.sync_api import Page, expect
 
 from tests.support.browser import look, served, sign_in
+from tests.support.letters import said_in
 from tests.support.product import Product
 from tests.web.test_shown_editions import PLANNER, to_the_draft
 
@@ -35,6 +36,9 @@ def test_dates_refusals_and_text_at_the_form_of_a_meeting(product: Product, desk
         page.get_by_label("เดือน").select_option("3")
         page.get_by_label("พ.ศ.").fill("69")
         page.get_by_label("สถานที่").fill("หอประชุม")
+        with page.expect_download() as fetched:  # at once: the letter waits for the save
+            page.locator("[data-letter-kind=invitation] a[download]").dispatch_event("click")
+        assert "หอประชุม" in said_in(fetched.value.path().read_bytes())
         page.get_by_label("ในห้องประชุม").check()
         send(page, 4)
         expect(page.locator("fieldset.has-error")).to_contain_text(

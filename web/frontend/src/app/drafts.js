@@ -22,7 +22,7 @@ export function startDrafts() {
   const typedInto = new WeakMap();
   const onTheWay = new Set();
   const held = new Map(); // by which button a form is to be sent as soon as the save before it is through
-  const following = new Map(); // by draft: the other form of its task, and its button, that goes once all is saved
+  const following = new Map(); // by draft: the other form or link of its task, and how that goes once all is saved
 
   document.addEventListener("input", (event) => {
     const form = event.target.closest("form[data-draft]");
@@ -68,7 +68,7 @@ export function startDrafts() {
       return;
     }
     hasArrived(form);
-    next?.other.requestSubmit(next.button);
+    next?.go();
   });
 
   document.addEventListener("line-back", () => {
@@ -77,20 +77,20 @@ export function startDrafts() {
     }
   });
 
-  // Uniting, handing over and giving back take along the draft that the server has: that is saved first.
-  document.addEventListener(
-    "submit",
-    (event) => {
-      const other = event.target;
-      const form = other.closest("[data-task]")?.querySelector("form[data-draft]");
-      if (!form || !other.matches("[data-after-draft]") || changed.get(form) === kept.get(form)) return;
-      event.preventDefault();
-      event.stopImmediatePropagation();
-      following.set(form, { other, button: event.submitter });
-      form.dispatchEvent(new Event("change", { bubbles: true }));
-    },
-    true,
-  );
+  // Uniting, handing over, giving back and printing take the draft that the server has: that is saved first.
+  const afterDraft = (event, other, go) => {
+    const form = other?.closest("[data-task]")?.querySelector("form[data-draft]");
+    if (!form || changed.get(form) === kept.get(form)) return;
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    following.set(form, { other, go: () => go(other) });
+    form.dispatchEvent(new Event("change", { bubbles: true }));
+  };
+  const send = (event) =>
+    afterDraft(event, event.target.closest("form[data-after-draft]"), (form) => form.requestSubmit(event.submitter));
+  const open = (event) => afterDraft(event, event.target.closest("[data-letter-kind] a"), (link) => link.click());
+  document.addEventListener("submit", send, true);
+  document.addEventListener("click", open, true);
 
   // A form that overtakes its own save would not know that version, and take it for another window's.
   const sendHeld = (form) => {
