@@ -221,6 +221,10 @@ def test_a_committee_and_the_central_team_take_back_what_they_recorded(bodies: B
     recall(bodies, bodies.do("committee_resolution", HELD, "return", unit="TH-52", comment="กดผิด"))
     assert bodies.open("TH-52") == ["committee_resolution"]
     committee = bodies.do("committee_resolution", HELD, "approve", unit="TH-52")
+    bodies.clock.advance(minutes=1)
+    assert correct(bodies, committee, corrections(bodies, committee)[-1], {"v:meeting_no": "9/2569"}) == 303
+    its = text_of(bodies.page(committee).text, "//p[@class='edition-decision']")
+    assert ("9/2569" in its, "ไม่ใช่ในงานนี้" in its) == (True, False), "a correction is of its task"
     assert corrections(bodies, committee)
     bodies.do("sign_submission", LETTER, "sign", unit="TH-52")
     assert corrections(bodies, committee) == []

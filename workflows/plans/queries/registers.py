@@ -91,6 +91,7 @@ class DecisionView:
     correction: str = ""  # why it replaces an earlier version
     is_replaced: bool = False
     fix_by: dt.date | None = None
+    task_id: str | None = None  # also of its corrections
 
     @property
     def consents(self) -> bool:
@@ -226,7 +227,7 @@ def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] 
         DecisionView(
             row.body, row.subject, row.outcome, row.edition_number, row.edition_hash, row.comment, row.meeting_no,
             row.meeting_date, row.actor, row.capacity, row.at, instead_of(row, left_out), row.id, row.word,
-            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by,
+            tuple(points_of(row.remarks)), row.correction, row.id in replaced, row.fix_by, row.task_id,
         )
         for row in found
     )  # fmt: skip
