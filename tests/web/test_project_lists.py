@@ -83,7 +83,9 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
         assert "แผนมี 1 โครงการ รวม 4,000,000 บาท ที่ไม่อยู่ใน" in said(page, "//*[@data-lacking]/p")[0]
         (link,) = html.fromstring(page.text).xpath("//*[@data-lacking]//a")
         assert (link.text_content(), planner.get(link.get("href")).status_code) == (weir[0], 200)
-    assert said(taken, "//*[@data-lacking]//strong") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
+    assert said(shown, "//*[@data-total]") == ["เมื่อนำเข้าตามที่แสดงนี้ แผนจะมี 2 โครงการ รวม 4,400,000 บาท"]
+    assert said(shown, "//*[@data-on-total]//a[@href='#lacking']") == ["โครงการที่ไม่อยู่ในบัญชีนี้ (1)"]
+    assert said(taken, "//*[@data-total]") == ["ขณะนี้แผนมี 2 โครงการ รวม 4,400,000 บาท"]
     listed = planner.get(f"{LAMPANG}/projects")
     assert said(listed, "//*[@id='by_year']//td") == ["2,600,000", "1,800,000", "0", "0", "0", "4,400,000"]
 
@@ -110,6 +112,7 @@ def test_a_list_is_previewed_by_cell_taken_and_the_rest_comes_back_to_be_sent_ag
     asked = planner.get(upload(planner, workbook(HEADS[:5], phased)).location)
     assert said(asked, "//*[@data-namesake]//label")[0] == f"โครงการเดียวกัน: เปลี่ยนชื่อโครงการเดิม “{weir[0]}”"
     assert not said(asked, "//*[@data-namesake]//*[@checked] | //button[@value='all']")
+    assert weir[0] in said(take(planner, asked.request.path, "others"), "//*[@data-lacking]//li"), "it is another"
     rows = (("ขุดสระ", "อ.ห้างฉัตต"), ("ขุดบ่อ", "อ.ห้างฉัตต"), ("ปลูกป่า", "อ.แจ้หม"))
     misspelt = workbook(HEADS[:4], *((name, office, place, 5_000) for name, place in rows))
     address = upload(planner, misspelt).location
@@ -317,7 +320,7 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     old = workbook(HEADS[:1] + HEADS[3:], ("ทาง", 3_000, 2_000, 5_500), ("อบรม", 0.8, None, 0.8))
     address = upload(planner, old).location
     assert "“0.80” ต่ำกว่า 1,000 บาท" in said(planner.get(f"{address}?show=odd"), "//*[@class='doubt']")[-1]
-    small, wrong = said(planner.get(address), "//*[@data-on-total]//li")
+    small, wrong = said(planner.get(address), "//*[@data-on-total]//li[not(@data-may-double)]")
     assert ("ล้านบาท (1)" in small, small[-1], "ผลรวมรายปี (1)" in wrong, wrong[-1]) == (True, "3", True, "2")
     millions = planner.get(upload(planner, workbook(HEADS[:1] + HEADS[3:], ("อ่าง", 4.528, None, 4.528))).location)
     assert "4.528 น่าจะเป็นล้านบาท" in said(millions, "//*[@data-unitless]")[0]

@@ -89,16 +89,14 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     own = office.get(f"{LAMPANG}/export").data
     assert [sheet.max_row - 1 for sheet in load_workbook(io.BytesIO(own))][:2] == [3, 1]
     assert html.fromstring(office.get(upload(office, own).location).text).xpath("//@data-line") == ["unchanged"] * 4
-    rows = (("ชุดเกษตร", "ข้าว", None, None, 500_000), ("ชุดลับ", "ถนนลับ", None, None, 700_000))
-    address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4]), *rows)).location
+    rows = (("ชุดเกษตร", "ข้าว", None, None, 500_000), ("ชุดลับ", "ถนนลับ", None, None, 700_000, "แหล่งน้ำ"))
+    address = upload(office, workbook(("ชุดโครงการ", *HEADS[:4], "ตัวชี้วัด"), *rows)).location
     for page in (office.get(address), take(office, address)):
         assert sorted(said(page, "//*[@data-lacking]//li")) == ["ฝาย", "ลำไย", "อ่าง"]
         assert "และส่วนที่ได้รับมอบหมายมี 3 โครงการ รวม 1,000,000 บาท" in said(page, "//*[@data-lacking]/p")[0]
         assert ("1 โครงการ" in said(page, "//*[@data-without-set]")[0], "ไม่นำเข้า" in page.text) == (True, False)
     assert (said(page, "//*[@data-done]/*"), said(page, "//*[@id='back']")) == (["เพิ่มใหม่ 2"], [])
-    assert said(page, "//*[@data-lacking]//strong") == [
-        "ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"
-    ]
+    assert said(page, "//*[@data-total]") == ["ขณะนี้หน่วยงานของท่านและส่วนที่ได้รับมอบหมายมี 5 โครงการ รวม 2,200,000 บาท"]
     figures = workbook(("ตัวชี้วัด", "2568", "2569"), ("แหล่งน้ำ", 3, 4), ("รายได้", 5, 6), ("ใหม่", 7, 8))
     address = upload(office, figures).location
     assert html.fromstring(office.get(address).text).xpath("//@data-line") == ["changed", "left", "new"]
@@ -110,7 +108,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert office.get(upload(planner, figures).location).status_code == 404
     assert [one.body.name for one in after.parts("i", Indicator)] == ["แหล่งน้ำ", "ใหม่"]
     (road,) = (one for one in after.parts(None, Project) if one.body.name == "ถนนลับ")
-    assert [one.uid for one in road.body.links] == ["i"]
+    assert [one.uid for one in road.body.links] == ["k", "i"]
 
     plan(drafting, Item(uid="y", body=Project(name="ฝาย", parties=(Party(name="อบจ.", unit="TH-52-PAO"),))))
     assert said(office.get(f"{PROJECTS}/p"), "//*[@data-alike]") == ["ในแผนมีโครงการที่คล้ายกัน: “ฝาย” (อบจ.)"]
@@ -120,6 +118,8 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     office.post(f"/tasks/{tasks[1].id}/claim")
     assert "“2.50”" in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-blocking]")[0]
     assert said(office.post(f"/tasks/{tasks[1].id}/complete", {}), "//*[@data-blocking]")
+    links = html.fromstring(office.get(f"/tasks/{tasks[1].id}").text).xpath("//*[@data-other-findings]//a/@href")
+    assert {office.get(one).status_code for one in {link.partition("#")[0] for link in links}} == {200}
     draft = drafting.task(PLAN, "draft").id
     planner.post(f"/tasks/{draft}/claim")
     assert "ในส่วนที่ได้รับมอบหมาย: " in said(office.get(f"/tasks/{tasks[1].id}"), "//*[@data-part-holds]")[0].replace(
@@ -168,7 +168,11 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     rice = next(row for row in book.worksheets[0].rows if row[1].value == "ข้าว")
     rice[-3].value = "ลบ"
     book.save(removing := io.BytesIO())
-    take(planner, upload(planner, removing.getvalue()).location)
+    shown = planner.get(address := upload(planner, removing.getvalue()).location)
+    for words in said(shown, "//*[@data-read] | //*[@data-total]") + said(take(planner, address), "//*[@data-total]"):
+        assert "รวม 3,500,000 บาท" in words
+    again = planner.get(upload(planner, removing.getvalue()).location)
+    assert (set(html.fromstring(again.text).xpath("//@data-line")), "3,500,000" in said(again, "//*[@data-read]")[0]) == ({"unchanged"}, True)  # fmt: skip
     removed = [one for one in said(office.get(PROJECTS), "//*[@data-done]//li") if "ข้าว" in one]
     assert [gone.replace("700,000", "500,000") in one for one in removed] == [True], "a workbook has removed it"
 

@@ -53,28 +53,28 @@ class ShownCell:
 
 
 @dataclass(frozen=True, slots=True)
-class Lacking:
-    """The projects that a list does not have, with their satang; and how many and how much all projects are."""
+class Held:
+    """Some projects with their satang."""
 
     projects: Sequence[Item[Project]]
     satang: int
     unread: int  # amounts that it leaves out
-    all_projects: int
-    all_satang: int
-    all_unread: int
 
 
-def lacking(content: Content, meant: Collection[str] | None) -> Lacking | None:
-    """Return what a plan, or an office's share of it, has beyond a list of projects; None where that is nothing."""
+def _held(content: Content, *, but: Collection[str] = ()) -> Held:
+    """Return what a plan, or an office's share of it, has; or has beyond some projects."""
+    listed, unread = set(but), unread_by_project(content)
+    projects = [one for one in content.every(Project) if one.uid not in listed]
+    satang = sum(sum(content.money(one.uid).values()) for one in projects)
+    return Held(projects, satang, sum(unread[one.uid] for one in projects))
+
+
+def totals(content: Content, meant: Collection[str] | None) -> dict[str, Held | None]:
+    """Return for a list of projects all that there is with it, and what it lacks of that, if anything."""
     if meant is None:
-        return None
-    every, listed = content.every(Project), set(meant)
-    others = [one for one in every if one.uid not in listed]
-    if not others:
-        return None
-    satang, unread = sum(sum(content.money(one.uid).values()) for one in others), unread_by_project(content)
-    left_out = sum(unread[one.uid] for one in others)
-    return Lacking(others, satang, left_out, len(every), sum(content.money().values()), unread.total())
+        return {"total": None, "lacking": None}
+    others = _held(content, but=meant)
+    return {"total": _held(content), "lacking": others if others.projects else None}
 
 
 class Review:
@@ -150,7 +150,7 @@ class Review:
         return sum(line.same_as is None for _number, line in self.questions())
 
     def satang(self) -> int:
-        """Return the money that the list names in its years."""
+        """Return the money that the list names in its years, but for rows that ask for removal."""
         return sum(cell.new for cell in self._of_years() if isinstance(cell.new, int))
 
     def unread(self) -> int:
@@ -164,7 +164,9 @@ class Review:
     def meant(self, *, or_asked_about: bool = False) -> list[str] | None:
         """Return the objects that a list of projects is, or may be, about; None for a list of indicators alone."""
         has_projects = any(line.kind is ListKind.PROJECTS for line in self.proposal.lines)
-        asked = (one.uid for line in self.proposal.lines for one in line.namesakes) if or_asked_about else ()
+        asked = (
+            one.uid for line in self.proposal.lines if or_asked_about and line.same_as is None for one in line.namesakes
+        )
         return sorted({*self.proposal.meant, *asked}) if has_projects else None
 
     def notices(self) -> list[str]:
@@ -200,6 +202,10 @@ class Review:
         """Return how many lines are new, changed and as they were."""
         return Counter(str(line.state) for line in self.proposal.lines)
 
+    def adds_projects(self) -> bool:
+        """Tell whether a line adds a project."""
+        return any(line.kind is ListKind.PROJECTS for line in self.lines(State.NEW))
+
     def without_set(self) -> int:
         """Count the projects that are not put into the set that they name."""
         return sum(cell.doubt is Doubt.OTHER_SET for line in self.proposal.lines for cell in line.cells)
@@ -209,7 +215,8 @@ class Review:
         return sum(line.state in (State.NEW, State.CHANGED) for line in self.lines(State.LEFT))
 
     def _of_years(self) -> list[Cell]:
-        return [cell for line in self.proposal.lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
+        lines = (line for line in self.proposal.lines if not line.is_struck)
+        return [cell for line in lines for cell in line.cells if cell.field.startswith(f"{MONEY}.")]
 
     def _cell(self, line: ProposedLine, cell: Cell) -> ShownCell:
         doubts = [cell_words(cell, line.kind)] if cell.doubt else []

@@ -19,7 +19,7 @@ from web.core.spreadsheet_writer import workbook_file
 from web.projects.attached import attached_list, bytes_of
 from web.projects.blueprint import blueprint
 from web.projects.exports import as_sheets
-from web.projects.import_page import EDITED, SHOWN, Review, lacking
+from web.projects.import_page import EDITED, SHOWN, Review, totals
 from web.projects.import_store import (
     LONGEST_NAME,
     Source,
@@ -107,7 +107,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str | Response:
             outcome, (space, office) = json.loads(sent.outcome), project_space(read, cycle, unit)
             content = share.to_choose_from(space.whole) if share and not office else space.content
             typed = [] if share else typed_names(content)
-            about["lacking"] = lacking(content, outcome.get("meant"))
+            about |= totals(content, outcome.get("meant"))
             about |= {"names": sum(one.field != Kind.INDICATOR for one in typed), "without_issue": without_issue(typed)}
             return render_template("projects/list_taken.html", outcome=outcome, **about)
         listed, source = content_of(sent), source_of(sent)
@@ -116,7 +116,7 @@ def list_show(cycle: str, unit: str, sent_id: int) -> str | Response:
         about |= {"has_columns": source is not None, "as_said": _as_said(source)}
         review = Review(preview(read, document.plan_key, listed, actor=current_user.actor))
         about["home"] = review.proposal.after.linked(share.home) if share and share.home else None
-        about["lacking"] = lacking(review.proposal.after, review.meant(or_asked_about=True))
+        about |= totals(review.proposal.after, review.meant(or_asked_about=True))
         about["not_in_plan"] = lacking_words(review.proposal.lacking) if review.proposal.lacking else ""
         show = next((state for state in SHOWN if state == request.args.get("show")), "")
         lines = review.lines(show)

@@ -61,7 +61,7 @@ _DOUBTS: Final[Mapping[Doubt, LazyString]] = {
     Doubt.UNREADABLE: _l("%(field)s: “%(new)s” is no number that can stand here; it is kept as typed."),
     Doubt.SMALL_AMOUNT: _l("%(field)s: “%(new)s” is below 1,000 baht. If millions are meant, type ล้าน behind it."),
     Doubt.NAMESAKE: _l("The plan has a project of this name at “%(other)s”, which the file does not have."),
-    Doubt.RENAMED: _l("Likely “%(other)s” renamed: it has this place, office and money, and the file lacks it."),
+    Doubt.RENAMED: _l("Maybe “%(other)s” renamed: same place and office, like name or money, and the file lacks it."),
     Doubt.NO_POINT: _l("%(field)s: “%(new)s” is not taken. Write latitude and longitude, such as 18.29, 99.49."),
     Doubt.DIVIDED: _l("%(field)s: the plan has “%(old)s” in several parts, so “%(new)s” is not taken."),
     Doubt.CONFLICT: _l("%(field)s: the file says “%(new)s”, but the plan was changed to “%(old)s” since the export."),

@@ -79,7 +79,7 @@ def part_panel(read: Reading, task: Task) -> Panel | None:
     is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
     if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
         satang = sum(sum(part.whole.money(one).values()) for one in part.share.projects)
-        context |= {"count": len(part.share.projects), "satang": satang, "others": part.others}
+        context |= {"count": len(part.share.projects), "satang": satang, "others": shown(read, part.whole, part.others)}
         context["unread"] = sum(unread_amounts(part.whole, one) for one in part.share.projects)
         context |= {"comments": part.comments, "comments_block": part.comments_block}
         context["comments_address"] = url_for("writing.comments", **place_of(plan))

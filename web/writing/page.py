@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from functools import cached_property
-from typing import Final
 
 from flask_login import current_user
 
@@ -16,7 +15,7 @@ from web.plans.workspace import OF_PROJECTS, Workspace
 from web.writing import fields
 from workflows.content.assigned import Assigned, assigned_parts
 from workflows.content.chapters import numbered
-from workflows.content.findings import OF_THE_PLAN, Gap
+from workflows.content.handing_in import is_for_an_office
 from workflows.content.kinds import BODIES, Body, Issue, Project, Section, Target
 from workflows.content.tree import Item
 from workflows.content.values import Kind
@@ -24,9 +23,6 @@ from workflows.plans.enclosures import SENDING_STEPS
 from workflows.plans.queries.names import subjects
 from workflows.plans.queries.remarks import ObservationView
 from workflows.plans.states import FINAL_STATES
-
-_OF_THE_WRITERS: Final = (*OF_THE_PLAN, Gap.ISSUE_WITHOUT_NEED)
-"""An office has no field in which to mend these, nor links to the levels above."""
 
 
 class Desk:
@@ -133,7 +129,7 @@ class Desk:
         found = [one for one in self._waiting if one.finding.uid in uids]
         if not self.is_office:
             return found
-        return [one for one in found if one.finding.code not in _OF_THE_WRITERS and one.finding.field != "alignments"]
+        return [one for one in found if is_for_an_office(one.finding)]
 
     @cached_property
     def _waiting(self) -> list[Shown]:

@@ -14,7 +14,7 @@ from workflows.content.assigned import NOBODY, Assigned
 from workflows.content.at_hand import content_of
 from workflows.content.blocking import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
 from workflows.content.comments import CommentsOpen, open_comments
-from workflows.content.findings import OF_THE_PLAN, Finding, all_findings
+from workflows.content.findings import OF_THE_PLAN, Finding, Gap, all_findings
 from workflows.content.models import ContentAssignment
 from workflows.content.shares import Share
 from workflows.content.tree import Content
@@ -34,9 +34,14 @@ class Part:
     whole: Content
     share: Share
     in_the_way: list[Finding]  # what blocks the plan, and the office can mend by itself
-    others: int  # further open findings
+    others: list[Finding]  # further open findings
     comments: int  # open ones on it that the office is to see to
     comments_block: bool
+
+
+def is_for_an_office(finding: Finding) -> bool:
+    """Tell whether an office has a field in which to mend a finding; it has no links to the levels above."""
+    return finding.code not in (*OF_THE_PLAN, Gap.ISSUE_WITHOUT_NEED) and finding.field != "alignments"
 
 
 def part_of_run(session: Session, run: str) -> Part | None:
@@ -48,12 +53,13 @@ def part_of_run(session: Session, run: str) -> Part | None:
     whole = content_of(session, document)
     share = Share.of(session, whole, {row.uid: Assigned(row.uid, row.position, run, None)})
     own = [one for one in all_findings(whole, trees_of(session, whole)) if one.is_open and share.has(whole, one.uid)]
-    own = [one for one in own if one.code not in OF_THE_PLAN]
+    own = list(filter(is_for_an_office, own))
     rules = rules_on_the_way(session, document)
     blocks = [one for one in blocking(own, rules) if one.code in MISPRINTS]
     owned = (one for one in open_comments(session, document.id) if one.owner_position == row.position)
     comments = sum(share.has(whole, one.uid) for one in owned)
-    return Part(row.uid, document, whole, share, blocks, len(own) - len(blocks), comments, comments_block(rules))
+    others = [one for one in own if one not in blocks]
+    return Part(row.uid, document, whole, share, blocks, others, comments, comments_block(rules))
 
 
 def hand_in(session: Session, event: object, now: dt.datetime) -> None:

@@ -68,7 +68,7 @@ class Share:
         body = item.body
         if not isinstance(body, Project):
             return body
-        is_placed = any(one.kind is Kind.ISSUE or (one.uid and one.kind is not Kind.PROGRAMME) for one in body.links)
+        is_placed = any(one.kind is Kind.ISSUE or (one.uid and one.kind is Kind.GUIDELINE) for one in body.links)
         if is_new and self.home is not None and item.parent is None and not is_placed:
             body = replace(body, links=(*body.links, self.home))
         is_unled = is_new and all(one.part is not Part.LEADS for one in body.parties)

@@ -8,6 +8,7 @@ from __future__ import annotations
 import heapq
 import re
 import zlib
+from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from typing import Final, TypeVar
 
@@ -29,6 +30,7 @@ _FEWEST: Final = 4  # triples of what is typed
 _ALIKE: Final = 0.6
 """The share of what is typed that a name has too."""
 _MOST_FILES: Final = 200
+_VILLAGE: Final = re.compile(r"(?<![ก-๙])(?:บ้าน|ตำบล|ต\.) ?([ก-๙]+)")
 
 _sealed: dict[str, tuple[list[str], list[int]]] = {}
 
@@ -67,9 +69,15 @@ def in_sealed(session: Session, among: Collection[str], typed: str) -> list[Seal
 
 def may_be_renamed(old: str, new: str) -> bool:
     """Tell whether the longer of two names has most of the shorter; another number is another village or stretch."""
-    one, other = ({int(number) for number in re.findall(r"\d+", name[:_LONGEST])} for name in (old, new))
+    one, other = (Counter(map(int, re.findall(r"\d+", name[:_LONGEST]))) for name in (old, new))
     short, long = sorted((triples_of(old), triples_of(new)), key=len)
     return (one <= other or other <= one) and bool(short) and len(short & long) >= _ALIKE * len(short)
+
+
+def name_other_villages(old: str, new: str) -> bool:
+    """Tell whether each of two names has a village or subdistrict that the other lacks."""
+    one, other = (set(_VILLAGE.findall(name[:_LONGEST])) for name in (old, new))
+    return bool(one - other and other - one)
 
 
 def _of_file(session: Session, sha256: str) -> tuple[list[str], list[int]]:

@@ -76,7 +76,7 @@ def test_typed_names_are_matched_or_kept_and_other_numbers_are_another_indicator
     assert (pond.links[1].typed[-2:], pond.parties[0].name, pond.places[0].text) == ("20", "ชมรมชาวนา", "ดาวอังคาร")
 
 
-def test_a_like_name_with_the_place_office_and_money_of_an_unlisted_project_is_asked_about() -> None:
+def test_a_like_name_or_money_with_the_place_and_office_of_an_unlisted_project_is_asked_about() -> None:
     def listed(*rows: tuple):
         return read_list(workbook(HEADS[:1] + HEADS[3:7], *rows), FRAME)
 
@@ -89,10 +89,19 @@ def test_a_like_name_with_the_place_office_and_money_of_an_unlisted_project_is_a
     assert told(propose(content, renamed, AROUND)) == [("new", {"name": "renamed"})]
     same = replace(renamed, lines=[replace(renamed.lines[0], same_as=project.uid)])
     assert [(one.uid, one.body.name) for one in propose(content, same, AROUND).after.every(Project)] == [(project.uid, new[0])]  # fmt: skip
-    for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน"), (4, 9_000)):
+    for at, other in ((0, "ขุดลอกลำห้วย หมู่ที่ 2"), (0, name.replace("2", "3")), (1, "ชมรมชาวนา"), (2, "อ.เถิน")):
         assert not propose(content, listed((*new[:at], other, *new[at + 1 :])), AROUND).lines[0].namesakes, other
     both = propose(content, listed(new, old), AROUND)
     assert ([one.code for one in both.findings], both.lines[0].namesakes) == (["duplicate"], ())
+    for was, now, money, is_asked in (
+        ("ส่งเสริมการปลูกผักปลอดภัยในโรงเรือน", "ส่งเสริมการปลูกผักปลอดสารพิษในโรงเรือน", (7_000, 6_000), True),
+        ("อบรมเกษตรกรรุ่นใหม่", "Young Smart Farmer", (5_000, 6_000), True),
+        ("อบรมเกษตรกรรุ่นใหม่", "Young Smart Farmer", (7_000, 6_000), False),
+        (f"{name} ระยะที่ 1", f"{name} ระยะที่ 2", (7_000, 6_000), False),
+        ("ก่อสร้างถนนคอนกรีต บ้านป่า", "ก่อสร้างถนนคอนกรีต บ้านดง", (7_000, 6_000), False),
+    ):
+        content = propose(Content(FRAME, []), listed((was, *old[1:3], 5_000, 6_000)), AROUND).after
+        assert propose(content, listed((now, *old[1:3], *money)), AROUND).lines[0].is_renamed == is_asked, now
 
 
 def test_what_a_plan_has_none_of_is_said_once_and_is_no_doubt_of_a_line() -> None:
@@ -271,5 +280,6 @@ def test_a_workbook_changes_what_only_its_office_has_changed() -> None:
     assert negative.items["project"].body.typed == (Typed(field="money.2028", text="-500.00"),)
     assert negative.money("project") == plan().money("project")
     assert told(lay(plan(without="project activity"), edited))[0][1]["name"] == "gone"
+    assert told(lay(plan(without="project activity"), exported(plan(), ("R2", "ลบ"))))[0] == ("unchanged", {})
     copied = lay(plan(), exported(plan(), ("B2", "ปลูกข้าวหอม"), copies=True))
     assert [(line.state, line.uid == "project") for line in copied.lines[:2]] == [("new", False), ("unchanged", True)]

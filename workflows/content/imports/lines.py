@@ -55,7 +55,7 @@ class Doubt(StrEnum):
     UNREADABLE = "unreadable"  # it is no amount or figure, and is kept as typed
     SMALL_AMOUNT = "small_amount"  # millions may be meant; it is taken as baht, or as typed where that would cut it
     NAMESAKE = "namesake"  # the plan has a project of this name elsewhere, which the list does not have
-    RENAMED = "renamed"  # the list lacks a project of a like name with this place, office and money
+    RENAMED = "renamed"  # the list lacks a project of this place and office, with a like name or like money
     NO_POINT = "no_point"  # it is no latitude with a longitude
     DIVIDED = "divided"  # the plan has this money in several parts, and the list does not say which changes
     CONFLICT = "conflict"  # the plan has changed it, too, since the workbook was written
@@ -94,6 +94,11 @@ class Line:
     def text(self, name: str) -> str:
         """Return a cell of text, empty where the line has none."""
         return clean(str(self.cells.get(name) or "")).strip()
+
+    @property
+    def is_struck(self) -> bool:
+        """Whether it asks that its object be removed."""
+        return self.text(REMOVE).casefold() in REMOVING
 
     def of_years(self, name: str) -> dict[int, Value]:
         """Return the cells that there is one of a year."""

@@ -6,6 +6,9 @@ from collections import defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterator, Sequence
 from dataclasses import replace
 from functools import cached_property
+from heapq import nlargest
+from itertools import chain, islice
+from operator import itemgetter
 from typing import Any, Final, TypeVar
 
 from workflows.content.imports.lines import MONEY, Doubt, Guess, Line, Outcome, Value, compared
@@ -13,7 +16,7 @@ from workflows.content.imports.project_money import money_cells, with_money
 from workflows.content.kinds import BODIES, Activity, Project, ProjectSet
 from workflows.content.matching import Names, Surroundings, is_of_the_plan, key_of
 from workflows.content.points import point_words, read_point
-from workflows.content.similar import may_be_renamed
+from workflows.content.similar import bits_of, may_be_renamed, name_other_villages, triples_of
 from workflows.content.tree import Content, Item
 from workflows.content.typed_names import objects_for
 from workflows.content.values import Kind, Link, Part, Party, Place
@@ -23,9 +26,12 @@ from workflows.lists.project_headings import BRIEF, POINT
 from workflows.lists.project_pairs import asked_by_year
 
 T = TypeVar("T")
+_Traits = tuple[Item[Project], str | None, frozenset[tuple[int, object]], int]
+"""A project with its area, its money and the bits of its name."""
 
 _LINKED: Final = (Kind.ISSUE, Kind.PROGRAMME, Kind.GUIDELINE, Kind.INDICATOR)
-_MOST_COMPARED: Final = 30
+_MOST_RANKED: Final = 300
+_MOST_COMPARED: Final = 10
 _LONGEST_CELL: Final = 32_000
 """A spreadsheet would cut a longer text."""
 
@@ -97,22 +103,33 @@ class ProjectLines:
         return [one for one, its in zip(named, leads, strict=True) if not (office and its) or office in its]
 
     def renamed(self, line: Line, but: Collection[str]) -> Iterator[Item[Project]]:
-        """Yield the projects of a like name that have a line's place, office and money in every year."""
+        """Yield the projects of a line's place and office that have a like name, or its money in several years."""
         money, name = asked_by_year(line.of_years(MONEY)), line.text("name")
-        for place in sorted(self._spellings(line)) if money and money in self._by_money else ():
-            for one in [one for one in self._by_money[money].get(place, ()) if one.uid not in but][:_MOST_COMPARED]:
-                if not may_be_renamed(one.body.name, name):
-                    continue
-                is_elsewhere = not place and line.area != next((its.area for its in one.body.places), None)
-                if not is_elsewhere and "unit" not in self.outcome(line, one).changed:
+        for place in sorted(its for its in self._spellings(line) if its in self._alike):
+            bits, near = bits_of(triples_of(name)), chain(self._alike.get((place, money), ()), self._alike[place])
+            free = islice((traits for traits in near if traits[0].uid not in but), _MOST_RANKED)
+            there = {
+                one.uid: (len(money & its) > 1, (bits & its_bits).bit_count(), its == money, one)
+                for one, area, its, its_bits in free
+                if place or area == line.area
+            }.values()
+            for shares_years, _alike, is_equal, one in nlargest(_MOST_COMPARED, there, key=itemgetter(0, 1, 2)):
+                old = one.body.name
+                may_be = shares_years or (
+                    may_be_renamed(old, name) and (is_equal or not name_other_villages(old, name))
+                )
+                if may_be and "unit" not in self.outcome(line, one).changed:
                     yield one
 
     @cached_property
-    def _by_money(self) -> dict[Hashable, dict[str, list[Item[Project]]]]:
-        found: dict[Hashable, dict[str, list[Item[Project]]]] = {}
+    def _alike(self) -> dict[Hashable, list[_Traits]]:
+        """The projects by place, and by place and money."""
+        found: dict[Hashable, list[_Traits]] = {}
         for one in self._content.every(Project):
-            money = asked_by_year(self._content.money(one.uid))
-            found.setdefault(money, {}).setdefault(_place_key(one), []).append(one)
+            area, money = next((its.area for its in one.body.places), None), asked_by_year(self._content.money(one.uid))
+            place, traits = _place_key(one), (one, area, money, bits_of(triples_of(one.body.name)))
+            for key in (place, (place, money)):
+                found.setdefault(key, []).append(traits)
         return found
 
     def _spellings(self, line: Line) -> set[str]:

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import islice
 from typing import Any, Final, Protocol
 
 from workflows.content.imports.edits import Edits, sparing
@@ -14,7 +15,6 @@ from workflows.content.imports.indicators import IndicatorLines, indicator_cells
 from workflows.content.imports.lines import (
     NOT_TAKEN,
     REMOVE,
-    REMOVING,
     TOTAL,
     Doubt,
     Guess,
@@ -41,6 +41,7 @@ _KINDS: Final = {ListKind.PROJECTS: Kind.PROJECT, ListKind.INDICATORS: Kind.INDI
 _OF_THE_TOTAL: Final = (Code.SUM_MISMATCH, Code.NO_MONEY)
 _MOST_COMPARED: Final = 30
 """Objects of one name in one place."""
+_MOST_OFFERED: Final = 5
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -66,7 +67,8 @@ class ProposedLine:
     state: State
     cells: Sequence[Cell]
     namesakes: Sequence[Item[Project]] = ()  # that it may be, and no other line is
-    is_renamed: bool = False  # they have a like name, and its place, office and money
+    is_renamed: bool = False  # the first has its place and office, and a like name or like money
+    is_struck: bool = False  # its row asks for removal
     same_as: str | None = None  # which of them it was said to be; empty: none
     guesses: Sequence[Guess] = ()  # confirmed or not
 
@@ -158,8 +160,8 @@ def propose(
     for line, first in laid:
         is_new = _adds_project(line, first, content)
         free = [one for one in projects.namesakes(line) if one.uid not in claimed][:_MOST_COMPARED] if is_new else []
-        renamed = list(projects.renamed(line, claimed)) if is_new else []
-        free = renamed or free
+        renamed = list(islice(projects.renamed(line, claimed), _MOST_OFFERED)) if is_new else []
+        free = [*renamed, *(one for one in free if one not in renamed)]
         outcome, same_as = _among(free, line, first, projects, is_renamed=bool(renamed))
         outcome = allowed(line, outcome) if same_as else outcome
         claimed.add(outcome.uid)
@@ -244,6 +246,8 @@ def _among(
 def _by_uid(line: Line, lines: _Lines, content: Content, *, overrides: bool) -> tuple[Line, Outcome]:
     """Only what was changed in the file counts; a line with a cell that was changed here too is left, with both."""
     known: Item[Any] | None = content.items.get(line.uid or "")
+    if known is None and line.is_struck:
+        return line, Outcome("")
     if known is None or known.body.kind is not _KINDS[line.kind]:
         return line, Outcome("", doubts={NAMES[line.kind]: (Doubt.GONE, "")})
     kept = (one for one in known.body.typed if compared(one.text) == compared(line.written.get(one.field)))
@@ -251,9 +255,9 @@ def _by_uid(line: Line, lines: _Lines, content: Content, *, overrides: bool) -> 
     present = project_cells(content, known) if line.kind is ListKind.PROJECTS else indicator_cells(known)
     if is_as_stamped(line.cells, line.stamp):
         return line, Outcome(known.uid, present)
-    if word := line.text(REMOVE).casefold():
+    if line.text(REMOVE):
         is_seen = overrides or is_as_stamped(present, line.stamp)
-        doubt = Doubt.NO_REMOVAL if word not in REMOVING else None if is_seen else Doubt.CONFLICT
+        doubt = Doubt.NO_REMOVAL if not line.is_struck else None if is_seen else Doubt.CONFLICT
         return line, Outcome(known.uid, present, doubts={REMOVE: (doubt, "")} if doubt else {}, removes=not doubt)
     line = caught_up(line, present)
     outcome = lines.outcome(line, known)
@@ -284,10 +288,11 @@ def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_n
             state = State.UNCHANGED
         if compared(old) or compared(new) or doubt or field in odd:
             cells.append(Cell(field=field, state=state, old=old, new=new, doubt=doubt, taken_for=taken_for))
-    whole = State.LEFT if is_left else State.NEW if is_new else State.CHANGED if outcome.changed else State.UNCHANGED
+    adds = is_new and bool(outcome.items)
+    whole = State.LEFT if is_left else State.NEW if adds else State.CHANGED if outcome.changed else State.UNCHANGED
     if outcome.removes or any(cell.doubt is Doubt.CONFLICT for cell in cells):
         whole = State.REMOVED if outcome.removes else State.CONFLICT
     return ProposedLine(
         kind=line.kind, at=line.at, name=line.text(name), uid=outcome.uid or None, state=whole, cells=cells,
-        guesses=outcome.guesses,
+        guesses=outcome.guesses, is_struck=line.is_struck,
     )  # fmt: skip
