@@ -2,20 +2,24 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 
+import pytest
 from lxml import html
 from sqlalchemy import select
 
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.support.writing import form_in
-from tests.web.test_findings import at
+from tests.web.test_findings import at, taken
+from tests.web.test_plan_files import send
 from workflows.content import commands, queries
 from workflows.content.kinds import Activity, Project
 from workflows.content.models import Offer
 from workflows.content.tree import Content
 from workflows.content.values import Money, Place
+from workflows.papers import forms
 
 SEEKING = "//@data-seeking"
 
@@ -78,6 +82,24 @@ class Side:
             (one[0].text.strip().removeprefix("จังหวัด"), one[0][0].text_content().strip(), one.xpath("ul/li/text()"))
             for one in page.xpath("//*[@class='data-rows']/li")
         ]
+
+    def to_the_meeting(self, write: Callable[[], None], patch: pytest.MonkeyPatch) -> Iterator[tuple[str, Browser]]:
+        """Send a cluster's first edition, write, and consult on the second; yields its two steps with who does each."""
+        patch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
+        product, invited = self.product, [{"sector": "local", "name": "เทศบาล"}]
+        product.act(self.key, "consolidate", {"note": "รวมแล้ว"})
+        send(self.browser, address=f"/plans/{self.key}")
+        product.act(self.key, "draft", {"edition": 1})
+        write()
+        yield "plan_meeting", taken(product, self.key, "plan_meeting")[0]
+        meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+        product.act(self.key, "plan_meeting", meeting | {"edition": 2})
+        yield "sign_invitation", taken(product, self.key, "sign_invitation")[0]
+        product.act(self.key, "sign_invitation", {}, "sign")
+
+    def strays(self) -> int:
+        """Return how many findings say that a part of an offer stays against its answer."""
+        return len(at(self.browser, f"/plans/{self.key}/findings", "//li[@data-finding='left_of_offer']"))
 
     def told(self) -> str:
         return " ".join(at(self.browser, "/notifications", "//main"))

@@ -118,6 +118,7 @@ def test_provinces_offer_while_they_write_and_read_what_the_cluster_makes_of_eac
     link = at(lamphun.browser, "/notifications", "//main//a[contains(., 'เข้ากับ')]/@href")[0]
     assert lamphun.browser.get(link).location == f"{lamphun.offers}/{third}"
 
+    assert (cluster.reads("//*[@data-left]", third), cluster.strays()) == ([], 0)
     page, listed = f"/plans/{CLUSTER}/projects/{shared}", f"/plans/{CLUSTER}/projects"
     assert [one.body.places for one in cluster.content().parts(shared, Activity)] == [(), (Place(area="5104"),)]
     assert at(cluster.browser, listed, "//*[@data-serves]") == ["จังหวัดที่ได้รับประโยชน์: ลำพูน · ลำปาง · แม่ฮ่องสอน"]
@@ -184,14 +185,21 @@ def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) 
     assert (cluster.answer(offer, "declined")[0], stands()) == (303, before)
     cluster.answer(offer, "merged", into=shared)
     its = cluster.content().parts(shared, Activity)[1]
+    cluster.product.clock.advance(seconds=5)
     with cluster.product.engine.unit_of_work(cluster.actor) as uow:
         commands.change(uow, CLUSTER, its.uid, replace(its.body, name="งานที่แก้"), revision=its.revision)
     assert cluster.answer(offer, "merged", "แก้เพียงเหตุผล")[0] == 303
-    for outcome in ("merged", "declined"):
+    assert (cluster.reads("//*[@data-left]", offer), cluster.strays()) == ([], 0)
+    for outcome in ("merged", "merged", "declined"):
+        cluster.product.clock.advance(seconds=5)
         unticked = form_in(cluster.browser.get(address), address) | {"outcome": outcome}
-        del unticked["with_parts"]
+        unticked.pop("with_parts", None)
         left = at(cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]")  # fmt: skip
         assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
+        assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
+    cluster.answer(offer, "taken")
+    assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
+    _remove(cluster, cluster.content().every(Project)[1].uid)
 
 
 def _late(cluster: Side, lampang: Side, lamphun: Side, road: str) -> None:
@@ -323,9 +331,11 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert CYCLE in Command(database_url, tmp_path)("content", "diff", f"{CLUSTER}@1", CLUSTER).output
 
 
-def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(sides: tuple[Side, Side, Side]) -> None:
+def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(
+    sides: tuple[Side, Side, Side], monkeypatch: pytest.MonkeyPatch
+) -> None:
     cluster, lampang, lamphun = sides
-    lampang.offer(lampang.write(FIRE, "5208", 1_000_000))
+    first = lampang.offer(lampang.write(FIRE, "5208", 1_000_000))
     lamphun.send(f"{lamphun.offers}/{lamphun.offer(lamphun.write(ROAD, '5104', 9_000))}/withdraw", {})
     closing = f"/tasks/{cluster.product.task(CLUSTER, 'close_gathering').id}"
     cluster.browser.post(f"{closing}/claim")
@@ -341,6 +351,18 @@ def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(side
     lampang.offer(lampang.write(FIRE, "5206", 2_000))
     states = at(cluster.browser, f"/plans/{CLUSTER}?tab=data", "//*[@class='data-rows']//@data-offer-state")
     assert states == ["open", "late"], "a namesake has its own"
+    cluster.answer(first, "taken")
+    cluster.ask_for(copy := cluster.content().every(Project)[0].uid, 800_000)
+    resized, both = "//*[@data-resized]", "เสนอ 1,000,000 บาท {}ในแผนของกลุ่มจังหวัด{}เป็น {},000 บาท".format
+    assert [cluster.reads(resized, one) for one in ("", first)] == [[both("ขณะนี้", "", 800)]] * 2
+    assert lampang.reads(resized) == [], "it reads no edition yet"
+    for element, before in cluster.to_the_meeting(lambda: cluster.ask_for(copy, 600_000), monkeypatch):
+        waiting = at(before, f"/tasks/{cluster.product.task(CLUSTER, element).id}", "//*[@data-offers-waiting]")
+        assert waiting == ["ข้อเสนอที่รอพิจารณา 1 โครงการ"] * 2, "above the form, and beside its button"
+    cluster.ask_for(copy, 500_000)
+    assert [lampang.reads(resized, one) for one in ("", first)] == [[both("", "ฉบับที่ 2 ", 600)]] * 2
+    marks = (at(cluster.browser, f"/plans/{CLUSTER}?tab=documents", f"//*[@id='edition-{n}']//@data-partners") for n in (1, 2))  # fmt: skip
+    assert list(map(set, marks)) == [{"submitted"}, {"now"}]
 
 
 def test_a_job_finds_a_provinces_duplicates_among_ministries_projects_and_again_when_they_change(

@@ -21,6 +21,7 @@ from workflows.calendar import BANGKOK
 from workflows.content.alignment import trees_of
 from workflows.content.blocking import blocking, rules_at, rules_on_the_way
 from workflows.content.findings import OF_THE_PLAN, Finding, Gap, all_findings, by_weight
+from workflows.content.offers.merged import strays_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.plans.documents import get_document
@@ -121,7 +122,8 @@ def of_working_copy(
     """
     rules = rules_on_the_way(read.session, get_document(read.session, content.frame.plan))
     wanted = {gap for gap in Gap if with_projects or rules[gap].demand is not Demand.FREE}
-    found = all_findings(content, trees_of(read.session, content), of_projects=wanted, among=among)
+    strays = strays_in(read.session, content) if Gap.LEFT_OF_OFFER in wanted else ()
+    found = all_findings(content, trees_of(read.session, content), of_projects=wanted, among=among, strays=strays)
     return shown(read, content, found, rules)
 
 

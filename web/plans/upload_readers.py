@@ -20,7 +20,7 @@ def told_readers(page: PlanPage, file_id: int) -> str:
     kind = labels.file_role(file.role, page.summary.level)
     if file.partners == "now":
         return str(_("It is kept as “%(kind)s”: partners can read it from now on.", kind=kind))
-    if file.partners == "later":
+    if file.partners in {"later", "submitted"}:
         return str(
             _("It is kept as “%(kind)s”: partners will read it once it is consulted on or handed in.", kind=kind)
         )

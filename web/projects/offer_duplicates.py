@@ -177,6 +177,15 @@ def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, 
     return facts
 
 
+def read_of(
+    read: Reading, space: Workspace, plan: Document, uids: Sequence[str]
+) -> tuple[dict[str, Summary | SealedProject], int | None]:
+    """Return some projects of another plan, from the newest edition that the signed-in person reads, and its number."""
+    among = {key: one for key, one in _sources(read, space.place["cycle"]).items() if one.document.id == plan.id}
+    lines = {one.uid: one.line for one in _sealed(read, among, SealedProject.uid.in_(uids))}
+    return lines, next((one.edition for one in among.values()), None)
+
+
 def _sources(read: Reading, cycle: str) -> dict[str, Source]:
     return searched_by(read.session, sight(), current_user.actor.capacity, cycle=cycle).sources
 

@@ -15,14 +15,14 @@ from web.core.composition import Reading
 from web.plans.content_words import name_of, province_words, told
 from web.plans.late_inputs import sender_of
 from web.plans.workspace import Workspace
-from web.projects.offer_duplicates import Duplicates, beside, lines_beside
+from web.projects.offer_duplicates import Duplicates, beside, lines_beside, read_of
 from web.staffing.paging import AT_ONCE, part_of
 from web.text.lists import baht
 from workflows.content.across import Near
 from workflows.content.at_hand import content_of
 from workflows.content.copying import copies_in
-from workflows.content.models import Offer
-from workflows.content.offers.merged import left_in, parts_from, province_behind
+from workflows.content.models import Offer, SealedProject
+from workflows.content.offers.merged import left_in, parts_from, province_behind, strays_of
 from workflows.content.offers.queries import (
     IN_THE_PLAN,
     VOID,
@@ -114,7 +114,7 @@ def sent(read: Reading, space: Workspace) -> dict[str, Any]:
         "has_taken": bool(in_cluster(read, space.document).keys() & content.items.keys()),
         "changed": changed, "lines": lines, "part": part, "is_narrowed": bool(words or only),
         **_of_merged(read, cluster, every), "has_offered_all": bool(there & content.items.keys()),
-        "duplicates": duplicates, "alike": alike,
+        "duplicates": duplicates, "alike": alike, "resized": _resized(read, space, cluster, list(made.values())),
         "unread": {one.uid: unread_amounts(content, one.uid) for one in lines},
         "neighbours": [code for code in provinces_around(cluster.unit) if code != unit],
         "task": next(iter(_tasks(read, space, "cluster_input")), None),
@@ -132,7 +132,7 @@ def received(read: Reading, space: Workspace) -> dict[str, Any]:
         "offers": shown, "part": part, "lines": lines, "waiting": sum(one.waits for one in offers),
         "duplicates": Duplicates.of_offers(read, space, counts, lines) if any(one.waits for one in shown) else None,
         "unread": {one.row.id: unread_amounts(sealed_with(read.session, one.row)) for one in shown},
-        **_of_merged(read, space.document, every),
+        **_of_merged(read, space.document, every), "resized": _resized(read, space, space.document, shown),
         "silent": {one.province for one in inputs_to(read.session, space.document) if one.received_at is None},
     }  # fmt: skip
 
@@ -148,6 +148,7 @@ def one_offer(read: Reading, space: Workspace, offer_id: int) -> dict[str, Any]:
         "offered": offered, "counts": counts, "others": [one for one in reversed(every) if one is not offered],
         "project": told(sealed, sealed.items[offered.row.uid]), "is_cluster": is_cluster,
         **_of_merged(read, cluster, every), "may_come_again": offered.is_kept and not is_signed(cluster),
+        "resized": _resized(read, space, cluster, [offered]),
     }  # fmt: skip
     if not is_cluster:
         return shown | {"has_changed": has_changed(space.content, offered)}
@@ -188,10 +189,12 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
     tasks = _tasks(read, space, "settle_addendum") if offered.state is State.LATE else ()
     made, own = copies_in(content).get(offered.key), content.of_projects(summary_of)
     replaces = home and offered.state not in IN_THE_PLAN and (made or parts_from(content, home, row, every))
+    staying = [*strays_of(read.session, content, [one for one in every if one.key == offered.key])]
+    left = (_left(content, uid, row, every) for uid in dict.fromkeys([*staying, request.args.get("left", "")]))
     return {
-        "replaces": bool(replaces),
+        "replaces": bool(replaces), "stays_unasked": row.into in staying,
         "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
-        "duplicates": duplicates, "own_copy": made, "left": _left(content, request.args.get("left", ""), row, every),
+        "duplicates": duplicates, "own_copy": made, "left": list(filter(None, left)),
         "projects": {uid: _choice(own[uid]) for uid in (*first, *own) if made is None or uid != made.uid},
         "may_take": offered.is_admitted and not is_signed(space.document),
         "sealed_edition": sealed_last(read.session, space.document),
@@ -212,6 +215,25 @@ def _left(content: Content, uid: str, row: Offer, offers: Sequence[Offered]) -> 
     parts, provinces = left_in(content, uid, row, offers)
     named = [(name_of(one), sum(content.money(one.uid).values())) for one in parts]
     return {"project": content.items[uid], "parts": named, "provinces": provinces} if parts or provinces else None
+
+
+def _resized(
+    read: Reading, space: Workspace, cluster: Document, offers: Sequence[Offered]
+) -> dict[int, tuple[int, int, int | None]]:
+    """Return by their ids the satang of taken offers and of their copies, where these differ, and the copy's edition.
+
+    The cluster reads its working copy; a province only the newest edition that is open to it.
+    """
+    if not (taken := [one for one in offers if one.state is State.TAKEN]):
+        return {}
+    copies: Mapping[str, Summary | SealedProject]
+    if space.document.level == Level.CLUSTER:
+        copies, edition = space.content.of_projects(summary_of), None
+    else:
+        copies, edition = read_of(read, space, cluster, [one.row.into for one in taken])
+    lines = lines_of(read.session, taken)
+    pairs = ((one.row.id, lines.get(one.row.sha256), copies.get(one.row.into)) for one in taken)
+    return {key: (was, now, edition) for key, a, b in pairs if a and b and (was := a.satang) != (now := b.satang)}
 
 
 def _of_merged(read: Reading, cluster: Document, offers: Sequence[Offered]) -> dict[str, Any]:

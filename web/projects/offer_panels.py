@@ -15,13 +15,14 @@ from web.core.panels import Panel, Panels
 from web.findings.shown import is_own
 from web.plans.late_inputs import sender_of
 from web.plans.page import may_draft
-from web.plans.workspace import place_of
+from web.plans.workspace import place_of, reads_working_copy
 from web.projects.blueprint import blueprint
 from web.projects.offer_page import offers_title
+from workflows.content.blocking import HANDING_OVER
 from workflows.content.models import Offer
 from workflows.content.offers.queries import VOID, Offered, State, counting, listed, offers_to, sealed_last, sent_by
 from workflows.plans.documents import find_document, get_document
-from workflows.plans.enclosures import SENDING_STEPS, SendingStep
+from workflows.plans.enclosures import INVITING, SIGNING, SendingStep
 from workflows.plans.inputs import find_cluster, takes_only_addenda
 from workflows.plans.models import Document, Edition
 from workflows.plans.queries.registers import InputView
@@ -50,17 +51,21 @@ def offering_panel(read: Reading, task: Task) -> Panel | None:
 
 
 def waiting_panel(read: Reading, task: Task) -> Panel | None:
-    """The offers that a cluster has not answered, above the forms of its writers; of an addendum, its own."""
-    is_sending = SendingStep(task.process_id, task.element_id) in SENDING_STEPS
-    cluster = _written(read, task) if task.process_id == "cluster-plan" or is_sending else None
+    """The offers that a cluster has not answered, for its writers and for who signs; of an addendum, its own."""
+    is_signing = task.element_id in {INVITING, SIGNING}
+    is_sending = is_signing or SendingStep(task.process_id, task.element_id) in HANDING_OVER
+    cluster = _plan_of(read, task) if task.process_id == "cluster-plan" or is_sending else None
     if cluster is None or cluster.level != Level.CLUSTER:
+        return None
+    if not (may_draft(current_user, cluster) or (is_signing and is_own(cluster))):
         return None
     is_addendum = task.element_id == _SETTLING
     only = (Offer.province == sender_of(task), Offer.input_id.is_not(None)) if is_addendum else ()
     waiting = [one for one in counting(offers_to(read.session, cluster, *only)).values() if one.waits]
     if not waiting:
         return None
-    context = {"count": len(waiting), "address": _address(cluster), "is_addendum": is_addendum}
+    address = _address(cluster) if reads_working_copy(read, cluster) else ""
+    context = {"count": len(waiting), "address": address, "is_addendum": is_addendum}
     template = "projects/_panel_offers.html"
     return Panel("offers", offers_title(cluster.level), template, context, first=True, warns=template * is_sending)
 
@@ -105,9 +110,13 @@ def _offered_now(read: Reading, task: Task) -> Mapping[str, object]:
     return listed(offers) if offers else {}
 
 
+def _plan_of(read: Reading, task: Task) -> Document | None:
+    return find_document(read.session, task.business_key or "") if task.ended_at is None else None
+
+
 def _written(read: Reading, task: Task) -> Document | None:
     """Return the plan of an open task to its writers."""
-    document = find_document(read.session, task.business_key or "") if task.ended_at is None else None
+    document = _plan_of(read, task)
     return document if document is not None and may_draft(current_user, document) else None
 
 

@@ -119,6 +119,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.PERIOD_REVERSED: _l("The last year lies before the first."),
     Gap.DUPLICATE: _l("The project seems to repeat another."),
     Gap.ALIKE: _l("The same works stand in another project, close by or of a like name."),
+    Gap.LEFT_OF_OFFER: _l("It came with an offer whose answer no longer puts it here; it still counts in the plan."),
     Gap.OPEN_COMMENT: _l("A comment on the content is not settled yet."),
 }
 COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
@@ -133,6 +134,7 @@ COUNTED_GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.NO_MONEY: _l("Projects without money in any year"),
     Gap.SMALL_AMOUNT: _l("Amounts below 1,000 baht, where millions may be meant"),
     Gap.DUPLICATE: _l("Projects that may repeat another, so that their money counts twice"),
+    Gap.LEFT_OF_OFFER: _l("Parts of offers that stay in the plan against their answers"),
     Gap.ALIKE: _l("Projects with the same works as another, close by or of a like name"),
 }
 """The same before a count, where no object stands beside them."""

@@ -60,6 +60,7 @@ _REMEDIES: Final[Mapping[Gap, LazyString]] = {
             Gap.TARGET_GOES_BACK,
             Gap.POINT_SWAPPED,
             Gap.ONE_PROVINCE,
+            Gap.LEFT_OF_OFFER,
             Gap.YEAR_OUTSIDE,
             Gap.PERIOD_REVERSED,
             Gap.OPEN_COMMENT,

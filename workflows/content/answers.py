@@ -12,6 +12,7 @@ from workflows.calendar import BANGKOK
 from workflows.content.alignment import judgements_for, trees_of
 from workflows.content.findings import Finding, all_findings
 from workflows.content.kinds import Body
+from workflows.content.offers.merged import strays_in
 from workflows.content.values import Alignment, Answer, Likeness
 from workflows.content.working_copy import WorkingCopy, writing
 from workflows.errors import DomainError
@@ -93,7 +94,8 @@ def align(uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: 
 
 def _finding(uow: UnitOfWork, copy: WorkingCopy, key: str) -> Finding:
     content = copy.content()
-    found = next((one for one in all_findings(content, trees_of(uow.session, content)) if one.key == key), None)
+    every = all_findings(content, trees_of(uow.session, content), strays=strays_in(uow.session, content))
+    found = next((one for one in every if one.key == key), None)
     if found is None:
         raise FindingGone
     return found

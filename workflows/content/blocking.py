@@ -15,6 +15,7 @@ from workflows.content.comments import CommentsOpen, open_comments
 from workflows.content.errors import SealBroken
 from workflows.content.findings import Finding, Gap, all_findings
 from workflows.content.models import FindingRule
+from workflows.content.offers.merged import strays_in
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content
@@ -121,7 +122,8 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     """
     content = from_file(written or bytes_of(session, file))
     sealed_at = session.get_one(Edition, file.edition_id).sealed_at
-    return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at))
+    strays = strays_in(session, content, sealed_at=sealed_at)
+    return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at), strays=strays)
 
 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:

@@ -81,6 +81,7 @@ class Gap(StrEnum):
     PERIOD_REVERSED = "period_reversed"
     DUPLICATE = "duplicate"  # of `other`, which is called `text`
     ALIKE = "alike"  # the same works as `other`, in another stretch or close by; or a namesake, or alike as offers are
+    LEFT_OF_OFFER = "left_of_offer"  # it came with an offer whose answer does not put it there
     OPEN_COMMENT = "open_comment"  # it stands in no content, but has its rule at each step as the others have
 
 
@@ -90,7 +91,7 @@ OF_THE_PLAN: Final = {
     Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
 }
 """What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
-ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
+ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
 
 
 @dataclass(frozen=True, slots=True)
@@ -151,12 +152,12 @@ def findings_of(content: Content, trees: Trees | None = None) -> list[Finding]:
 
 def all_findings(
     content: Content, trees: Trees, *, of_projects: Collection[Gap] = frozenset(Gap),
-    among: Collection[str] | None = None,
+    among: Collection[str] | None = None, strays: Collection[str] = (),
 ) -> list[Finding]:  # fmt: skip
     """Return all findings with their answers, object by object; doubles come last.
 
     Of sets, projects and their parts, only the kinds `of_projects` are returned; with `among`, they are complete
-    only for these projects.
+    only for these projects. `strays` are what `offers.merged.strays_in` has found.
     """
     served = set[str]().union(*content.of_projects(served_by).values())
     sets, beside = content.every(ProjectSet), {one.uid for one in content.beside_projects}
@@ -164,6 +165,7 @@ def all_findings(
     found += [Finding(Gap.SET_WITHOUT_PROJECT, one.uid) for one in sets if not content.parts(one.uid, Project)]
     own = content.of_projects(_in_project)
     found += chain.from_iterable(own.values() if among is None else (own[uid] for uid in among))
+    found += [Finding(Gap.LEFT_OF_OFFER, uid, "name") for uid in strays]
     found += [one for item in content.aligned for one in _above(item, trees)]
     for indicator in content.every(Indicator):
         found += _of_indicator(content, indicator, is_served=indicator.uid in served)

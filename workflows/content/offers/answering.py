@@ -17,7 +17,7 @@ from workflows.content.offers.errors import (
     OfferInThePlan,
     OfferNotAdmitted,
 )
-from workflows.content.offers.merged import left_in, parts_from, province_behind, speaking_for, take_out
+from workflows.content.offers.merged import left_in, parts_from, province_behind, speaking_for, strays_of, take_out
 from workflows.content.offers.queries import (
     ANSWERS,
     IN_THE_PLAN,
@@ -116,7 +116,9 @@ def _repeats(uow: UnitOfWork, content: Content, offered: Offered, every: Sequenc
     row = offered.row
     if (offered.state, row.into) != (reply.outcome, reply.into):
         return False
-    has = {one.derived_from.uid for one in parts_from(content, row.into, row, every) if one.derived_from}
+    strays = strays_of(uow.session, content, every).get(row.into, [])
+    parts = (one for one in parts_from(content, row.into, row, every) if one not in strays)
+    has = {one.derived_from.uid for one in parts if one.derived_from}
     wanted = {one.uid for one in sealed_with(uow.session, row).within(row.uid)[1:] if reply.with_parts}
     return offered.state is State.TAKEN or has == wanted
 

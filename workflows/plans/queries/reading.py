@@ -63,14 +63,17 @@ def _with_what_partners_read(page: PlanPage) -> PlanPage:
     consulted = min((one.edition for one in page.consultations if one.edition is not None), default=None)
     far = Reached(consulted, page.submitted_at)
 
-    def marked(files: Sequence[FileView], stage: Stage) -> tuple[FileView, ...]:
-        when = "now" if Reader.PARTNER in READS[stage] else "later"
+    def marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
+        when = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
         return tuple(
             replace(one, partners=when if reads_file(Reader.PARTNER, one.role, withheld=one.withheld) else "never")
             for one in files
         )
 
-    editions = tuple(replace(one, files=marked(one.files, far.stage_of(one))) for one in page.editions)
+    editions = tuple(
+        replace(one, files=marked(one.files, far.stage_of(one), is_passed=one.number < (consulted or 0)))
+        for one in page.editions
+    )
     return replace(page, editions=editions, files=marked(page.files, far.stage_of_plan()))
 
 

@@ -48,7 +48,7 @@ class FileView(Upload):
     went_out: bool = False  # of the plan as a whole, and there when an edition was sent on
     superseded_by: tuple[Upload, ...] = ()  # the files that count in its place
     withheld: bool = False  # from partners, by its unit
-    partners: str = ""  # told to its unit: they read it `now`, `later` or `never`
+    partners: str = ""  # told to its unit: they read it `now`, `later`, once the plan is `submitted`, or `never`
 
 
 @dataclass(frozen=True, slots=True)
