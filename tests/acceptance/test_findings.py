@@ -8,7 +8,7 @@ from tests.acceptance.story import Story
 from tests.acceptance.test_plan_content import doing
 from tests.acceptance.test_sealed_editions import LAMPANG
 from workflows.content import answers, commands, queries
-from workflows.content.blocking import FindingsBlock, change_rule
+from workflows.content.blocking import FindingsBlock, change_rule, open_findings
 from workflows.content.findings import Gap
 from workflows.content.kinds import Issue
 from workflows.content.values import Alignment
@@ -38,7 +38,7 @@ def test_a_dropped_node_blocks_where_the_table_says_so_until_it_is_set_aside(sto
     with pytest.raises(FindingsBlock, match="node_dropped"):
         story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
 
-    found = do(lambda uow, key: queries.open_findings(uow, queries.edition_content(uow, key)))
+    found = do(lambda uow, key: open_findings(uow, queries.edition_content(uow, key)))
     do(answers.answer, next(one.key for one in found if one.code is Gap.NODE_DROPPED), reason="รอบัญชีใหม่")
     story.do("draft", {"edition": 1, "substance_changed": False}, unit=LAMPANG)
 

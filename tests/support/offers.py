@@ -43,8 +43,8 @@ class Side:
         with self.product.engine.reading() as read:
             return queries.working_copy(read, self.key)
 
-    def ask_for(self, uid: str, baht: int) -> None:
-        (one,) = self.content().parts(uid, Activity)
+    def ask_for(self, uid: str, baht: int, at: int = 0) -> None:
+        one = self.content().parts(uid, Activity)[at]
         with self.product.engine.unit_of_work(self.actor) as uow:
             body = replace(one.body, money=(Money(year=2028, satang=baht * 100),))
             commands.change(uow, self.key, one.uid, body, revision=one.revision)

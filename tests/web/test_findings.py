@@ -25,7 +25,7 @@ from tests.web.test_plan_files import send
 from tests.web.test_plan_pages import LAMPANG, PLANNER
 from web.core.composition import EXTENSION
 from workflows.content import commands, queries
-from workflows.content.blocking import FindingsBlock
+from workflows.content.blocking import FindingsBlock, open_findings
 from workflows.content.kinds import Activity, Issue, Project
 from workflows.content.values import Kind, Link, Money, Party, Place
 from workflows.plans.enclosures import EnclosuresMissing
@@ -355,7 +355,7 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
 
     def found(edition: int | None = None) -> list[str]:
         with drafting.engine.reading() as read:
-            findings = queries.open_findings(read, queries.edition_content(read, PLAN, edition))
+            findings = open_findings(read, queries.edition_content(read, PLAN, edition))
         return [f"{one.code} {one.text}".strip() for one in findings if one.field == "alignments"]
 
     offered = Counter(one.partition(":")[0] for one in at(planner, above, "//input[@name='node']/@value"))

@@ -329,6 +329,9 @@ def test_a_cluster_pays_nothing_twice_unwarned_and_provinces_hear_what_leaves_it
     assert lines == ["declined", "taken"]
     cluster.answer(second, "merged", into=kept)
     assert CYCLE in Command(database_url, tmp_path)("content", "diff", f"{CLUSTER}@1", CLUSTER).output
+    cluster.ask_for(kept, 4_000, at=1)
+    cluster.answer(second, "declined")
+    assert "left_of_offer" in Command(database_url, tmp_path)("content", "show", CLUSTER, "--json").output
 
 
 def test_a_task_that_repeats_the_offers_after_the_closing_makes_no_addendum(

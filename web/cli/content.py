@@ -86,7 +86,8 @@ def show(*, plan: str, edition: int | None, as_json: bool, language: str | None)
     """Show the content of an edition with its findings: as it was sealed, or of a draft as it stands."""
     from web.cli.content_reports import tell_edition
     from web.cli.context import opened
-    from workflows.content.queries import edition_content, open_findings
+    from workflows.content.blocking import open_findings
+    from workflows.content.queries import edition_content
 
     with opened() as engine, engine.reading() as read:
         found = edition_content(read, plan, edition)

@@ -9,13 +9,14 @@ from typing import Final
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor, Prepared
+from engine import Actor, Prepared, UnitOfWork
 from workflows.content.alignment import trees_of
 from workflows.content.comments import CommentsOpen, open_comments
 from workflows.content.errors import SealBroken
 from workflows.content.findings import Finding, Gap, all_findings
 from workflows.content.models import FindingRule
 from workflows.content.offers.merged import strays_in
+from workflows.content.queries import EditionContent, content_file
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content
@@ -124,6 +125,12 @@ def examined(session: Session, file: PlanFile, written: bytes | None = None) -> 
     sealed_at = session.get_one(Edition, file.edition_id).sealed_at
     strays = strays_in(session, content, sealed_at=sealed_at)
     return content, all_findings(content, trees_of(session, content, sealed_at=sealed_at), strays=strays)
+
+
+def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:
+    """Return what is to mend in an edition, measured by the trees that hold for it."""
+    _edition, file = content_file(read, found.content.frame.plan, found.edition)
+    return [one for one in examined(read.session, file, found.file)[1] if one.is_open]
 
 
 def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:

@@ -9,10 +9,8 @@ from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
-from workflows.content.alignment import trees_of
 from workflows.content.assigned import assigned_parts
 from workflows.content.at_hand import content_of
-from workflows.content.findings import Finding, findings_of
 from workflows.content.kinds import Body
 from workflows.content.log import does
 from workflows.content.models import ContentChange
@@ -103,12 +101,6 @@ def content_file(read: UnitOfWork, plan_key: str, number: int | None = None) -> 
         where = plan_key if edition is None else f"edition {edition.number} of {plan_key}"
         raise PlanNotFound(f"Expected content in {where}, but it has none.", plan=plan_key)
     return edition, file
-
-
-def open_findings(read: UnitOfWork, found: EditionContent) -> list[Finding]:
-    """Return what is to mend in an edition, measured by the trees that hold for it."""
-    edition = get_edition(read.session, get_document(read.session, found.content.frame.plan), found.edition)
-    return findings_of(found.content, trees_of(read.session, found.content, sealed_at=edition.sealed_at))
 
 
 def last_writer(read: UnitOfWork, plan_key: str, uid: str, *, but: str) -> str | None:
