@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 
 import orjson
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.content.kinds import Activity, Body, Project
@@ -54,39 +54,68 @@ def strays_in(session: Session, content: Content, *, sealed_at: dt.datetime | No
     by_project: dict[tuple[str, str], list[Offered]] = {}
     for one in offers_to(session, get_document(session, content.frame.plan)):
         by_project.setdefault(one.key, []).append(one)
-    later = {
-        key
-        for key, every in by_project.items()
-        if sealed_at and any(one.row.answered_at and one.row.answered_at > sealed_at for one in every)
-    }
-    found = (strays_of(session, content, every) for key, every in by_project.items() if key not in later)
-    return {part.uid for its in found for parts in its.values() for part in parts}
+    judged = [
+        every
+        for every in by_project.values()
+        if not (sealed_at and any(one.row.answered_at and one.row.answered_at > sealed_at for one in every))
+    ]
+    return {part.uid for its in _strays(session, content, judged) for parts in its.values() for part in parts}
 
 
 def strays_of(session: Session, content: Content, every: Sequence[Offered]) -> dict[str, list[Item[Body]]]:
     """Return the same of the offers of one project, by the cluster's projects in which they stay."""
-    answered, hashes = [one.row for one in every if one.row.state in ANSWERS], {one.row.sha256 for one in every}
-    row = next((one for one in reversed(answered) if one.state in IN_THE_PLAN), None)
-    holders = (uid for uid, its in content.of_projects(_offers_within).items() if answered and its & hashes)
-    found = {uid: parts_from(content, uid, answered[0], every) for uid in holders}
-    if row is not None and row.into in found:
-        parts = found[row.into]
-        found[row.into] = _not_brought(session, row, parts, answered) if row.state == State.MERGED else []
-    return {uid: parts for uid, parts in found.items() if parts}
+    return next(_strays(session, content, [every]))
+
+
+def _strays(
+    session: Session, content: Content, projects: Sequence[Sequence[Offered]]
+) -> Iterator[dict[str, list[Item[Body]]]]:
+    holders: dict[str, list[str]] = {}
+    for uid, hashes in content.of_projects(_offers_within).items():
+        for sha256 in hashes:
+            holders.setdefault(sha256, []).append(uid)
+    written = _written(session, content, [one for every in projects for one in every])
+    for every in projects:
+        answered = [one.row for one in every if one.row.state in ANSWERS]
+        row = next((one for one in reversed(answered) if one.state in IN_THE_PLAN), None)
+        uids = (uid for one in every if answered for uid in holders.get(one.row.sha256, ()))
+        found = {uid: parts_from(content, uid, answered[0], every) for uid in uids}
+        if row is not None and row.into in found:
+            parts = found[row.into] if row.state == State.MERGED else []
+            found[row.into] = _not_brought(session, row, parts, answered, written)
+        yield {uid: parts for uid, parts in found.items() if parts}
 
 
 def _offers_within(content: Content, project: Item[Project]) -> set[str]:
     return {one.derived_from.offer for one in content.within(project.uid)[1:] if one.derived_from}
 
 
-def _not_brought(session: Session, row: Offer, parts: list[Item[Body]], answered: Sequence[Offer]) -> list[Item[Body]]:
+def _written(session: Session, content: Content, offers: Sequence[Offered]) -> dict[str, list[dt.datetime]]:
+    """Return when the parts of merged offers were written, up to the last such answer; in one question."""
+    merged = [one for one in offers if one.row.state == State.MERGED and one.row.into in content.items]
+    if not (last := max((one.row.answered_at for one in merged if one.row.answered_at), default=None)):
+        return {}
+    uids = {part.uid for into in {one.row.into for one in merged} for part in content.within(into)[1:]}
+    its = ContentChange.document_id == merged[0].row.document_id, ContentChange.uid.in_(uids)
+    wanted = select(ContentChange.uid, ContentChange.at).where(*its, ContentChange.at <= last)
+    written: dict[str, list[dt.datetime]] = {}
+    for uid, at in session.execute(wanted.where(ContentChange.act != Act.MOVED)):
+        written.setdefault(uid, []).append(at)
+    return written
+
+
+def _not_brought(
+    session: Session, row: Offer, parts: list[Item[Body]], answered: Sequence[Offer],
+    written: Mapping[str, Sequence[dt.datetime]],
+) -> list[Item[Body]]:  # fmt: skip
     """Return the parts that a merge found changed by hand and left so: it was one without activities and money."""
-    wanted = select(ContentChange.uid, func.max(ContentChange.at)).where(ContentChange.document_id == row.document_id)
-    wanted = wanted.where(ContentChange.uid.in_([one.uid for one in parts]), ContentChange.at <= row.answered_at)
-    written = session.execute(wanted.where(ContentChange.act != Act.MOVED).group_by(ContentChange.uid))
-    by_hand = {uid for uid, at in written if at not in {one.answered_at for one in answered}}
+    by_answers, by_hand = {one.answered_at for one in answered}, []
+    for one in parts:
+        before = [at for at in written.get(one.uid, ()) if row.answered_at and at <= row.answered_at]
+        if before and max(before) not in by_answers:
+            by_hand.append(one)
     brought = _brought(session, row) if by_hand else {}
-    return [one for one in parts if one.uid in by_hand and not _is_unchanged(one, brought)]
+    return [one for one in by_hand if not _is_unchanged(one, brought)]
 
 
 def _brought(session: Session, row: Offer) -> dict[str, Body]:
