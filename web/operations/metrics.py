@@ -3,15 +3,16 @@
 from __future__ import annotations
 
 import hmac
-from typing import Final
+from typing import TYPE_CHECKING, Final
 
 from flask import Blueprint, Response, abort, request
-from prometheus_client import CollectorRegistry, Gauge, generate_latest
-from prometheus_client.exposition import CONTENT_TYPE_LATEST
 
 from web.core.composition import composition, reading
 from web.core.route_guards import public
 from web.operations.vital_signs import VitalSigns, read_vital_signs
+
+if TYPE_CHECKING:
+    from prometheus_client import CollectorRegistry
 
 blueprint = Blueprint("metrics", __name__)
 LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
@@ -26,11 +27,15 @@ def show() -> Response:
         abort(404)
     with reading() as read:
         signs = read_vital_signs(read)
+    from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
+
     return Response(generate_latest(registry_of(signs)), content_type=CONTENT_TYPE_LATEST)
 
 
 def registry_of(signs: VitalSigns) -> CollectorRegistry:
     """Return the gauges: made anew for each answer, so that every web process says the same."""
+    from prometheus_client import CollectorRegistry, Gauge
+
     registry = CollectorRegistry()
 
     def gauge(name: str, text: str, value: float) -> None:

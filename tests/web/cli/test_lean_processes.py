@@ -19,6 +19,7 @@ HEAVY = {
     "holidays",
     "icalendar",
     "openpyxl",
+    "prometheus_client",
     "pygments",
     "segno",
     "workflows.replay",

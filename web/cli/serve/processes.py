@@ -32,6 +32,7 @@ _AT_ONCE: Final = frozenset({signal.SIGINT, signal.SIGQUIT})
 _STOPS: Final = _AT_ONCE | {signal.SIGTERM}
 _NOT_BEGUN: Final = 3  # status of a process that could not open the application
 _LEFT_LYING: Final = 20_000  # objects, before Python looks for those that hold only each other; its own number is 700
+_M_ARENA_MAX: Final = -8  # glibc's malloc.h
 _SO_ATTACH_FILTER: Final = 26  # Linux; Python does not name it
 
 
@@ -63,6 +64,8 @@ def run_processes(
     for number in (*_STOPS, signal.SIGHUP):
         signal.signal(number, lambda number, _frame: signals.add(number))
     signal.signal(signal.SIGUSR1, signal.SIG_IGN)  # sent by what rotates logs; ours is no file that would be reopened
+    with suppress(AttributeError):  # glibc keeps freed memory for each thread, though Python's threads take turns
+        ctypes.CDLL(None).mallopt(_M_ARENA_MAX, 1)
     watcher = os.getpid()
 
     def work() -> None:
