@@ -197,6 +197,7 @@ def _merged_and_declined(cluster: Side, lamphun: Side, offer: int, shared: str) 
         left = at(cluster.browser, cluster.browser.post(address, unticked).location, "//*[@data-left]//*[self::a or self::li]")  # fmt: skip
         assert left == [FIRE, "งานที่แก้ (2,000,000 บาท)"]
         assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
+        assert cluster.reads("//*[@data-again]/../input/@value", offer) == ["merged"], "it would replace what stays"
     cluster.answer(offer, "taken")
     assert (cluster.reads("//*[@data-left]//li", offer), cluster.strays()) == (left[1:], 1)
     _remove(cluster, cluster.content().every(Project)[1].uid)

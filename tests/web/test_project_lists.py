@@ -343,3 +343,15 @@ def test_names_are_matched_for_all_projects_and_the_same_list_leaves_what_people
     shown = planner.get(upload(planner, changed.getvalue()).location)
     assert said(shown, "//*[@data-line='conflict']//*[contains(@class, 'has-doubts')]/dd")[0].startswith("2,500")
     assert len(said(shown, "//*[@data-waits]")) == 1
+
+
+def test_a_preview_that_adds_projects_is_shown_again_once_the_plan_has_others(drafting: Product) -> None:
+    planner = drafting.browser(PLANNER)
+    old, other = (upload(planner, workbook(HEADS, (name, "", "", 5000))).location for name in ("ฝาย", "ตลาด"))
+    shown = planner.get(old)
+    take(planner, other)
+
+    again = take(planner, old, shown=shown)
+
+    assert (said(again, "//*[@data-done]"), "2 โครงการ รวม 10,000" in said(again, "//*[@data-total]")[0]) == ([], True)
+    assert said(take(planner, old), "//*[@data-done]") == ["เพิ่มใหม่ 1"]

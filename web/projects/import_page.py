@@ -190,9 +190,10 @@ class Review:
         return "\n".join([place_words(line.at), *(words for cell in self.cells(line) for words in cell.doubts)])
 
     def stamp(self) -> str:
-        """Return what tells whether the list still does what was shown."""
+        """Return what tells whether the list still does what was shown; new projects, beside the same others."""
         said = [(line.state, [(cell.state, cell.old, cell.taken_for) for cell in line.cells]) for line in self.lines()]
-        return hashlib.sha256(ascii((said, self.guesses())).encode()).hexdigest()
+        beside = sorted(one.body.name for one in self.proposal.after.every(Project)) if self.adds_projects() else []
+        return hashlib.sha256(ascii((said, self.guesses(), beside)).encode()).hexdigest()
 
     def new(self) -> set[Place]:
         """Return where the lines stand that add something."""

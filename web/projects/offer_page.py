@@ -192,7 +192,7 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
     staying = [*strays_of(read.session, content, [one for one in every if one.key == offered.key])]
     left = (_left(content, uid, row, every) for uid in dict.fromkeys([*staying, request.args.get("left", "")]))
     return {
-        "replaces": bool(replaces), "stays_unasked": row.into in staying,
+        "replaces": bool(replaces or staying), "stays_unasked": row.into in staying,
         "alike": [(one, near, beside(read, space, (sealed, row), one)) for one, near in alike], "home": home,
         "duplicates": duplicates, "own_copy": made, "left": list(filter(None, left)),
         "projects": {uid: _choice(own[uid]) for uid in (*first, *own) if made is None or uid != made.uid},
