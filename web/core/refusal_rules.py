@@ -13,6 +13,15 @@ RULES: Final[Mapping[str, LazyString]] = {
         "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
     ),
     "input_too_late": _l("The cluster has signed: this input cannot go into this edition. Keep it for the next one."),
+    "opinion_refused": _l("An opinion needs its text, of at most 5,000 signs. Correct it, and send again."),
+    "round_not_open": _l("This round takes no more opinions: its answers are closed. Keep them for the next round."),
+    "answers_final": _l("This round has ended, so its answers do not change any more."),
+    "group_refused": _l("A topic needs a name of at most 300 signs. Correct it, and save again."),
+    "answer_refused": _l(
+        "An answer needs its result, a reason of at most 5,000 signs and, where it is passed on, the office."
+    ),
+    "group_changed": _l("Somebody has changed this topic or its opinions meanwhile. Look at it, and save again."),
+    "opinions_unanswered": _l("Some opinions are held or have no answer yet. Settle them in the register first."),
     "nothing_sent": _l("No edition has been sent to be decided on. Return the plan, so that its writers send one."),
     "reason_required": _l("This outcome needs its reason."),
     "note_required": _l("This change needs its reason. Write it, and send again."),

@@ -238,7 +238,17 @@ PRESENCES: dict[str, LazyString] = {
 DISPOSITIONS: dict[str, LazyString] = {
     "accepted": _l("accepted"),
     "partly": _l("accepted in part"),
+    "passed_on": _l("passed on to an office"),
     "declined": _l("not accepted"),
+    "noted": _l("noted with thanks"),
+}
+WAYS: dict[str, LazyString] = {
+    "public": _l("Public website"),
+    "invited": _l("Reply of an invited party"),
+    "meeting": _l("Said at a meeting"),
+    "paper": _l("Paper form"),
+    "line": _l("Message in LINE"),
+    "agency": _l("Letter of an agency"),
 }
 CHANNELS: dict[str, LazyString] = {
     "onsite": _l("in one room"),

@@ -12,7 +12,7 @@ from engine import Actor
 from workflows.organization.roles import group
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Attendance, Consultation, Document, Invitation, Opinion
-from workflows.plans.states import Disposition, Presence, Sector
+from workflows.plans.states import Disposition, Presence, Sector, Way
 from workflows.plans.values import code, day, mapping, rows, text
 
 MEETING = "meeting"
@@ -135,6 +135,8 @@ def keep_opinions(
                 on_what=text(row, "on_what"),
                 text=text(row, "text"),
                 channel=channel,
+                way=Way.MEETING if channel == MEETING else Way.INVITED,
+                edition=consultation.edition_number,
                 given_at=now,
                 reason="",
             )

@@ -180,7 +180,30 @@ class Disposition(StrEnum):
 
     ACCEPTED = "accepted"
     PARTLY = "partly"
+    PASSED_ON = "passed_on"  # to whom it concerns
     DECLINED = "declined"
+    NOTED = "noted"  # it asks for nothing
+
+
+class Way(StrEnum):
+    """How an opinion came."""
+
+    PUBLIC = "public"
+    INVITED = "invited"
+    MEETING = "meeting"
+    PAPER = "paper"
+    LINE = "line"
+    AGENCY = "agency"
+
+
+class OpinionState(StrEnum):
+    """Whether an opinion is to be answered."""
+
+    HELD = "held"  # doubtful: a person lets it in or withholds it
+    IN = "in"
+    WITHHELD = "withheld"
+    WITHDRAWN = "withdrawn"  # by its sender
+    NEXT = "next"  # it came too late, and waits for the unit's next round
 
 
 class ObservationState(StrEnum):

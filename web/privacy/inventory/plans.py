@@ -159,12 +159,6 @@ TABLES: Final = (
         "plain:sector,unit,role name:name",
         ("who was invited to a consultation", DUTY, PLAN, ARCHIVED),
     ),
-    table(
-        "plan_opinion",
-        Way.REPLACED,
-        "plain:sector,channel,disposition name:speaker text:on_what,text,reason person:answered_by",
-        ("what was said in a consultation and what became of it", DUTY, PLAN, ARCHIVED),
-    ),
     table("plan_consultation", Way.REPLACED, "text:place,summary plain:channel,letter_number", RECORD),
     table(
         "plan_data_return",

@@ -4,16 +4,18 @@ from __future__ import annotations
 
 from workflows.plans.models.carrying import Carrying
 from workflows.plans.models.cluster import ClusterInput, DataReturn
-from workflows.plans.models.consultation import Attendance, Consultation, Invitation, Opinion
+from workflows.plans.models.consultation import Attendance, Consultation, Invitation
 from workflows.plans.models.cycle import Cycle, CycleDue, CycleReissue, CycleUnit, Setting
 from workflows.plans.models.decision import STANDS, Decision, LeftOutStep, Observation, Pin
 from workflows.plans.models.document import Document, Edition, PlanFile, Sending, Withholding
 from workflows.plans.models.enclosure import EnclosureRule
+from workflows.plans.models.opinion import IS_IN, Opinion, OpinionGroup
 from workflows.plans.models.reading import FileRead
 from workflows.plans.models.returned import ReturnFile
 from workflows.plans.models.step import Step
 
 __all__ = [
+    "IS_IN",
     "STANDS",
     "Attendance",
     "Carrying",
@@ -33,6 +35,7 @@ __all__ = [
     "LeftOutStep",
     "Observation",
     "Opinion",
+    "OpinionGroup",
     "Pin",
     "PlanFile",
     "ReturnFile",

@@ -1,4 +1,4 @@
-"""A consultation: who was invited, who came, what was said, and what became of it."""
+"""A consultation: its rounds, who was invited, and who came."""
 
 from __future__ import annotations
 
@@ -30,6 +30,10 @@ class Consultation(Base):
     summary: Mapped[Txt]
     opened_at: Mapped[Moment]
     closed_at: Mapped[Moment | None]
+    window_opens_at: Mapped[Moment | None]  # since when the public reads the draft; None: it never did
+    window_closes_at: Mapped[Moment | None]
+    answered_at: Mapped[Moment | None]  # since when all have their answers, and none enters
+    published_at: Mapped[Moment | None]  # since when the public reads the answers, and they stay
 
 
 class Invitation(Base):
@@ -57,22 +61,3 @@ class Attendance(Base):
     sector: Mapped[Txt]
     name: Mapped[Txt]
     presence: Mapped[Txt]
-
-
-class Opinion(Base):
-    """What was said, by which sector, on what; and the answer with its reason."""
-
-    __tablename__ = "plan_opinion"
-
-    id: Mapped[Key]
-    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # read together
-    sector: Mapped[Txt]
-    speaker: Mapped[Txt]
-    on_what: Mapped[Txt]
-    text: Mapped[Txt]
-    channel: Mapped[Txt]  # before (in writing) or meeting
-    given_at: Mapped[Moment]
-    disposition: Mapped[Txt | None]
-    reason: Mapped[Txt]
-    answered_at: Mapped[Moment | None]
-    answered_by: Mapped[Txt | None]

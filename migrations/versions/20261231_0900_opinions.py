@@ -1,0 +1,162 @@
+"""The register of opinions: each earlier opinion stays as it is, and its answer becomes a group of one."""
+
+from __future__ import annotations
+
+import sqlalchemy as sa
+from alembic import op
+
+revision = "20261231_0900"
+down_revision = "20261230_1000"
+branch_labels = None
+depends_on = None
+
+BIG, MOMENT = sa.BigInteger().with_variant(sa.Integer(), "sqlite"), sa.DateTime(timezone=True)
+OF_ROUNDS = ("window_opens_at", "window_closes_at", "answered_at", "published_at")
+INDEXES = {
+    "state": ["consultation_id", "state", "id"],
+    "digest": ["consultation_id", "digest"],
+    "once": ["consultation_id", "once"],
+    "group_id": ["group_id"],
+}
+
+
+def upgrade() -> None:
+    for name in OF_ROUNDS:
+        op.add_column("plan_consultation", sa.Column(name, MOMENT))
+    _groups()
+    with op.batch_alter_table("plan_opinion") as batch:
+        for column in _of_opinions():
+            batch.add_column(column)
+        batch.create_foreign_key("fk_plan_opinion_group_id", "plan_opinion_group", ["group_id"], ["id"])
+    for name, columns in INDEXES.items():
+        op.create_index(f"ix_plan_opinion_{name}", "plan_opinion", columns, unique=name == "once")
+    _move_over()
+    _receipts()
+    _effects()
+    _acts()
+    _assignments()
+
+
+def downgrade() -> None:
+    op.drop_table("opinion_assignment")
+    op.drop_table("opinion_act")
+    op.drop_table("opinion_effect")
+    op.drop_table("opinion_receipt")
+    op.execute("DELETE FROM plan_opinion WHERE state <> 'in'")  # earlier versions would show them to all partners
+    for name in INDEXES:
+        op.drop_index(f"ix_plan_opinion_{name}", "plan_opinion")
+    with op.batch_alter_table("plan_opinion") as batch:
+        batch.drop_constraint("fk_plan_opinion_group_id", type_="foreignkey")
+        for column in _of_opinions():
+            batch.drop_column(column.name)
+    op.drop_table("plan_opinion_group")
+    for name in OF_ROUNDS:
+        op.drop_column("plan_consultation", name)
+
+
+def _texts(*names: str, default: str | None = None) -> list[sa.Column]:
+    return [sa.Column(name, sa.Text(), nullable=False, server_default=default) for name in names]
+
+
+def _optional(*names: str) -> list[sa.Column]:
+    return [sa.Column(name, sa.Text()) for name in names]
+
+
+def _table(name: str, parent: str, of: str, *columns: sa.schema.SchemaItem) -> None:
+    op.create_table(
+        name,
+        sa.Column("id", BIG, nullable=False),
+        sa.Column(parent, BIG, nullable=False),
+        *columns,
+        sa.ForeignKeyConstraint([parent], [f"{of}.id"], name=f"fk_{name}_{parent}"),
+        sa.PrimaryKeyConstraint("id", name=f"pk_{name}"),
+    )
+    op.create_index(f"ix_{name}_{parent}", name, [parent])
+
+
+def _of_opinions() -> list[sa.Column]:
+    return [
+        *_texts("way", default="meeting"),
+        *_texts("state", default="in"),
+        *_texts("area", "digest", "held_for", "burst", "ground", "ground_note", default=""),
+        *_optional("about", "once", "public_text", "entered_by"),
+        sa.Column("edition", sa.Integer()),
+        sa.Column("passage", sa.Integer()),
+        sa.Column("group_id", BIG),
+    ]
+
+
+def _groups() -> None:
+    _table(
+        "plan_opinion_group",
+        "consultation_id",
+        "plan_consultation",
+        *_texts("topic"),
+        *_texts("owner", "reason", "passed_to", "reply", default=""),
+        *_optional("about", "disposition", "answered_by"),
+        sa.Column("answered_at", MOMENT),
+        sa.Column("revision", sa.Integer(), nullable=False, server_default="1"),
+    )
+    op.create_index("ix_plan_opinion_group_owner", "plan_opinion_group", ["owner"])
+
+
+def _move_over() -> None:
+    op.execute(
+        "INSERT INTO plan_opinion_group (id, consultation_id, topic, disposition, reason, answered_at, answered_by) "
+        "SELECT id, consultation_id, on_what, disposition, reason, answered_at, answered_by FROM plan_opinion "
+        "WHERE disposition IS NOT NULL"
+    )
+    if op.get_bind().dialect.name == "postgresql":
+        op.execute("SELECT setval(pg_get_serial_sequence('plan_opinion_group', 'id'), max(id)) FROM plan_opinion_group")
+    op.execute(
+        "UPDATE plan_opinion SET way = CASE channel WHEN 'meeting' THEN 'meeting' ELSE 'invited' END, "
+        "group_id = CASE WHEN disposition IS NOT NULL THEN id END, digest = CAST(id AS TEXT), "
+        "edition = (SELECT edition_number FROM plan_consultation WHERE id = plan_opinion.consultation_id)"
+    )
+    op.execute(
+        "UPDATE plan_consultation SET answered_at = coalesce("
+        "(SELECT max(answered_at) FROM plan_opinion WHERE consultation_id = plan_consultation.id), closed_at)"
+    )
+
+
+def _receipts() -> None:
+    _table("opinion_receipt", "opinion_id", "plan_opinion", *_texts("code_hash"))
+    op.create_index("ix_opinion_receipt_code_hash", "opinion_receipt", ["code_hash"], unique=True)
+
+
+def _effects() -> None:
+    _table(
+        "opinion_effect",
+        "group_id",
+        "plan_opinion_group",
+        *_texts("kind", "text"),
+        *_optional("uid"),
+        sa.Column("year", sa.Integer()),
+        sa.Column("observation_id", BIG),
+        sa.ForeignKeyConstraint(["observation_id"], ["plan_observation.id"], name="fk_opinion_effect_observation_id"),
+    )
+
+
+def _acts() -> None:
+    _table(
+        "opinion_act",
+        "consultation_id",
+        "plan_consultation",
+        *_texts("act", "text", "actor", "capacity"),
+        sa.Column("group_id", BIG),
+        sa.Column("count", sa.Integer(), nullable=False),
+        sa.Column("at", MOMENT, nullable=False),
+    )
+
+
+def _assignments() -> None:
+    op.create_table(
+        "opinion_assignment",
+        sa.Column("consultation_id", BIG, nullable=False),
+        *_texts("position", "run"),
+        sa.ForeignKeyConstraint(
+            ["consultation_id"], ["plan_consultation.id"], name="fk_opinion_assignment_consultation_id"
+        ),
+        sa.PrimaryKeyConstraint("consultation_id", "position", name="pk_opinion_assignment"),
+    )
+    op.create_index("ix_opinion_assignment_run", "opinion_assignment", ["run"])

@@ -1,0 +1,83 @@
+"""A round to test on: Lampang's written draft is before the public, and its meeting is ten days away."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+from engine import UnitOfWork
+from tests.support.drafting import LAMPANG
+from tests.support.made_once import fill_once
+from tests.support.product import Product
+from tests.support.writing import WRITERS, added, chapter, content_of
+from workflows.content.kinds import Activity, Issue, Project
+from workflows.content.values import Money
+from workflows.opinions import groups
+from workflows.opinions.register import NewOpinion, enter
+from workflows.opinions.rounds import Round, get_round
+from workflows.plans.models import Opinion
+from workflows.plans.states import Disposition, Way
+
+ROUND = f"{LAMPANG}/1"
+CHAPTER, ISSUE, WEIR, ROAD = "สภาพทั่วไป", "น้ำเพื่อการเกษตร", "โครงการฝายแม่วัง", "โครงการถนนสายวัฒนธรรม"
+
+
+def open_hearing(database_url, folder, **settings) -> Product:
+    """Open a product whose round `ROUND` takes opinions; the caller closes it."""
+
+    def prepare():
+        with closing(Product(database_url, folder)) as product:
+            to_the_hearing(product)
+
+    fill_once(database_url, "hearing", prepare)
+    return Product(database_url, folder, prepared=True, **settings)
+
+
+def to_the_hearing(product: Product) -> None:
+    product.open_cycle(["TH-52"])
+    product.act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    product.act(LAMPANG, "close_collection", {"comment": "ปิดรับตามกำหนด"})
+    product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
+    product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
+    added(product, chapter(CHAPTER, "จังหวัดมีฝาย 12 แห่ง", "หน้าแล้งน้ำไม่พอใช้"))
+    added(product, Issue(name=ISSUE))
+    for name in (WEIR, ROAD):
+        money = (Money(year=2028, satang=200_000_000),)
+        added(product, Activity(name="ก่อสร้าง", money=money), added(product, Project(name=name)))
+    product.act(LAMPANG, "draft", {"edition": 1})
+    invited = product.engine.task(product.task(LAMPANG, "plan_meeting").id).variables["suggested"]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(LAMPANG, "plan_meeting", meeting)
+    product.act(LAMPANG, "sign_invitation", {}, "sign")
+    with at_work(product) as (uow, round_):
+        if round_.consultation.window_opens_at is None:
+            round_.consultation.window_opens_at = uow.now
+            round_.consultation.window_closes_at = uow.now + dt.timedelta(days=10)
+
+
+@contextmanager
+def at_work(product: Product, position: str = WRITERS) -> Iterator[tuple[UnitOfWork, Round]]:
+    with product.engine.unit_of_work(product.holder(position).actor) as uow:
+        yield uow, get_round(uow.session, ROUND)
+
+
+def uid_of(product: Product, name: str) -> str:
+    return next(uid for uid, item in content_of(product).items.items() if item.body.name == name)
+
+
+def said(product: Product, *texts: str, **fields) -> list[int]:
+    """Let opinions enter, from the public site unless told; returns their ids."""
+    with at_work(product) as (uow, round_):
+        given = {"way": Way.PUBLIC, "channel": "site", "given_at": uow.now} | fields
+        return [one.id for one in enter(uow.session, round_, [NewOpinion(text=text, **given) for text in texts])]
+
+
+def grouped(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
+    """Put opinions into a group, answered where a disposition is given; returns its id."""
+    with at_work(product) as (uow, round_):
+        group = groups.make_group(uow, round_, topic).id
+        groups.sort_into(uow, round_, group, Opinion.id.in_(ids))
+        if disposition:
+            groups.answer(uow, round_, group, groups.Answer(Disposition(disposition), reason, "แขวงทางหลวง"))
+        return group

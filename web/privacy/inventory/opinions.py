@@ -1,0 +1,30 @@
+"""What the register of opinions keeps of persons."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.privacy.inventory.terms import ARCHIVED, NOTHING, OFFICE, RECORD, table
+from web.privacy.kept import Way
+
+_READERS: Final = "who sees the plan; everybody what was released or published"
+
+TABLES: Final = (
+    table(
+        "plan_opinion",
+        Way.REPLACED,
+        "plain:sector,channel,disposition,way,state,about,area,digest,once,held_for,burst,ground name:speaker "
+        "text:on_what,text,reason,public_text,ground_note person:answered_by,entered_by",
+        ("what was said in a consultation and what became of it", OFFICE, _READERS, ARCHIVED),
+    ),
+    table(
+        "plan_opinion_group",
+        Way.REPLACED,
+        "plain:about,owner,disposition text:topic,reason,passed_to,reply person:answered_by",
+        ("the answer to a group of opinions", OFFICE, _READERS, ARCHIVED),
+    ),
+    table("opinion_receipt", Way.NONE, "plain:code_hash", NOTHING),
+    table("opinion_effect", Way.REPLACED, "plain:kind,uid text:text", RECORD),
+    table("opinion_act", Way.REPLACED, "plain:act,capacity text:text person:actor", RECORD),
+    table("opinion_assignment", Way.NONE, "plain:position,run", NOTHING),
+)

@@ -1,0 +1,47 @@
+"""What the register of opinions refuses, and why."""
+
+from __future__ import annotations
+
+from workflows.errors import DomainError
+
+
+class OpinionRefused(DomainError):
+    """Expected what an opinion can hold, but got something else; the fact `field` says where."""
+
+    code = "opinion_refused"
+
+
+class RoundNotOpen(DomainError):
+    """Expected a round that takes opinions, but its answers are closed; choose another."""
+
+    code = "round_not_open"
+
+
+class AnswersFinal(DomainError):
+    """Expected a round at work, but it has ended; its answers stay as they are."""
+
+    code = "answers_final"
+
+
+class GroupRefused(DomainError):
+    """Expected a name for the topic, but it is empty or too long; correct it."""
+
+    code = "group_refused"
+
+
+class AnswerRefused(DomainError):
+    """Expected a whole answer, but something lacks or is too long; the fact `field` says where."""
+
+    code = "answer_refused"
+
+
+class GroupChanged(DomainError):
+    """Expected the group as it was shown, but its answer or its opinions have changed; look at it again."""
+
+    code = "group_changed"
+
+
+class OpinionsUnanswered(DomainError):
+    """Expected a disposition and a reason for every opinion, but some have none; answer them in the register."""
+
+    code = "opinions_unanswered"

@@ -1,0 +1,59 @@
+"""The tables beside the register (opinion_*); opinions and their groups stand with the plans."""
+
+from __future__ import annotations
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.columns import BIG, Key, Moment, Ref, Txt
+
+
+class Receipt(Base):
+    """By which a sender finds an opinion again; only the sender has its code."""
+
+    __tablename__ = "opinion_receipt"
+
+    id: Mapped[Key]
+    opinion_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion.id"), index=True)  # whether it has one
+    code_hash: Mapped[Txt] = mapped_column(index=True, unique=True)
+
+
+class Effect(Base):
+    """What an accepted group has changed."""
+
+    __tablename__ = "opinion_effect"
+
+    id: Mapped[Key]
+    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # read with its group
+    kind: Mapped[Txt]
+    uid: Mapped[Txt | None]
+    year: Mapped[int | None]
+    observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
+    text: Mapped[Txt]
+
+
+class OpinionAct(Base):
+    """One thing that somebody did in a register."""
+
+    __tablename__ = "opinion_act"
+
+    id: Mapped[Key]
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), index=True)  # its history
+    group_id: Mapped[int | None] = mapped_column(BIG)  # which may be gone since
+    act: Mapped[Txt]
+    count: Mapped[int]  # of opinions
+    text: Mapped[Txt]
+    actor: Mapped[Txt]
+    capacity: Mapped[Txt]
+    at: Mapped[Moment]
+
+
+class OpinionAssignment(Base):
+    """The run of the one task by which an office answers its groups of a round."""
+
+    __tablename__ = "opinion_assignment"
+
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), primary_key=True)
+    position: Mapped[Txt] = mapped_column(primary_key=True)
+    run: Mapped[Txt] = mapped_column(index=True)  # asked when that task ends
