@@ -19,6 +19,7 @@ from workflows.clocks import models as clocks
 from workflows.content import models as content
 from workflows.deadlines import models as deadlines
 from workflows.notifications import models as notifications
+from workflows.opinions import models as opinions
 from workflows.organization import models as organization
 from workflows.plans import models as plans
 from workflows.recounts import models as recounts
@@ -26,7 +27,7 @@ from workflows.trials import models as trials
 
 ROOMS: Final = (
     accounts, operations, privacy, processes, staffing, tasks, calendar, clocks, content, deadlines, notifications,
-    organization, plans, projects, recounts, trials,
+    opinions, organization, plans, projects, recounts, trials,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 
