@@ -40,6 +40,7 @@ from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.notifications.orders import tell_of_other_end
 from workflows.notifications.proposals import ProposalNotices
+from workflows.opinions.owners import TasksOfEndedRounds, follow_owners
 from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority
@@ -156,6 +157,7 @@ def open_engine(
             ApprovedDrafts(),
             BatchedMigrations(),
             PartsOfEndedPlans(),
+            TasksOfEndedRounds(),
             *duties,
         ),
         migrate=migrate,
@@ -221,6 +223,7 @@ def open_with(
             wind_up_stopped,
             leave_parts_of_stopped,
             hand_in,
+            follow_owners,
             Progress(working_days=working_days, stage_of=stage_of),
             tell_of_signing,
             *listeners,

@@ -154,6 +154,7 @@ def _assignments() -> None:
         "opinion_assignment",
         sa.Column("consultation_id", BIG, nullable=False),
         *_texts("position", "run"),
+        sa.Column("stopped_at", MOMENT),
         sa.ForeignKeyConstraint(
             ["consultation_id"], ["plan_consultation.id"], name="fk_opinion_assignment_consultation_id"
         ),

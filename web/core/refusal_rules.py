@@ -13,6 +13,12 @@ RULES: Final[Mapping[str, LazyString]] = {
         "An outcome “with observations” needs at least one observation. Write it, or choose another outcome."
     ),
     "input_too_late": _l("The cluster has signed: this input cannot go into this edition. Keep it for the next one."),
+    "giving_refused": _l(
+        "Choose an office of the list and a day from today on. Once the answers are closed, none is asked."
+    ),
+    "groups_unanswered": _l(
+        "Some topics of your office have no answer yet. Answer them, or tick that they go back and say why."
+    ),
     "opinion_refused": _l("An opinion needs its text, of at most 5,000 signs. Correct it, and send again."),
     "round_not_open": _l("This round takes no more opinions: its answers are closed. Keep them for the next round."),
     "answers_final": _l("This round has ended, so its answers do not change any more."),

@@ -57,7 +57,14 @@ def say_comment(facts: Mapping[str, object], _unit: str) -> str:
 
 def say_part(facts: Mapping[str, object], _unit: str) -> str:
     """Return who has handed in a part of a plan, or that the reader's office has it no longer."""
-    if office := text(facts, "office"):
+    office = text(facts, "office")
+    if left := number(facts, "left"):
+        return str(
+            _("%(office)s has given back %(count)s topics of opinions without answer.", office=office, count=left)
+        )
+    if facts.get("round"):
+        return str(_("%(office)s has answered the opinions that it was given.", office=office))
+    if office:
         return str(_("%(office)s has handed in “%(part)s”.", office=office, part=text(facts, "name")))
     return str(
         _("“%(part)s” is no longer with your office. What it wrote stays in the plan.", part=text(facts, "name"))

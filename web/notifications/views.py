@@ -126,7 +126,7 @@ def _tab_of(message: Message) -> str:
     """Return the part of a plan's page that a message is about; empty where it is about the whole."""
     if message.facts.get("next") == Next.NEXT_MEETING and message.facts.get("remarks"):
         return "observations"
-    return "consultations" if message.kind is MessageKind.OPINION_ANSWERED else ""
+    return "consultations" if message.kind is MessageKind.OPINION_ANSWERED or "round" in message.facts else ""
 
 
 def _place_of(message: Message, *, whole: bool) -> str:

@@ -160,7 +160,7 @@ def _unamended(page: PlanPage, task: Task, number: int) -> int:
         return 0
     closed = (one for one in page.consultations if one.closed_at is not None and one.closed_at <= task.created_at)
     same = with_the_draft_of(number, ((one.number, file) for one in page.editions for file in one.files))
-    return sum(opinion.disposition in TAKEN for one in closed if one.edition in same for opinion in one.opinions)
+    return sum(one.answers.get(taken, 0) for one in closed if one.edition in same for taken in TAKEN)
 
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:

@@ -25,7 +25,7 @@ def tabs_of(page: PlanPage) -> list[Tab]:
     """Return the tabs with what stands in them counted."""
     files = sum(len(edition.files) for edition in page.editions) + len(page.files)
     remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
-    opinions = sum(len(consultation.opinions) for consultation in page.consultations)
+    opinions = sum(sum(consultation.answers.values()) for consultation in page.consultations)
     is_cluster = page.summary.level == Level.CLUSTER
     of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
     came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]

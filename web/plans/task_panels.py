@@ -4,10 +4,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Mapping, Sequence
 from functools import partial
+from typing import Final
 
 from flask import g, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Task
@@ -21,23 +23,27 @@ from web.plans.edition_panel import Decided, decided_in
 from web.plans.late_inputs import sender_of, taken_in_panel
 from web.plans.observations_panel import remarks_panel
 from web.plans.page import PlanView, build_view, visible_document
+from web.plans.spoken import spoken_as_read
 from web.plans.workspace import place_of
 from web.task_forms import Option
 from web.task_forms.checks import QUESTIONS, question
 from web.task_forms.said_twice import ON_RECORD, on_record
+from workflows.opinions.rounds import find_round_of_run
 from workflows.plans.added_checks import is_sent_back
 from workflows.plans.answering import remarks_to_answer
 from workflows.plans.concerning import editions_before
-from workflows.plans.consultations import TAKEN, opinions_in
+from workflows.plans.consultations import TAKEN
 from workflows.plans.cycles import find_cycle
-from workflows.plans.documents import drafters_of, find_document, newest_draft
+from workflows.plans.documents import drafters_of, find_document, get_document, newest_draft
 from workflows.plans.enclosures import AMENDING, MEETING, MINUTES, OPINING, SENDING_STEPS, SendingStep
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.heard_again import left_in_draft
 from workflows.plans.inputs import is_signed
+from workflows.plans.models import Opinion
 from workflows.plans.movers import REVIEW
 from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
 from workflows.plans.queries.registers import inputs_to
+from workflows.plans.queries.spoken import FROM_TASKS, spoken_in
 from workflows.plans.review import intake_now
 from workflows.plans.sendings import has_newer_draft, sent_last, standing_return
 from workflows.plans.states import FileRole, InputState, Outcome
@@ -45,6 +51,8 @@ from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.unamended import unamended_in
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import seen_plans
+
+_MOST_WRITTEN: Final = 1000  # twice the rows that an office's form takes
 
 
 def register(panels: Panels) -> None:
@@ -93,7 +101,9 @@ def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
 
 def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
     """Return the opinions that have come by now: the minutes should not repeat them."""
-    said = {one.text: one.speaker for one in opinions_in(read.session, task.instance_id)}
+    round_ = find_round_of_run(read.session, task.instance_id)
+    found = spoken_in(read.session, round_.id, {}, FROM_TASKS, most=_MOST_WRITTEN) if round_ else ()
+    said = {one.text: one.speaker for one in found}
     return {ON_RECORD: [on_record("opinions", "text", said)]}
 
 
@@ -232,11 +242,17 @@ def accepted_panel(read: Reading, task: Task) -> Panel | None:
     is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
     view = _view(read, task) if is_amending else None
     rounds = [one for one in view.page.consultations if one.opened_at <= task.created_at] if view is not None else []
-    opinions = [one for one in rounds[-1].opinions if one.disposition in TAKEN] if rounds else []
-    if not opinions:
+    count = sum(rounds[-1].answers.get(one, 0) for one in TAKEN) if rounds else 0
+    if view is None or not count:
         return None
-    title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=len(opinions)))
-    return Panel("accepted", title, "plans/_panel_answered.html", {"view": view, "opinions": opinions}, first=True)
+    opinions: Sequence[object] = [one for one in rounds[-1].opinions if one.disposition in TAKEN]
+    if view.may_draft:
+        taken = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
+        first = select(func.min(Opinion.id)).where(*taken).group_by(Opinion.group_id).correlate(None)
+        opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first))
+    title = str(_("Accepted opinions that are to be worked in (%(count)s)", count=count))
+    context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count}
+    return Panel("accepted", title, "plans/_panel_answered.html", context, first=True)
 
 
 def draft_panel(read: Reading, task: Task) -> Panel | None:
@@ -256,9 +272,12 @@ def answered_panel(read: Reading, task: Task) -> Panel | None:
     """The answers to the opinions of an invited office, on the task by which it was asked for them."""
     view = _view(read, task) if (task.process_id, task.element_id) == OPINING and task.ended_at is not None else None
     rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
-    opinions = [
-        one for held in rounds for one in held.opinions if one.disposition and one.office in task.candidate_groups
-    ]
+    if not rounds:
+        return None
+    own = Opinion.speaker.in_([name for name, office in rounds[-1].offices.items() if office in task.candidate_groups])
+    document = get_document(read.session, task.business_key or "")
+    found = spoken_as_read(read, document, rounds[-1], own, most=_MOST_WRITTEN)
+    opinions = [one for one in found if one.disposition and one.office]
     if not opinions:
         return None
     title = str(_("Answers to the opinions (%(count)s)", count=len(opinions)))
@@ -272,8 +291,14 @@ def written_panel(read: Reading, task: Task) -> Panel | None:
     opinions = rounds[-1].opinions if rounds else ()
     if not opinions:
         return None
-    title = str(_("Opinions that were already sent online (%(count)s)", count=len(opinions)))
-    return Panel("written", title, "plans/_panel_written.html", {"opinions": opinions}, first=True)
+    title = str(_("Opinions that were already sent online (%(count)s)", count=rounds[-1].spoken))
+    return Panel(
+        "written",
+        title,
+        "plans/_panel_written.html",
+        {"opinions": opinions, "is_sample": len(opinions) < rounds[-1].spoken},
+        first=True,
+    )
 
 
 def late_inputs_panel(read: Reading, task: Task) -> Panel | None:

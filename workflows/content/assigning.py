@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
@@ -12,13 +13,14 @@ from workflows.content.errors import ContentRefused, ContentTooLarge
 from workflows.content.handing_in import tell_of_part
 from workflows.content.models import ContentAssignment
 from workflows.content.working_copy import WorkingCopy, writing
-from workflows.definitions import part_of_a_plan
+from workflows.definitions import task_of_an_office
 from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.organization.doers import PART_OF_A_PLAN
 from workflows.organization.roles import group
 from workflows.organization.units import get_unit
 from workflows.plans.errors import PlanClosed, PlanNotFound
 from workflows.plans.known_parties import KnownParties
+from workflows.plans.models import Document
 from workflows.thai import shortened
 
 if TYPE_CHECKING:
@@ -66,13 +68,19 @@ def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.d
             _tell_loss(uow, copy, had, _GIVEN_TO_ANOTHER)
         take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
         subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
-        variables = {"plan": plan_key, "part": uid, "unit": document.unit, **asked}
-        with uow.as_system():
-            if not uow.deployments.find(process_id=PART_OF_A_PLAN, limit=1):
-                uow.deployments.deploy(part_of_a_plan())
-            key = matter_key(subject, get_unit(uow.session, document.unit).name_th)
-            run = uow.instances.start(PART_OF_A_PLAN, variables, key)
-        uow.session.add(ContentAssignment(document_id=document.id, uid=uid, position=position, run=run.id))
+        run = start_for_office(uow, PART_OF_A_PLAN, document, subject, {"part": uid, **asked})
+        uow.session.add(ContentAssignment(document_id=document.id, uid=uid, position=position, run=run))
+
+
+def start_for_office(
+    uow: UnitOfWork, process_id: str, document: Document, subject: str, asked: Mapping[str, object]
+) -> str:
+    """Begin the run of an office's task on a plan, for whoever has asked the policy; returns its id."""
+    with uow.as_system():
+        if not uow.deployments.find(process_id=process_id, limit=1):
+            uow.deployments.deploy(task_of_an_office(process_id))
+        key = matter_key(subject, get_unit(uow.session, document.unit).name_th)
+        return uow.instances.start(process_id, {"plan": document.plan_key, "unit": document.unit, **asked}, key).id
 
 
 def take_back(uow: UnitOfWork, plan_key: str, uid: str) -> None:

@@ -32,9 +32,9 @@ def ready_piece(name: str) -> dict[str, bytes]:
     return _files(_FOLDER / "pieces", name)
 
 
-def part_of_a_plan() -> dict[str, bytes]:
-    """Return the files of the process by which an office writes a part; it is deployed when it is first needed."""
-    return _files(_FOLDER / "parts", "plan-part")
+def task_of_an_office(process_id: str) -> dict[str, bytes]:
+    """Return the files of a process by which an office works on a plan; it is deployed when it is first needed."""
+    return _files(_FOLDER / "parts", process_id)
 
 
 @cache

@@ -57,3 +57,4 @@ class OpinionAssignment(Base):
     consultation_id: Mapped[Ref] = mapped_column(ForeignKey("plan_consultation.id"), primary_key=True)
     position: Mapped[Txt] = mapped_column(primary_key=True)
     run: Mapped[Txt] = mapped_column(index=True)  # asked when that task ends
+    stopped_at: Mapped[Moment | None]  # when the run of the round was

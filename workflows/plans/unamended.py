@@ -5,11 +5,11 @@ from __future__ import annotations
 from collections.abc import Iterable
 from typing import Final, Protocol
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.consultations import TAKEN, consulted_in, opinions_in
-from workflows.plans.models import Consultation, Edition, PlanFile
+from workflows.plans.consultations import TAKEN, consulted_in
+from workflows.plans.models import Consultation, Edition, Opinion, PlanFile
 from workflows.plans.states import FileRole
 
 _THE_DRAFT: Final = frozenset({FileRole.PLAN, FileRole.FORMS, FileRole.CONTENT})
@@ -35,7 +35,8 @@ def with_the_draft_of(number: int, files: Iterable[tuple[int, _File]]) -> set[in
 
 def unamended_in(session: Session, instance_id: str) -> dict[int, int]:
     """Return how many opinions the round of a run has accepted, for each edition that has its draft unchanged."""
-    accepted = sum(one.disposition in TAKEN for one in opinions_in(session, instance_id))
+    of_run = select(func.count(Opinion.id)).join(Consultation).filter_by(process_instance_id=int(instance_id))
+    accepted = session.scalar(of_run.where(Opinion.disposition.in_(TAKEN))) or 0
     consulted = consulted_in(session, instance_id) if accepted else None
     if consulted is None:
         return {}

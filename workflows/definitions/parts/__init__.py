@@ -1,1 +1,1 @@
-"""The process by which an office writes a part of a plan."""
+"""The processes by which an office writes a part of a plan, or answers opinions on it."""

@@ -23,7 +23,8 @@ from workflows.plans.queries.path import StageView, StepView
 from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_summaries
 from workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
 from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.queries.rounds import ConsultationView, OpinionView, SectorCount
+from workflows.plans.queries.rounds import ConsultationView, SectorCount
+from workflows.plans.queries.spoken import OpinionView
 
 __all__ = [
     "ACTIVE",

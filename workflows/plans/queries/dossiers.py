@@ -16,6 +16,7 @@ from workflows.plans.doubles import rival_books
 from workflows.plans.enclosures import INVITING
 from workflows.plans.files import Upload, upload_of, with_successors
 from workflows.plans.models import (
+    IS_IN,
     Attendance,
     Consultation,
     Cycle,
@@ -287,7 +288,7 @@ def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
     answers: dict[int, dict[str | None, int]] = defaultdict(dict)
     by = (Opinion.consultation_id, Opinion.disposition)
     for consultation, disposition, count in session.execute(
-        select(*by, func.count()).where(Opinion.consultation_id.in_(among)).group_by(*by).order_by(*by)
+        select(*by, func.count()).where(Opinion.consultation_id.in_(among), IS_IN).group_by(*by).order_by(*by)
     ):
         answers[consultation][disposition] = count
     notices = notices_of(session, ids)

@@ -15,6 +15,7 @@ from workflows.plans.queries.path import StepView
 from workflows.plans.queries.plan import PlanPage
 from workflows.plans.queries.registers import FileView, OwedView
 from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.queries.spoken import for_a_partner
 from workflows.plans.reach import (
     KNOWS_MATERIAL,
     KNOWS_SPEAKERS,
@@ -100,10 +101,5 @@ def _without_data(row: OwedView) -> OwedView:
 
 def _without_names(consultation: ConsultationView, position: str) -> ConsultationView:
     """Return a round as a partner reads it: what was said, by which sector, and which of it is their own."""
-    said = (
-        replace(one, speaker="", is_own=True)
-        if position and one.office == position
-        else replace(one, speaker="", office="")
-        for one in consultation.opinions
-    )
-    return replace(consultation, parties=(), opinions=tuple(said))
+    said = for_a_partner(consultation.opinions, position, is_answered=consultation.is_answered)
+    return replace(consultation, parties=(), opinions=said)

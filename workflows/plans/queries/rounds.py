@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from sqlalchemy import select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.name_order import name_order
 from workflows.plans.consultations import offices_among
 from workflows.plans.models import (
+    IS_IN,
     Attendance,
     Consultation,
     Document,
@@ -21,25 +22,8 @@ from workflows.plans.models import (
 )
 from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
 from workflows.plans.queries.notice import MeetingNotice, notices_of
+from workflows.plans.queries.spoken import FROM_TASKS, OpinionView, spoken_in
 from workflows.plans.states import Presence, Sector
-from workflows.plans.values import unless_dash
-
-
-@dataclass(frozen=True, slots=True)
-class OpinionView:
-    """One opinion and its answer."""
-
-    id: int
-    sector: str
-    speaker: str
-    on_what: str
-    text: str
-    channel: str
-    given_at: dt.datetime
-    disposition: str | None
-    reason: str
-    office: str  # the position of the invited office in whose name it stands, where that has an inbox here
-    is_own: bool = False  # told to a partner, who reads no speakers
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,7 +66,13 @@ class ConsultationView:
     closed_at: dt.datetime | None
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
-    opinions: tuple[OpinionView, ...]
+    opinions: tuple[OpinionView, ...]  # the first page of those from tasks
+    spoken: int  # how many of these there are
+    answers: Mapping[str | None, int]  # all that are in, however they came, by what became of them
+    offices: Mapping[str, str]  # the positions of the invited that have an inbox, by name
+    is_answered: bool
+    is_public: bool  # the public was asked
+    is_published: bool
     left_out: RoundLeftOut
     notice: MeetingNotice | None = None
 
@@ -109,7 +99,11 @@ def _consultation(
     invited = Counter(one.sector for one in asked)
     came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
     uninvited = Counter(one.sector for one in noted if one.invitation_id is None)
-    opinions = session.scalars(select(Opinion).where(Opinion.consultation_id == row.id).order_by(Opinion.id))
+    counting = select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS)).group_by(Opinion.disposition)
+    counted = session.execute(
+        counting.where(Opinion.consultation_id == row.id, IS_IN).order_by(Opinion.disposition)
+    ).all()
+    spoken = sum(one[2] for one in counted)
     offices = offices_among(asked)
     return ConsultationView(
         id=row.id,
@@ -133,14 +127,14 @@ def _consultation(
             if invited[sector] or came[sector]
         ),
         parties=_parties(asked, noted),
-        opinions=tuple(
-            OpinionView(
-                one.id, one.sector, unless_dash(one.speaker), unless_dash(one.on_what), one.text, one.channel,
-                one.given_at, one.disposition, one.reason, offices.get(one.speaker, ""),
-            )
-            for one in opinions
-        ),
-    )  # fmt: skip
+        opinions=spoken_in(session, row.id, offices, FROM_TASKS) if spoken else (),
+        spoken=spoken,
+        answers={disposition: count for disposition, count, _spoken in counted},
+        offices=offices,
+        is_answered=bool(row.answered_at or row.closed_at),
+        is_public=row.window_opens_at is not None,
+        is_published=row.published_at is not None,
+    )
 
 
 def _parties(asked: Sequence[Invitation], noted: Sequence[Attendance]) -> tuple[PartyView, ...]:

@@ -1,0 +1,171 @@
+"""Groups that an agency answers: it has one task for all of them, however many opinions they hold."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import exists, func, select, update
+from sqlalchemy.orm import Session
+
+import engine
+from engine import InstanceState, Prepared, Task, TaskFilter
+from workflows.content.assigning import offices_to_ask, start_for_office
+from workflows.content.handing_in import tell_of_part
+from workflows.duties import TimedDuty
+from workflows.errors import DomainError
+from workflows.opinions.groups import get_group
+from workflows.opinions.models import OpinionAssignment
+from workflows.opinions.rounds import Round, begin_work, note, round_of
+from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
+from workflows.organization.roles import split_group
+from workflows.organization.units import get_unit
+from workflows.plans.documents import drafters_of
+from workflows.plans.models import IS_IN, Consultation, Opinion, OpinionGroup
+from workflows.plans.values import as_day
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_BATCH: Final = 20
+_SUBJECT: Final = "ความเห็นต่อร่างแผน"
+_TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกเรื่องที่มอบหมายคืน"
+_GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายใหม่ โดยปรับวันครบกำหนดหรือข้อความ"
+_OVER: Final = "การตอบความเห็นของการรับฟังครั้งนี้สิ้นสุดแล้ว"
+_OVER_SINCE: Final = func.coalesce(OpinionAssignment.stopped_at, Consultation.answered_at, Consultation.closed_at)
+_WAITS: Final = OpinionGroup.disposition.is_(None) & exists().where(Opinion.group_id == OpinionGroup.id, IS_IN)
+
+
+class GivingRefused(DomainError):
+    """Expected an office of the plan's area and a day to come, before the answers are closed, but one is not so."""
+
+    code = "giving_refused"
+
+
+class GroupsUnanswered(DomainError):
+    """Expected an answer to each group of the office, but some have none; answer them, or say why they go back."""
+
+    code = "groups_unanswered"
+
+
+@dataclass(frozen=True, slots=True)
+class Owner:
+    """An office that has groups of a round."""
+
+    name: str
+    task: Task | None  # None: it has handed them in
+    groups: int
+    unanswered: int
+
+
+def owners_of(read: UnitOfWork, round_: Round) -> dict[str, Owner]:
+    """Return the offices that have groups, by position."""
+    given = (OpinionGroup.consultation_id == round_.id, OpinionGroup.owner != "")
+    counted = select(OpinionGroup.owner, func.count(), func.count().filter(_WAITS)).where(*given)
+    return {
+        position: Owner(_name_of(read.session, position), _task_of(read, round_.id, position), groups, unanswered)
+        for position, groups, unanswered in read.session.execute(counted.group_by(OpinionGroup.owner)).all()
+    }
+
+
+def give(uow: UnitOfWork, round_: Round, group_id: int, *, position: str, due: dt.date, request: str = "") -> None:
+    """Give a group to an office; the day holds for all that it has. Raises also what `begin_work` raises.
+
+    Raises:
+        GivingRefused: It is none of `offices_to_ask`, the day has passed, or the answers are closed.
+    """
+    begin_work(uow, round_)
+    session, document = uow.session, round_.document
+    group = get_group(session, round_, group_id)
+    if not round_.takes_opinions or position not in offices_to_ask(session, document.unit, uow.now):
+        raise GivingRefused(field="position")
+    if due < as_day(uow.now):
+        raise GivingRefused(field="due")
+    if group.owner != position:
+        group.owner = position
+        note(uow, round_, "given", count=0, text=_name_of(session, position), group_id=group.id)
+        end_idle_tasks(uow, round_)
+    had = uow.tasks.get(task.id).variables if (task := _task_of(uow, round_.id, position)) else {}
+    asked = {"position": position, "due": due.isoformat(), "request": request or had.get("request", "")}
+    if asked.items() <= had.items():
+        return
+    if row := session.get(OpinionAssignment, (round_.id, position)):
+        _end(uow, row, _GIVEN_ANEW)
+    run = start_for_office(uow, ANSWERS_OF_AN_OFFICE, document, _SUBJECT, {"round": round_.key, **asked})
+    session.add(OpinionAssignment(consultation_id=round_.id, position=position, run=run))
+
+
+def take_back(uow: UnitOfWork, round_: Round, group_id: int) -> None:
+    """Let the drafters have a group again; what the office has answered stays. Raises as `begin_work` does."""
+    begin_work(uow, round_)
+    group = get_group(uow.session, round_, group_id)
+    if group.owner:
+        note(uow, round_, "taken_back", count=0, text=_name_of(uow.session, group.owner), group_id=group.id)
+        group.owner = ""
+        end_idle_tasks(uow, round_)
+
+
+def end_idle_tasks(uow: UnitOfWork, round_: Round) -> None:
+    """End the tasks of the offices that have no group any more."""
+    uow.session.flush()
+    owners = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
+    of_round = select(OpinionAssignment).filter_by(consultation_id=round_.id)
+    for row in uow.session.scalars(of_round.where(OpinionAssignment.position.not_in(owners))).all():
+        _end(uow, row, _TAKEN_BACK)
+
+
+def follow_owners(session: Session, event: object, now: dt.datetime) -> None:
+    """Take an office's answers in, and mark the tasks of a round that is stopped (a listener of the engine).
+
+    Raises:
+        GroupsUnanswered: The office leaves a group without answer, and does not say why.
+    """
+    if isinstance(event, engine.events.InstanceEnded) and event.state != InstanceState.COMPLETED:
+        stopped = select(Consultation.id).where(Consultation.process_instance_id == int(event.instance_id))
+        session.execute(
+            update(OpinionAssignment).where(OpinionAssignment.consultation_id.in_(stopped)).values(stopped_at=now)
+        )
+    if not isinstance(event, engine.events.TaskCompleted) or event.process_id != ANSWERS_OF_AN_OFFICE:
+        return
+    if (row := session.scalar(select(OpinionAssignment).filter_by(run=event.instance_id))) is None:
+        return
+    round_, why = round_of(session, row.consultation_id), str(event.variables.get("comment") or "").strip()
+    own = update(OpinionGroup).filter_by(consultation_id=round_.id, owner=row.position)
+    left = len(session.scalars(own.where(_WAITS).values(owner="").returning(OpinionGroup.id)).all())
+    if left and not (why and event.variables.get("gives_back")):
+        raise GroupsUnanswered(count=left)
+    facts = {"office": _name_of(session, row.position), "reason": why, "round": round_.key, "left": str(left)}
+    tell_of_part(session, round_.document, drafters_of(round_.document), facts, run=row.run, now=now)
+    session.delete(row)
+
+
+class TasksOfEndedRounds(TimedDuty):
+    """Due as soon as such a round has any (engine.Duty): the step that closes the answers cannot end other runs."""
+
+    next_due = Prepared(select(func.min(_OVER_SINCE).label("due")).join_from(OpinionAssignment, Consultation))
+
+    def run(self, uow: UnitOfWork) -> int:
+        """End a batch of them; returns how many."""
+        wanted = select(OpinionAssignment).join(Consultation).where(_OVER_SINCE.is_not(None)).limit(_BATCH)
+        rows = uow.session.scalars(wanted.with_for_update(of=OpinionAssignment, skip_locked=True)).all()
+        for row in rows:
+            _end(uow, row, _OVER)
+        return len(rows)
+
+
+def _name_of(session: Session, position: str) -> str:
+    return get_unit(session, split_group(position)[1]).name_th
+
+
+def _task_of(read: UnitOfWork, consultation_id: int, position: str) -> Task | None:
+    row = read.session.get(OpinionAssignment, (consultation_id, position))
+    return next(iter(read.tasks.find(TaskFilter(instance_id=row.run), limit=1)), None) if row else None
+
+
+def _end(uow: UnitOfWork, row: OpinionAssignment, reason: str) -> None:
+    if _task_of(uow, row.consultation_id, row.position):
+        with uow.as_system():
+            uow.instances.cancel(row.run, reason=reason)
+    uow.session.delete(row)
+    uow.session.flush()
