@@ -30,6 +30,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         ladders,
         notifications,
         operations,
+        opinions,
         papers,
         plans,
         privacy,
@@ -99,7 +100,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
-    for shared in (places, picking, projects.sealed):
+    for shared in (places, picking, projects.sealed, opinions.blueprint):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, papers, writing)

@@ -136,6 +136,9 @@ def _parts(world: Walls, who: Identity, address: str, thing: str) -> Iterator[tu
         if "<int:observation_id>" in address:
             plan, part = REMARKS[thing]
         yield "<cycle>/<unit>", plan
+        yield "/opinions/<int:number>", "/opinions/1"
+        yield "<int:group_id>", world.rounds.get(plan, UNKNOWN_ID)
+        yield "<int:opinion_id>", world.rounds.get(plan, UNKNOWN_ID)
         yield "<int:file_id>", world.files.get(part, UNKNOWN_ID)
         yield "<int:observation_id>", world.remarks.get(part, UNKNOWN_ID)
     if "<int:message_id>" in address:

@@ -39,7 +39,7 @@ from workflows.organization.models import Absence, Holding
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.units import add_unit
 from workflows.plans import copies, documents, files
-from workflows.plans.models import DataReturn, Document, Observation, ReturnFile
+from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
 from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
 from workflows.repairs import Sent, ask_for_act, ask_for_repair
 
@@ -72,6 +72,7 @@ class Walls:
     files: dict[str, int] = field(default_factory=dict)
     remarks: dict[str, int] = field(default_factory=dict)
     deadlines: dict[str, int] = field(default_factory=dict)  # the clock of a plan's open step, by the plan's key
+    rounds: dict[str, int] = field(default_factory=dict)  # the id of a round, its group and its opinion, by plan
     mark: str = ""  # on the papers of the finished plan
     case: int = 0
     absence: int = 0  # somebody's
@@ -193,6 +194,7 @@ def build_walls(path: Path, folder: Path) -> Walls:
     _people(product)
     _processes(world)
     _plans(world)
+    _rounds(world)
     _deadlines(world)
     _tasks(world)
     _messages(world)
@@ -302,6 +304,23 @@ def _plans(world: Walls) -> None:
             session.add(remark)
             session.flush()
             world.remarks[name] = remark.id
+
+
+def _rounds(world: Walls) -> None:
+    """Each plan has a round with one group of one opinion; that of the finished plan has ended."""
+    with world.product.engine.unit_of_work(SYSTEM) as uow:
+        for document in uow.session.scalars(select(Document)).all():
+            same = world.rounds[document.plan_key] = document.id
+            times = {"opened_at": uow.now, "closed_at": uow.now if document.plan_key == FINISHED else None}
+            meeting = dict.fromkeys(("place", "channel", "letter_number", "summary"), "")
+            said = dict.fromkeys(("sector", "speaker", "on_what", "reason"), "") | {"text": "ขอฝาย", "channel": "keyed"}
+            for row in (
+                Consultation(id=same, document_id=document.id, round=1, **times, **meeting),
+                OpinionGroup(id=same, consultation_id=same, topic="น้ำ"),
+                Opinion(id=same, consultation_id=same, group_id=same, given_at=uow.now, **said),
+            ):
+                uow.session.add(row)
+                uow.session.flush()
 
 
 def _deadlines(world: Walls) -> None:

@@ -24,6 +24,7 @@ from web.holidays import access as holidays
 from web.ladders import access as ladders
 from web.notifications import access as notifications
 from web.operations import access as operations
+from web.opinions import access as opinions
 from web.papers import access as papers
 from web.plans import access as plans
 from web.privacy import access as privacy
@@ -39,6 +40,7 @@ from web.writing import access as writing
 _ROOMS: Final = (
     core, accounts, tasks, plans, writing, cycles, processes, audit, clocks, deadlines,
     findings,
+    opinions,
     papers,
     projects,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,

@@ -1,0 +1,10 @@
+"""The register of a round of consultation for those who work in it: lists, topics, answers, the report."""
+
+from __future__ import annotations
+
+from web.opinions import (  # noqa: F401  # each adds its pages
+    views,
+)
+from web.opinions.blueprint import blueprint
+
+__all__ = ["blueprint"]

@@ -1,0 +1,86 @@
+"""The round of an address as a request finds it, with what the signed-in person may read and do in it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Any
+
+from flask import render_template, url_for
+from flask_login import current_user
+from sqlalchemy import select
+
+from engine import NotAuthorized
+from web.core.composition import Reading
+from web.opinions import words
+from web.plans.page import may_draft, visible
+from web.plans.workspace import place_of
+from workflows.opinions.errors import AnswersFinal
+from workflows.opinions.rounds import Round, get_round
+from workflows.organization.roles import split_group
+from workflows.plans.cycles import plan_key
+from workflows.plans.models import OpinionGroup
+from workflows.plans.reach import Reader, reader_of
+
+
+@dataclass(frozen=True, slots=True)
+class Opened:
+    """A round before somebody; each command asks the policy again."""
+
+    round: Round
+    is_drafter: bool
+    reads_held: bool  # and all else that is not in: the plan's unit, and auditors
+    owner: str  # the position of a partner, who reads the groups given to it and no others; else empty
+
+    @property
+    def may_work(self) -> bool:
+        """Whether they sort and answer, and the round has not ended."""
+        return self.is_drafter and not self.round.is_final
+
+    @property
+    def place(self) -> dict[str, Any]:
+        """The `cycle`, `unit` and `number` of its addresses."""
+        return {**place_of(self.round.document.plan_key), "number": self.round.consultation.round}
+
+    def url(self, page: str, **more: Any) -> str:
+        """Return the address of a page of this room for the round."""
+        return url_for(f"opinions.{page}", **self.place, **more)
+
+    def render(self, template: str, **context: Any) -> str:
+        """Return a page that extends `opinions/_frame.html`."""
+        return render_template(f"opinions/{template}", opened=self, words=words, **context)
+
+
+def open_round(read: Reading, cycle: str, unit: str, number: int, *, or_owner: bool = False) -> Opened:
+    """Return a round to its unit, reviewers and auditors; with `or_owner`, also to an office that has groups of it.
+
+    Raises:
+        PlanNotFound: There is none, or the person does not see its plan.
+        NotAuthorized: They are a partner of the plan.
+    """
+    round_ = get_round(read.session, f"{plan_key(cycle, unit)}/{number}")
+    document, actor = round_.document, current_user.actor
+    reader, owner = reader_of(actor.capacity, document), ""
+    if reader is Reader.PARTNER and or_owner:
+        given = select(OpinionGroup.owner).filter_by(consultation_id=round_.id)
+        owner = read.session.scalar(given.where(OpinionGroup.owner.in_(actor.groups)).limit(1)) or ""
+    if not owner:
+        visible(read, current_user, document)
+        if reader is Reader.PARTNER:
+            raise NotAuthorized
+    reads_held = reader is Reader.OWN or split_group(actor.capacity)[0] == "auditor"
+    return Opened(round_, may_draft(current_user, document), reads_held, owner)
+
+
+def open_to_work(read: Reading, cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
+    """Return a round to one of its drafters; raises also what `open_round` raises.
+
+    Raises:
+        NotAuthorized: The person is none of them.
+        AnswersFinal: It has ended, unless `or_ended`.
+    """
+    opened = open_round(read, cycle, unit, number)
+    if not opened.is_drafter:
+        raise NotAuthorized
+    if opened.round.is_final and not or_ended:
+        raise AnswersFinal
+    return opened
