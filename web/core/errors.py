@@ -164,6 +164,8 @@ DOMAIN_STATUS = {
     "request_answered": 409,
     "edition_frozen": 409,
     "plan_closed": 409,
+    "answers_final": 409,
+    "group_changed": 409,
     "nothing_to_pin": 409,
     "offer_changed": 409,
     "comment_settled": 409,
