@@ -36,6 +36,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
         privacy,
         processes,
         projects,
+        public,
         refused,
         rights,
         staffing,
@@ -100,7 +101,7 @@ def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) 
     app.context_processor(lambda: {"locale": select_locale()})
 
     install_preferences(app)
-    for shared in (places, picking, projects.sealed, opinions.blueprint):
+    for shared in (places, picking, public.blueprint, projects.sealed, opinions.blueprint):
         app.register_blueprint(shared)
     accounts.install_accounts(app)
     of_content = (findings, papers, writing)

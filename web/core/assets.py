@@ -56,8 +56,16 @@ def _icon(sprite: str, name: str, label: str) -> Markup:
     return Markup('<svg class="icon" {}><use href="{}#{}"/></svg>').format(meaning, sprite, escape(name))
 
 
+@lru_cache(maxsize=100)
+def glyph(name: str) -> Markup:
+    """Return an icon as decoration that stands in the page itself, for pages that do not load the sprite."""
+    sprite = (DIST / manifest()["icons.svg"]).read_text("utf-8")
+    drawn = sprite.split(f'<symbol id="{name}"')[1].partition("</symbol>")[0]
+    return Markup(f'<svg class="icon" aria-hidden="true"{drawn}</svg>')  # noqa: S704 (a file of our own build)
+
+
 def install_assets(app: Flask) -> None:
     """Offer `asset()` and `icon()` to templates; hashed files may be cached for a year."""
     install_addresses(app)
-    app.jinja_env.globals.update(asset=asset, icon=icon)
+    app.jinja_env.globals.update(asset=asset, icon=icon, glyph=glyph)
     app.config["SEND_FILE_MAX_AGE_DEFAULT"] = 31_536_000

@@ -7,9 +7,9 @@ from functools import cache, cached_property
 from typing import Any, Final
 
 import orjson
-from flask import Flask, Response, has_request_context
+from flask import Flask, Request, Response, has_request_context
 from flask.json.tag import TaggedJSONSerializer
-from flask.sessions import SecureCookieSessionInterface, SessionMixin
+from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
 from itsdangerous import Signer, URLSafeTimedSerializer
 from itsdangerous.encoding import base64_encode
 from typing_extensions import override
@@ -17,6 +17,7 @@ from typing_extensions import override
 from web.core.config.settings import Settings
 from web.core.https_redirect import lead_to_https
 from web.core.proxies import present_request
+from web.core.public_site import is_of_public_site
 
 NAME = "saanphaen"
 # Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.
@@ -78,7 +79,13 @@ class Cookie(SecureCookieSessionInterface):
         return self._signing
 
     @override
+    def open_session(self, app: Flask, request: Request) -> SecureCookieSession | None:
+        return self.session_class() if is_of_public_site(request) else super().open_session(app, request)
+
+    @override
     def save_session(self, app: Flask, session: SessionMixin, response: Response) -> None:
+        if has_request_context() and is_of_public_site(present_request()):
+            return
         if session.modified:
             session.accessed = False  # Flask says `Vary` with the cookie; it would work that header out twice
         super().save_session(app, session, response)

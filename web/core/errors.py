@@ -31,6 +31,7 @@ from engine import (
 from web.core.composition import has_saved
 from web.core.form_tokens import is_stale
 from web.core.oversized import Remains, read_remains
+from web.core.public_site import is_of_public_site
 from web.core.sent_forms import find_sent_form, is_unread, leave_unread, page_of_forms
 from web.text.formatting import file_size
 from web.text.typed_text import TooMuchText
@@ -221,6 +222,8 @@ def _page_of_form(error: Exception, status: int) -> Response | None:
     """Return the page from which a refused form was sent, with the refusal and all that was typed."""
     if request.method != "POST" or status >= HTTPStatus.INTERNAL_SERVER_ERROR or _wants_json():
         return None
+    if is_of_public_site(request):  # its forms answer for themselves
+        return None
     page: Response | None = current_app.extensions[COMES_BACK](error, status)
     return page
 
@@ -331,7 +334,7 @@ def error_page(
         is_refused = status in _REFUSED or (status in _DENIED and request.method == "POST" and page_of_forms() != "")
         sent = find_sent_form() if goes_again or is_signed_out or is_refused else None
         page = _rendered(
-            "error.html",
+            "public/error.html" if is_of_public_site(request) else "error.html",
             words=words,
             has_own_words=text is not None,
             status=status,

@@ -62,6 +62,7 @@ const result = await build({
     modeler: "src/modeler/index.js",
     writing: "src/writing/index.js",
     style: "src/css/app.css",
+    public: "src/css/public.css",
     diagram: "src/css/viewer.css",
     editor: "src/css/modeler.css",
   },
@@ -86,6 +87,7 @@ const logical = {
   modeler: "modeler.js",
   writing: "writing.js",
   style: "app.css",
+  public: "public.css",
   diagram: "viewer.css",
   editor: "modeler.css",
 };

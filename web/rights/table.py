@@ -30,6 +30,7 @@ from web.plans import access as plans
 from web.privacy import access as privacy
 from web.processes import access as processes
 from web.projects import access as projects
+from web.public import access as public
 from web.rights import access as rights
 from web.rights.words import HEADINGS
 from web.staffing import access as staffing
@@ -43,6 +44,7 @@ _ROOMS: Final = (
     opinions,
     papers,
     projects,
+    public,
     enclosures, first_steps, holidays, ladders, notifications, operations, privacy, rights, staffing, substitutes,
 )  # fmt: skip
 ROUTES: Final = tuple(

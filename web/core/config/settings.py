@@ -56,6 +56,7 @@ class Settings:
     factor_key: str = field(default="", repr=False)  # encrypts the secrets of second factors; else the secret key does
     single_administrator: bool = False  # who changes a process may put it in force without a second person
     governor_reads_drafts: bool = True  # else who signs a plan reads it only once it is sent on
+    public_site: bool = True  # the pages under /p, which anybody reads
     substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")  # any change of one is substance
     substance_money: int = 10  # per cent of a plan's money that its projects may gain, or lose, before it is
     substance_projects: int = 10  # per cent of its projects that may come or go

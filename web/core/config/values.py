@@ -197,6 +197,7 @@ READERS: dict[str, Callable[[str], object]] = {
     "factor_key": _long_enough,
     "single_administrator": _flag,
     "governor_reads_drafts": _flag,
+    "public_site": _flag,
     "substance_kinds": _object_kinds,
     "substance_money": _count,
     "substance_projects": _count,

@@ -1,0 +1,10 @@
+"""The public site: without sign-in, cookie or script, in plain Thai, first on a telephone."""
+
+from __future__ import annotations
+
+from web.public import (  # noqa: F401 (they add their pages)
+    views,
+)
+from web.public.blueprint import blueprint
+
+__all__ = ["blueprint"]

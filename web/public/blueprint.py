@@ -1,0 +1,62 @@
+"""What all public pages stand on: their addresses, the switch, compression, and the minute for which they are kept."""
+
+from __future__ import annotations
+
+import gzip
+from http import HTTPStatus
+from typing import Final
+
+from flask import Blueprint, Response, abort, make_response, request, url_for
+
+from web.core.assets import asset
+from web.core.composition import composition
+from web.core.public_site import PREFIX
+
+PLAN: Final = "/<unit>/<cycle>"
+ROUND: Final = f"{PLAN}/<int:number>"
+KEPT_SECONDS: Final = 60
+
+blueprint = Blueprint("public", __name__, url_prefix=PREFIX)
+
+
+def shared(body: str | Response) -> Response:
+    """Answer with what is the same for everybody: anybody may keep it for a minute, and then ask whether it holds."""
+    answer = make_response(body)
+    answer.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
+    answer.add_etag(weak=True)  # compressed or not, it says the same
+    answer.make_conditional(request)
+    return answer
+
+
+@blueprint.app_template_global()
+def full_address(path: str) -> str:
+    """Return an address of this site as it is printed, or sent by LINE."""
+    return (composition().settings.site_url or request.url_root).rstrip("/") + path.removeprefix(request.script_root)
+
+
+@blueprint.app_template_global()
+def public_site() -> str:
+    """Return the address of the first public page; empty where the site is switched off."""
+    return url_for("public.index") if composition().settings.public_site else ""
+
+
+@blueprint.before_request
+def _ensure_switched_on() -> None:
+    if not composition().settings.public_site:
+        abort(404)
+
+
+@blueprint.after_app_request
+def _compress(answer: Response) -> Response:
+    """Compress pages and their style, since not every installation has a proxy that does."""
+    is_page = request.blueprint == blueprint.name and answer.mimetype == "text/html" and request.method != "POST"
+    if not is_page and (request.endpoint != "static" or request.script_root + request.path != asset("public.css")):
+        return answer
+    answer.vary.add("Accept-Encoding")
+    if answer.status_code == HTTPStatus.OK and request.accept_encodings["gzip"]:
+        answer.direct_passthrough = False
+        answer.set_data(gzip.compress(answer.get_data(), compresslevel=6, mtime=0))
+        answer.content_encoding = "gzip"
+        if tag := answer.get_etag()[0]:
+            answer.set_etag(tag, weak=True)
+    return answer
