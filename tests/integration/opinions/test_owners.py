@@ -47,7 +47,7 @@ def test_an_office_answers_its_own_and_gives_the_rest_back_with_a_reason(hearing
 def test_the_task_ends_with_the_last_group_and_with_the_round(hearing):
     made = [*given(hearing, "ฝาย"), *given(hearing, "ถนน", days=8)]
     for group in made:
-        assert [task.due.date() for task in tasks(hearing)] == [hearing.day(8)]
+        assert [task.due_at.date() for task in tasks(hearing)] == [hearing.day(8)]
         with at_work(hearing) as (uow, round_):
             owners.take_back(uow, round_, group)
     assert not tasks(hearing)
